@@ -1001,6 +1001,9 @@ importers:
 
   packages/history:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../activity
@@ -1026,6 +1029,9 @@ importers:
 
   packages/history-postgres:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../activity

@@ -33,7 +33,7 @@ const STOPPED = {
 } as const;
 
 it(
-  'import --from says what it will store, imports past sessions once, and shows them until prune deletes them',
+  'import --from says what it will store, imports past sessions once, and prune counts their age from the import',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
@@ -95,7 +95,7 @@ it(
     expect((await aep.run(['import', '--from', 'claude-code', 'file'], { env })).code).toBe(2);
     expect(await aep.run(['prune'], { env })).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^Deleted 4 sessions with \d+ Events\.\n$/) as string,
+      stdout: expect.stringMatching(/^Deleted 0 sessions/) as string,
     });
   },
 );

@@ -244,7 +244,11 @@ describe('/api/requests', () => {
     return fetch(`${collector.url}/hooks/claude-code`, {
       method: 'POST',
       body,
-      headers: { 'content-type': 'application/json', 'aep-hold': '20000' },
+      headers: {
+        'content-type': 'application/json',
+        'aep-hold': '20000',
+        authorization: `Bearer ${token}`,
+      },
     });
   };
   const waiting = async (): Promise<{ sessionId: number; event: string }> => {

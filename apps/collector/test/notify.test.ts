@@ -114,7 +114,7 @@ async function tell(
       time: new Date(time).toISOString(),
     }),
   );
-  expect((await post(collector.url, ndjson(events))).status).toBe(202);
+  expect((await post(collector.url, ndjson(events), { authorization })).status).toBe(202);
 }
 
 async function ask(session: string, command: string): Promise<string> {
@@ -129,7 +129,7 @@ async function ask(session: string, command: string): Promise<string> {
     await fetch(`${collector.url}/hooks/claude-code`, {
       method: 'POST',
       body,
-      headers: { 'content-type': 'application/json', 'aep-hold': '60000' },
+      headers: { 'content-type': 'application/json', 'aep-hold': '60000', authorization },
     })
   ).text();
 }

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
 import { receiver } from './notify-support.js';
-import { ndjson, post } from './support.js';
+import { asOwner, ndjson, post } from './support.js';
 
 interface Operation {
   readonly summary: string;
@@ -268,7 +268,11 @@ it('each route answers as the description says', async () => {
   const agent = fetch(`${collector.url}/hooks/claude-code`, {
     method: 'POST',
     body: JSON.stringify(question),
-    headers: { 'content-type': 'application/json', 'aep-hold': '20000' },
+    headers: {
+      'content-type': 'application/json',
+      'aep-hold': '20000',
+      ...(await asOwner(collector)),
+    },
   });
   const [open] = await vi.waitFor(async () => {
     const { requests } = await get('requests');

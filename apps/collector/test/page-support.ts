@@ -10,7 +10,7 @@ import type { Browser, Page } from 'playwright-core';
 import { vi } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { asOwner, ndjson, post } from './support.js';
 
 /**
  * A page, and what its browser complained about: errors, requests to others, and violations of the
@@ -143,7 +143,11 @@ export class PageTest {
       const response = await fetch(`${this.collector.url}/api/import/events`, {
         method: 'POST',
         body,
-        headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
+        headers: {
+          'aep-version': '0.1',
+          'content-type': 'application/x-ndjson',
+          ...(await asOwner(this.collector)),
+        },
       });
       if (!response.ok) throw new Error(await response.text());
     }
@@ -159,7 +163,7 @@ export class PageTest {
   }
 
   /** Sends one Event of a session. */
-  tell(
+  async tell(
     session: string,
     type: string,
     data: object = {},
@@ -180,6 +184,7 @@ export class PageTest {
           ...more,
         }),
       ]),
+      await asOwner(this.collector),
     );
   }
 
@@ -195,7 +200,11 @@ export class PageTest {
     const response = await fetch(`${this.collector.url}/hooks/claude-code`, {
       method: 'POST',
       body: JSON.stringify(question),
-      headers: { 'content-type': 'application/json', 'aep-hold': '120000' },
+      headers: {
+        'content-type': 'application/json',
+        'aep-hold': '120000',
+        ...(await asOwner(this.collector)),
+      },
     });
     return response.text();
   }

@@ -13,6 +13,7 @@ import { startCollector } from '../src/index.js';
 import { cancel, connectSender, testAgent } from './postgres-agents.js';
 import { hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
 import {
+  asOwner,
   launchCollector,
   ndjson,
   post,
@@ -273,7 +274,10 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
           tool_name: 'Bash',
           tool_input: { command: 'make' },
         };
-        const hook = postJson(`${laptop.url}/hooks/claude-code`, call, { 'aep-hold': '120000' });
+        const hook = postJson(`${laptop.url}/hooks/claude-code`, call, {
+          'aep-hold': '120000',
+          ...(await asOwner(laptop)),
+        });
         const question = async () =>
           (
             (await ask(round + 1, '/api/requests')) as {

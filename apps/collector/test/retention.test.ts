@@ -6,7 +6,7 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { ndjson, post, postLongAgo } from './support.js';
 
 it('collector deletes sessions that are older than the settings allow, but no pinned ones', async () => {
   await using dir = await tempDir();
@@ -20,17 +20,9 @@ it('collector deletes sessions that are older than the settings allow, but no pi
     });
     return await response.json();
   };
-  const old = '2020-01-01T00:00:00Z';
-  await post(
-    collector.url,
-    ndjson(
-      [
-        ['pinned', old],
-        ['old', old],
-        ['new', new Date().toISOString()],
-      ].map(([session, time]) => buildWire({ session, source: `aep://test/${session}`, time })),
-    ),
-  );
+  const start = (session: string) => buildWire({ session, time: '2999-01-01T00:00:00Z' });
+  await postLongAgo(collector.url, [start('pinned'), start('old')]);
+  await post(collector.url, ndjson([start('new')]));
   await send('sessions/1/marks', 'PUT', { pinned: true });
   expect(await send('prune', 'POST')).toEqual({ sessions: 1, events: 1 });
   await expect
@@ -43,7 +35,7 @@ it('a start that fails deletes no sessions', async () => {
   await using dir = await tempDir();
   const data = dir.file('data');
   const first = await startCollector({ port: 0, data });
-  await post(first.url, ndjson([buildWire({ time: '2020-01-01T00:00:00Z' })]));
+  await postLongAgo(first.url, [buildWire()]);
   await first.close();
   const other = await startCollector({ port: 0, data: dir.file('other') });
   const failing = definePlugin({

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
 import { hookSpool, keptBy, linesOf, recordsOf, storiesIn, storyOf } from './spool-support.js';
-import { launchCollector } from './support.js';
+import { asOwner, launchCollector } from './support.js';
 
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await setImmediate();
@@ -132,7 +132,11 @@ describe('a collector', () => {
       await spool.append(linesOf(records.slice(0, 5)));
       const sent = await fetch(`${collector.url}/hooks/claude-code`, {
         method: 'POST',
-        headers: { 'content-type': `application/${type}`, 'idempotency-key': end?.key ?? '' },
+        headers: {
+          'content-type': `application/${type}`,
+          'idempotency-key': end?.key ?? '',
+          ...(await asOwner(collector)),
+        },
         body: JSON.stringify(
           type === 'json' ? { session_id: end?.session, hook_event_name: 'SessionEnd' } : end,
         ),

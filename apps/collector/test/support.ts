@@ -1,7 +1,10 @@
 import { fileURLToPath } from 'node:url';
 
+import { proveOwner } from '@aepkit/access/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type Launched, launchNode } from '@aepkit/testkit';
+import { vi } from 'vitest';
 
 export interface RunningCollector {
   readonly process: Launched;
@@ -31,6 +34,21 @@ export function post(
     headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', ...headers },
     body: body as string,
   });
+}
+
+/** Posts Events to a collector of this process, so that they arrive in the year 2020. */
+export async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<void> {
+  vi.setSystemTime('2020-01-01');
+  await post(url, ndjson(events)).finally(() => vi.useRealTimers());
+}
+
+/** Returns the header with which a request comes from the owner of a collector. */
+export async function asOwner({
+  data,
+}: {
+  readonly data: string;
+}): Promise<{ authorization: string }> {
+  return { authorization: `Bearer ${(await proveOwner(ownerTokenFile(data)))?.token}` };
 }
 
 export function ndjson(events: readonly WireEvent[]): string {

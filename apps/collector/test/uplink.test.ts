@@ -1,16 +1,14 @@
 import { writeFileSync } from 'node:fs';
 
-import { proveOwner } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { backupData, openData, restoreData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { type Collector, type CollectorValues, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { asOwner, ndjson, post, postLongAgo } from './support.js';
 
 const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
 const PATIENT = { timeout: 20_000 };
@@ -47,9 +45,7 @@ const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) =>
   start('laptop', { uplink, 'uplink-token-file': dir.file('token'), ...values });
 
 async function ask<Answer>({ url, data }: Collector, path: string, body?: object): Promise<Answer> {
-  const headers = {
-    authorization: `Bearer ${(await proveOwner(ownerTokenFile(data)))?.token}`,
-  };
+  const headers = await asOwner({ data });
   return (await (
     await fetch(`${url}/api/${path}`, {
       headers,
@@ -96,7 +92,7 @@ it('the central collector has all Events in order when the laptop has stopped, w
 it('an uplink with a wrong token says so, and retention waits until the Events are sent', async () => {
   const central = await startCentral();
   let laptop = await startLaptop(central.url, { 'keep-days': 1, 'uplink-token': 'wrong' });
-  await post(laptop.url, ndjson([prompt(0)]));
+  await postLongAgo(laptop.url, [prompt(0)]);
   await expect
     .poll(() => ask(laptop, 'uplink'), PATIENT)
     .toMatchObject({
@@ -151,7 +147,11 @@ it.each([true, false])(
     const agent = fetch(`${laptop.url}/hooks/claude-code`, {
       method: 'POST',
       body,
-      headers: { 'content-type': 'application/json', 'aep-hold': '60000' },
+      headers: {
+        'content-type': 'application/json',
+        'aep-hold': '60000',
+        ...(await asOwner(laptop)),
+      },
     }).then(
       (response) => response.text(),
       () => '',
@@ -216,7 +216,12 @@ it('the central collector can answer a readable permission prompt, but not one t
     void fetch(`${laptop.url}/hooks/claude-code`, {
       method: 'POST',
       body,
-      headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level },
+      headers: {
+        'content-type': 'application/json',
+        'aep-hold': '60000',
+        'aep-capture': level,
+        ...(await asOwner(laptop)),
+      },
     }).catch(() => undefined);
     const requests = async () =>
       (await ask<{ requests: { event: string; sessionId: number }[] }>(central, 'requests'))

@@ -1,11 +1,10 @@
 import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
 import { AccessError, proofNeeded } from './errors.js';
 import { originKey } from './host.js';
-import { hasRightsOf, type Principal, type Scope } from './principal.js';
+import { ANONYMOUS, hasRightsOf, type Principal, type Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import {
-  ANONYMOUS,
   isTokenText,
   type OwnerTokens,
   parseBearer,
@@ -82,6 +81,11 @@ export class Access {
    */
   findPrincipal(tokenId: string): Principal | undefined {
     return this.#tokens.byId(tokenId);
+  }
+
+  /** Returns the names of the configured tokens, each with its person if it has one. */
+  people(): ReadonlyMap<string, string | undefined> {
+    return this.#tokens.people;
   }
 
   /**
@@ -236,6 +240,7 @@ export class Access {
  * The scope `owner` counts only for requests from this machine. A principal with that scope must
  * have no `ceiling`, `only` or `rate`: they are not copied.
  */
-function withoutOwner({ name, scopes, authenticated }: Principal): Principal {
-  return { name, scopes: new Set([...scopes].filter((scope) => scope !== 'owner')), authenticated };
+function withoutOwner({ name, sender, scopes, authenticated }: Principal): Principal {
+  const rest = new Set([...scopes].filter((scope) => scope !== 'owner'));
+  return { name, sender, scopes: rest, authenticated };
 }

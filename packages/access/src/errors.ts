@@ -90,7 +90,8 @@ export function streamRejection(thrown: unknown): RouteError {
  *   `tlsTerminatedByProxy` is set.
  * - `invalid-url`: an entry of `publicUrls` is not an absolute `http(s)` URL.
  * - `invalid-origin`: an entry of `allowedOrigins` is not a single origin.
- * - `invalid-name`: the name of a token does not have 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
+ * - `invalid-name`: the name or person of a token is reserved, or does not have 1 to 64 characters
+ *   of `A-Z a-z 0-9 . _ -`.
  * - `invalid-token`: a token is too short, too long, or has characters that a header cannot carry.
  * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or
  *   `metrics`.

@@ -10,7 +10,20 @@ export {
   streamRejection,
 } from './errors.js';
 export { isLoopbackHost } from './host.js';
-export { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
+export {
+  ANONYMOUS,
+  type CallerRestriction,
+  isKeyless,
+  mayAccessSender,
+  OWNER,
+  type Principal,
+  type Restriction,
+  type Scope,
+  SCOPES,
+  senderOf,
+  toKeylessSender,
+  UNKNOWN,
+} from './principal.js';
 export { honoRequestInfo, type RequestInfo, requestInfo } from './request-info.js';
 export { isLocal } from './request-rules.js';
 export { parseTokenFile, tokenLine } from './token-file.js';

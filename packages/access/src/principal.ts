@@ -13,6 +13,13 @@ export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
  */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
+/** Sender that stands for the user who runs the endpoint: their hooks, commands and browsers. */
+export const OWNER = 'owner';
+/** Name and sender of all callers without a token. */
+export const ANONYMOUS = 'anonymous';
+/** Sender of Events that a history stored before it recorded senders. */
+export const UNKNOWN = 'unknown';
+
 /** Restricts a caller to some Events. If there are two lists, an Event must be in both. */
 export interface Restriction {
   /** Allowed values of `agent`. Default: all. */
@@ -21,10 +28,18 @@ export interface Restriction {
   readonly session?: readonly string[];
 }
 
+/** The {@link Restriction} of a token, and its limit to its own sessions. */
+export interface CallerRestriction extends Restriction {
+  /** Senders whose sessions the caller can read and control. Default: all. */
+  readonly sender?: readonly string[];
+}
+
 /** Caller of a request. It contains no secret. */
 export interface Principal {
   /** Name of the token, or `anonymous`. */
   readonly name: string;
+  /** Sender for which the caller acts, as a browser does for its token. Default: `name`. */
+  readonly sender?: string | undefined;
   /** Rights of the caller. `control` needs a token (AEP-0004 §4.1). */
   readonly scopes: ReadonlySet<Scope>;
   /** Whether the caller sent a known token. */
@@ -34,7 +49,7 @@ export interface Principal {
   /**
    * The only Events that the caller can send, read and control. The hub enforces it. Default: all.
    */
-  readonly only?: Restriction | undefined;
+  readonly only?: CallerRestriction | undefined;
   /** Identifies the configured token. A new token with the same name has another id. */
   readonly tokenId?: string;
   /** Events or requests per second that this token may send. Default: the limit of the endpoint. */
@@ -57,6 +72,35 @@ export function mayAccess(
   return (only?.agent?.includes(agent) ?? true) && (only?.session?.includes(session) ?? true);
 }
 
+/**
+ * Returns the name that is stored beside the Events and commands of a caller: {@link OWNER}, the
+ * name of a token, or {@link ANONYMOUS}. It is the same for all requests of that caller.
+ */
+export function senderOf({ sender, name }: Principal): string {
+  return sender ?? name;
+}
+
+/**
+ * Returns the sender of Events that came without a key, and that another sender passes on, such as
+ * `anonymous@laptop`.
+ */
+export function toKeylessSender(passedOnBy: string): string {
+  return `${ANONYMOUS}@${passedOnBy}`;
+}
+
+/** Returns whether a sender had no key. Any user of its machine can be behind it. */
+export function isKeyless(sender: string): boolean {
+  return sender === ANONYMOUS || sender.startsWith(toKeylessSender(''));
+}
+
+/**
+ * Returns whether a caller may read and control the sessions of a sender. If the sender is not
+ * known, a caller that is limited to its own sessions may not.
+ */
+export function mayAccessSender({ only }: Principal, sender: string | undefined): boolean {
+  return only?.sender === undefined || (sender !== undefined && only.sender.includes(sender));
+}
+
 /** Returns whether the `current` rights of a caller include all that it was `granted`. */
 export function hasRightsOf(current: Principal | undefined, granted: Principal): boolean {
   if (current === undefined) return false;
@@ -64,7 +108,8 @@ export function hasRightsOf(current: Principal | undefined, granted: Principal):
   return (
     [...granted.scopes].every((scope) => current.scopes.has(scope)) &&
     includesAll(current.only?.agent, granted.only?.agent) &&
-    includesAll(current.only?.session, granted.only?.session)
+    includesAll(current.only?.session, granted.only?.session) &&
+    includesAll(current.only?.sender, granted.only?.sender)
   );
 }
 

@@ -10,7 +10,8 @@ import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
  * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
  * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
  * `token` is the token, or `sha256:` and 64 hex digits. Limits can follow: `agent=a,b`,
- * `session=a,b` (percent-encoded), `expires=TIME` and `rate=N` (Events or requests per second).
+ * `session=a,b` (percent-encoded), `expires=TIME`, `rate=N` (Events or requests per second),
+ * `person=NAME` and `only=own` (only the sessions of this token and of its person).
  * Empty lines and lines that start with `#` are skipped.
  *
  * Your program reads the file, and checks that only its owner can read it. The returned entries
@@ -39,7 +40,7 @@ function parseLine(content: string, line: number): TokenEntry {
   const invalid = (): AccessConfigError =>
     new AccessConfigError(
       'invalid-line',
-      `${place}: expected "name scopes token", then at most one each of agent=, session=, expires= and rate=`,
+      `${place}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
       line,
     );
 
@@ -53,7 +54,9 @@ function parseLine(content: string, line: number): TokenEntry {
   const seen = new Set<string>();
   for (const word of words) {
     // If a misspelt limit were ignored, the token would have more rights than intended.
-    const match = /^(?<limit>agent|session|expires|rate)=(?<value>.*)$/.exec(word);
+    const match = /^(?<limit>agent|session|expires|rate|person|only(?==own$))=(?<value>.*)$/.exec(
+      word,
+    );
     const { limit, value = '' } = match?.groups ?? {};
     if (limit === undefined || seen.has(limit)) throw invalid();
     seen.add(limit);
@@ -67,6 +70,8 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
   if (limit === 'expires') {
     return { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
   }
+  if (limit === 'person') return { ...entry, person: value };
+  if (limit === 'only') return { ...entry, ownSessions: true };
   if (limit === 'rate') return { ...entry, rate: Number(value) };
   const values = value.split(',').map((each) => unescape(each));
   return { ...entry, only: { ...entry.only, [limit]: values } };
@@ -78,8 +83,11 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
  * @throws AccessConfigError `invalid-name`, `invalid-scope`, `invalid-token`, `invalid-limit`
  */
 export function tokenLine(entry: TokenEntry): string {
-  const { name, scopes, token, only, expiresAt, rate } = checkEntry(entry, 'invalid token');
+  const checked = checkEntry(entry, 'invalid token');
+  const { name, scopes, token, person, ownSessions, only, expiresAt, rate } = checked;
   const limits = {
+    person,
+    only: ownSessions === true ? 'own' : undefined,
     agent: only?.agent?.map(encodeURIComponent).join(','),
     session: only?.session?.map(encodeURIComponent).join(','),
     expires: expiresAt === undefined ? undefined : new Date(expiresAt).toISOString(),

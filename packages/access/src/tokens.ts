@@ -1,7 +1,15 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
-import { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
+import {
+  ANONYMOUS,
+  OWNER,
+  type Principal,
+  type Restriction,
+  type Scope,
+  SCOPES,
+  UNKNOWN,
+} from './principal.js';
 
 /** Minimum length of a token in characters. */
 export const MIN_TOKEN_CHARS = 16;
@@ -12,8 +20,18 @@ export const MAX_TOKENS = 1000;
 
 /** A token with its scopes. */
 export interface TokenEntry {
-  /** Name for logs and rosters: 1 to 64 characters of `A-Z a-z 0-9 . _ -`, but not `anonymous`. */
+  /**
+   * Name of the sender, also for logs: 1 to 64 characters of `A-Z a-z 0-9 . _ -`, but not `owner`,
+   * `anonymous` or `unknown`.
+   */
   readonly name: string;
+  /** Person to whom the token belongs, by the same rules as `name`. Default: none. */
+  readonly person?: string | undefined;
+  /**
+   * Whether the token reads and controls only its own sessions, and those of the other tokens of
+   * its `person`. Default `false`.
+   */
+  readonly ownSessions?: boolean | undefined;
   /** The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. */
   readonly token: string;
   readonly scopes: readonly Scope[];
@@ -63,9 +81,14 @@ const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
 const MAX_RESTRICTED_VALUES = 100;
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
+/** A token with such a name would get the sessions of another sender. */
+const RESERVED_NAMES = [OWNER, ANONYMOUS, UNKNOWN];
+const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${RESERVED_NAMES.join(', ')}`;
 
-/** Name of a caller without a token. */
-export const ANONYMOUS = 'anonymous';
+/** Returns whether a value can be the name of a token or of a person. */
+function isTokenName(name: unknown): boolean {
+  return typeof name === 'string' && NAME.test(name) && !RESERVED_NAMES.includes(name);
+}
 
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 export function hashToken(token: string, place: string, line?: number): string {
@@ -82,16 +105,11 @@ export function hashToken(token: string, place: string, line?: number): string {
  * file, any of them could contain the token.
  */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
-  const { name, token, scopes, only, expiresAt, rate } = entry;
+  const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
     new AccessConfigError(code, `${place}: ${rule}`, line);
-  const isName = typeof name === 'string' && NAME.test(name) && name !== ANONYMOUS;
-  if (!isName) {
-    throw invalid(
-      'invalid-name',
-      'a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"',
-    );
-  }
+  if (!isTokenName(name)) throw invalid('invalid-name', `a name has ${NAME_RULE}`);
+  if (!isTokenName(person)) throw invalid('invalid-name', `a person has ${NAME_RULE}`);
   if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
     throw invalid('invalid-scope', `scopes are one or more of ${TOKEN_SCOPES.join(', ')}`);
   }
@@ -181,7 +199,7 @@ export interface OwnerTokens {
 }
 
 function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): StoredToken[] {
-  const owner = { name: 'owner', authenticated: true };
+  const owner = { name: OWNER, authenticated: true };
   const stored: StoredToken[] = [];
   if (ownerToken !== undefined) {
     const scopes = new Set<Scope>([...SCOPES, 'owner']);
@@ -195,10 +213,18 @@ function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): Stor
   return stored;
 }
 
+/** Returns the name of a token, and those of the other tokens of its person. */
+function findOwnSenders({ name, person }: TokenEntry, all: readonly TokenEntry[]): string[] {
+  if (person === undefined) return [name];
+  return all.filter((other) => other.person === person).map((other) => other.name);
+}
+
 /** Tokens of an endpoint. It stores only their hashes. */
 export class TokenTable {
   /** Hashes of the configured tokens. */
   readonly hashes: readonly string[];
+  /** Person of each configured token, by its name. */
+  readonly people: ReadonlyMap<string, string | undefined>;
   readonly #byId = new Map<string, StoredToken>();
   readonly #all: StoredToken[];
 
@@ -206,14 +232,19 @@ export class TokenTable {
     const checked = entries.map((entry, index) => checkEntry(entry, `tokens[${index}]`));
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
-    for (const { name, token, scopes, only, rate, expiresAt } of checked) {
+    this.people = new Map(checked.map(({ name, person }) => [name, person]));
+    for (const entry of checked) {
+      const { name, token, scopes, rate, expiresAt } = entry;
+      const only =
+        entry.ownSessions === true
+          ? { ...entry.only, sender: findOwnSenders(entry, checked) }
+          : entry.only;
       // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not
       // secret, so it gets a hash of that hash.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       const principal = { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate };
       this.#byId.set(tokenId, storedToken(token, principal, expiresAt));
     }
-    // Added after the check for unique names, because a token may have the name `owner`, too.
     this.#all = [...this.#byId.values(), ...storedOwnerTokens(owner)];
   }
 

@@ -39,12 +39,12 @@ describe('the option anonymous with tokens', () => {
 
   it('does not change the scopes of a token [B-212]', () => {
     const owner = mixed.admit(request(bearer(ALL)), 'control');
-    expect([owner.name, owner.authenticated]).toEqual(['owner', true]);
+    expect([owner.name, owner.authenticated]).toEqual(['admin', true]);
     expect(verdict(() => mixed.admit(request(bearer(EMIT)), 'observe'))).toBe(
       'insufficient-scope 403',
     );
     expect(mixed.admit(request({ queryToken: ALL }), 'control', { queryToken: true }).name).toBe(
-      'owner',
+      'admin',
     );
   });
 

@@ -14,7 +14,7 @@ export const ALL = 'all-token-0123456789';
 export const TOKENS: readonly TokenEntry[] = [
   { name: 'hooks', token: EMIT, scopes: ['emit'] },
   { name: 'board', token: OBSERVE, scopes: ['observe'] },
-  { name: 'owner', token: ALL, scopes: ['emit', 'observe', 'control'] },
+  { name: 'admin', token: ALL, scopes: ['emit', 'observe', 'control'] },
 ];
 
 export interface Facts {

@@ -14,13 +14,13 @@ describe('a token file', () => {
       'hooks   emit            emit-token-0123456789',
       '\tboard\temit,observe\tobserve-token-0123456789  \r',
       '  # owner',
-      `owner   all             ${hashed('all-token-0123456789')}`,
+      `admin   all             ${hashed('all-token-0123456789')}`,
     ].join('\n');
     expect(parseTokenFile(text)).toEqual([
       { name: 'hooks', token: hashed('emit-token-0123456789'), scopes: ['emit'] },
       { name: 'board', token: hashed('observe-token-0123456789'), scopes: ['emit', 'observe'] },
       {
-        name: 'owner',
+        name: 'admin',
         token: hashed('all-token-0123456789'),
         scopes: ['emit', 'observe', 'control'],
       },

@@ -38,6 +38,7 @@ export function startRequest(step: Step): void {
     outcome: 'open',
     answer: null,
     answeredBy: null,
+    approver: null,
     answeredVia: null,
   };
   activity.openRequests.push(request);

@@ -116,7 +116,10 @@ export interface Request {
   outcome: 'open' | 'sent' | 'answered' | 'unconfirmed' | 'dismissed' | 'auto' | 'expired';
   /** Id of the option that was chosen, or the text that was given. */
   answer: string | null;
+  /** Name that the Event gives for who has answered. Its sender can write any name there. */
   answeredBy: string | null;
+  /** Sender of the answer. Events do not contain it, so a history fills it in. */
+  approver: string | null;
   /** `control`: over AEP. `oob` (out of band): in the agent's own terminal. */
   answeredVia: string | null;
 }

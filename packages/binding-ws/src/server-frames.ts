@@ -161,6 +161,7 @@ export function toErrorFrame(thrown: unknown): {
   if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };
   if (code === 'unavailable' || code === 'overloaded') throw thrown;
   if (code === 'closing') return { code: 'unavailable', detail };
-  // The hub has rejected the command without a `refusal`, so there is no more exact code.
-  return { code: code === 'command-refused' ? 'unauthorized' : code, detail };
+  // The specification has no more exact code for these two.
+  const isUnauthorized = code === 'command-refused' || code === 'session-taken';
+  return { code: isUnauthorized ? 'unauthorized' : code, detail };
 }

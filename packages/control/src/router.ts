@@ -1,4 +1,4 @@
-import { mayAccess, type Principal } from '@aepkit/access/principal';
+import { mayAccess, mayAccessSender, type Principal, senderOf } from '@aepkit/access/principal';
 import {
   type AepEvent,
   comparePositions,
@@ -53,6 +53,11 @@ export interface RouterOptions {
    */
   readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
   /**
+   * Returns the sender to which a session belongs, as `findSender` of a log does. Only a claim of
+   * that sender gets the commands for the session. Default: any claim counts.
+   */
+  readonly findSender?: (session: string) => string | undefined;
+  /**
    * Called if another connection claims the same session. Check whether this one still works, and
    * close it if not (AEP-0004 §4.5). May be called again before you know. Default: the connection
    * ends when its liveness check fails.
@@ -78,8 +83,8 @@ export interface Claims {
 interface Peer {
   readonly connection: PeerConnection;
   readonly accepts: ReadonlySet<string> | undefined;
-  /** Sessions it claims. */
-  readonly claims: BoundedMap<true>;
+  /** Sessions it claims, each with the sender of its Events. */
+  readonly claims: BoundedMap<string>;
   /**
    * Sessions that have ended here, with the position of their end. Late Events must not claim them
    * again.
@@ -135,7 +140,7 @@ export class Router implements Commands {
   mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
     this.closed(connection);
     const peer = this.#add(connection);
-    for (const session of sessions) this.#claim(peer, session);
+    for (const session of sessions) this.#claim(peer, session, senderOf(connection.principal));
     // `#handedTo` picks the lowest order, so a local connection that also got the command gets the
     // retry. Otherwise two processes could each pass the retry to the other.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
@@ -157,7 +162,11 @@ export class Router implements Commands {
   }
 
   /** Starts or ends a claim after a connection has sent an Event. */
-  seen(connection: PeerConnection, { event }: WireEvent): void {
+  seen(
+    connection: PeerConnection,
+    { event }: WireEvent,
+    sender: string = senderOf(connection.principal),
+  ): void {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
@@ -176,8 +185,16 @@ export class Router implements Commands {
     } else if (end === undefined || type === 'session.started') {
       // Agents resume sessions under their old names. Only `session.started` proves a resume,
       // because an ended session can still send acks.
-      this.#startClaim(peer, session);
+      this.#startClaim(peer, session, sender);
     }
+  }
+
+  /** Ends the claim of a connection whose Event was rejected. */
+  unclaim(connection: PeerConnection, session: string): void {
+    const peer = this.#peers.get(connection.id);
+    if (peer?.claims.delete(session) !== true) return;
+    this.#release(peer, session);
+    this.#options.onChange?.(peer.connection);
   }
 
   /** Removes a connection, and releases its claims. */
@@ -191,16 +208,22 @@ export class Router implements Commands {
   /**
    * Sends a command to the connection that claims its session. Returns that connection (`handed`),
    * or why there is none (`refused`).
+   *
+   * @param sender to whom the session belongs. Default: the result of the option `findSender`
    */
-  route(command: WireEvent, from: PeerConnection): Handed | Refused {
-    const target = this.#findTarget(command, from);
+  route(
+    command: WireEvent,
+    from: PeerConnection,
+    sender: string | undefined = this.#options.findSender?.(command.event.session ?? ''),
+  ): Handed | Refused {
+    const target = this.#findTarget(command, from, sender);
     const result = 'type' in target ? target : this.#send(command, target);
     if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
     return result;
   }
 
-  /** Returns each claimed session, with the capabilities of its agent. */
-  roster(): readonly RosterEntry[] {
+  /** Returns each claimed session of some senders or of all, with the capabilities of its agent. */
+  roster(senders?: readonly string[]): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;
       const declared = defined({
@@ -209,14 +232,16 @@ export class Router implements Commands {
         control: own(capabilities, 'control'),
         emits: own(capabilities, 'emits'),
       });
-      return [...claims.keys()].map((session) => ({ session, ...declared }));
+      return [...claims.keys()]
+        .filter((session) => senders?.includes(claims.get(session) ?? '') ?? true)
+        .map((session) => ({ session, ...declared }));
     });
   }
 
-  #startClaim(peer: Peer, session: string): void {
-    if (peer.claims.has(session)) return;
-    const others = [...(this.#claimants.get(session) ?? [])];
-    if (!this.#claim(peer, session)) return;
+  #startClaim(peer: Peer, session: string, sender: string): void {
+    if (peer.claims.get(session) === sender) return;
+    const others = [...(this.#claimants.get(session) ?? [])].filter((other) => other !== peer);
+    if (!this.#claim(peer, session, sender)) return;
 
     this.#options.onChange?.(peer.connection);
     // The older connections may be half-open ones of the same emitter. The router must not merge
@@ -236,8 +261,8 @@ export class Router implements Commands {
     if (owners?.size === 0) this.#claimants.delete(session);
   }
 
-  #claim(peer: Peer, session: string): boolean {
-    if (!peer.claims.set(session, true, session.length)) return false;
+  #claim(peer: Peer, session: string, sender: string): boolean {
+    if (!peer.claims.set(session, sender, session.length)) return false;
     const owners = this.#claimants.get(session) ?? new Set();
     this.#claimants.set(session, owners.add(peer));
     return true;
@@ -251,6 +276,18 @@ export class Router implements Commands {
     const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
     const receivers = [...this.#peers.values()].filter(({ handed }) => handed.has(key));
     return receivers.sort((a, b) => order(a) - order(b)).slice(0, 1);
+  }
+
+  /**
+   * A claim begins before the log has checked its Event, and outlasts a move of its session. So the
+   * claims of other senders are left out here.
+   */
+  #findOwners(command: AepEvent, sender: string | undefined): Peer[] {
+    const { session = '' } = command;
+    const live = [...(this.#claimants.get(session) ?? [])].filter(
+      ({ claims }) => sender === undefined || claims.get(session) === sender,
+    );
+    return live.length > 0 ? live : this.#handedTo(handedKey(command));
   }
 
   #probe(peers: Iterable<Peer>): void {
@@ -274,7 +311,11 @@ export class Router implements Commands {
   }
 
   /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
-  #findTarget(command: WireEvent, from: PeerConnection): Peer | Refused {
+  #findTarget(
+    command: WireEvent,
+    from: PeerConnection,
+    sender: string | undefined,
+  ): Peer | Refused {
     const { type, session } = command.event;
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
       return rejection(
@@ -287,13 +328,16 @@ export class Router implements Commands {
       return rejection('no-route', 'the Event is not a command for a session');
     }
 
-    const live = this.#claimants.get(session);
-    const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
+    const owners = this.#findOwners(command.event, sender);
     if (!this.#isAllowed(command, from, session, owners)) {
       return rejection('unauthorized', 'the policy of this endpoint does not allow it');
     }
     const [target] = owners;
-    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) {
+    const agent = target?.connection.agent;
+    if (
+      !mayAccess(from.principal, { agent, session }) ||
+      !mayAccessSender(from.principal, sender)
+    ) {
       return rejection(
         'unauthorized',
         'the token is restricted to other agents or sessions. Use another token',

@@ -80,6 +80,7 @@ export class EndpointHub extends Hub {
     // connected to other processes (AEP-0004 §4.5).
     const create = events.sync === undefined ? createRouter : events.createRouter;
     const commands = create?.({
+      findSender: (session) => events.findSender?.(session),
       probe: (peer) => peer.probe?.(),
       onRejection: ({ code, detail, command: { event }, from }) => {
         log.debug(
@@ -138,7 +139,7 @@ export class EndpointHub extends Hub {
         () => this.onStored?.((performance.now() - started) / 1000),
         (error: unknown) => {
           this.rejectedEvents += events.length;
-          if (error instanceof HubError && error.code === 'command-refused') return;
+          if (error instanceof HubError && error.status !== 503) return;
           // Logs only the first of a series of failures.
           if (this.problem === undefined) {
             this.#parts.log.error({ err: error }, 'cannot store Events');

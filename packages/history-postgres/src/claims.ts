@@ -148,8 +148,8 @@ export function notify(query: Query): void {
 /** Returns a connection as JSON text. Large integers in its `hello` keep their digits. */
 export function encodePeer(peer: PeerConnection): string {
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
-  const { name, authenticated, scopes, only } = peer.principal;
-  const principal = { name, authenticated, scopes: [...scopes], only };
+  const { name, sender, authenticated, scopes, only } = peer.principal;
+  const principal = { name, sender, authenticated, scopes: [...scopes], only };
   return JSON.stringify({ ...peer, principal }, (_name, member: unknown) =>
     typeof member === 'bigint' ? rawJSON(String(member)) : member,
   );

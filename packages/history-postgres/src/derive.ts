@@ -10,15 +10,26 @@ import {
   type Usage,
 } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { SEQUENCED, TIME_COLUMNS, toRecency } from '@aepkit/history/internal';
+import {
+  findApprover,
+  reportsAnswer,
+  type SentJson,
+  SEQUENCED,
+  TIME_COLUMNS,
+  toRecency,
+} from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
 import { folded } from './search.js';
 import type { Head } from './shared-log.js';
-import { jsonb, limitBytes } from './sql.js';
+import { digestName, jsonb, limitBytes } from './sql.js';
 
 const STEP_EVENTS = 500;
 const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens'] as const;
+
+/** A command is stored with any source that shares the name of its session. */
+const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id_key IN ($1, $2)
+  AND session + 0 IN (SELECT session FROM sessions WHERE name_key = $3 AND source IS NOT NULL) ORDER BY pos + 0`;
 
 /** A row of the table `facts`: a turn, call, request or usage. */
 interface Fact {
@@ -195,6 +206,11 @@ class Step {
         const call = await this.#find(session, 'calls', { number: change.row.number });
         if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });
         continue;
+      }
+      if (change.kind === 'request' && reportsAnswer(event)) {
+        const keys = [event.id, event.cause, event.session].map(digestName);
+        const stored = await this.#query<SentJson>(ANSWER_EVENTS, ...keys);
+        Object.assign(change.row, { approver: findApprover(change.row, event, stored) });
       }
       const data =
         change.kind === 'usage' ? await this.#addToOldTurn(session, change.row) : change.row;

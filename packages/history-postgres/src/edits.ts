@@ -1,14 +1,24 @@
 // Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions
 // `aep_…`.
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
-import { QUIET_MS } from '@aepkit/history/internal';
+import { chooseExpired, LOOSE, type Unit } from '@aepkit/history/internal';
 import { checkLimit } from '@aepkit/utils';
 
 import type { Query } from './database.js';
-import { escaped, sqlInteger } from './sql.js';
+import { escaped } from './sql.js';
 
 /** Maximum number of sessions that one statement deletes. Commits wait while the statement runs. */
 const STEP_SESSIONS = 20;
+
+const UNITS = `
+  SELECT session AS "sessionId", sender, bytes, arrived_at AS "arrivedAt", last_pos AS "lastOffset", pinned FROM sessions WHERE last_pos IS NOT NULL
+  UNION ALL SELECT NULL, sender, sum(octet_length(json)), NULL, max(pos), false FROM events WHERE ${LOOSE} GROUP BY sender`;
+
+/** Deletes some loose Events of the sender $1 up to the offset $2, and returns their number. */
+const DELETE_LOOSE = `
+  WITH gone AS (DELETE FROM events WHERE pos = ANY (ARRAY(SELECT pos FROM events WHERE sender = $1 AND pos <= $2 AND ${LOOSE} LIMIT 2000)) RETURNING pos),
+    unlisted AS (DELETE FROM search WHERE pos IN (SELECT pos FROM gone))
+  UPDATE state SET erased = erased + (SELECT count(*) FROM gone) RETURNING (SELECT count(*) FROM gone) AS count`;
 
 /**
  * Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with
@@ -43,27 +53,28 @@ export async function deleteSessions(
  * Deletes old sessions. `maxBytes` limits the JSON text of the Events, not the size of the
  * database. `offset` is the end of the log.
  */
-export async function prune(
-  query: Query,
-  { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention,
-  offset: number,
-): Promise<Deleted> {
-  // `size` is the space for a session, all newer ones and all pinned ones. `maxBytes` deletes only
-  // sessions without an Event for `QUIET_MS`.
-  const sql = `SELECT session FROM (SELECT session, last_time, pinned, sum(bytes) OVER (ORDER BY pinned DESC, last_time DESC) AS size FROM sessions) AS sized
-    WHERE NOT pinned AND (last_time < $1 OR size > $2 AND last_time < $3) ORDER BY last_time`;
-  const old = await query<{ session: number }>(
-    sql,
-    sqlInteger(before),
-    sqlInteger(checkLimit('maxBytes', maxBytes)),
-    Date.now() - QUIET_MS,
-  );
+export async function prune(query: Query, retention: Retention, offset: number): Promise<Deleted> {
+  checkLimit('maxBytes', retention.maxBytes ?? Infinity);
+  const units = chooseExpired(await query<Unit>(UNITS), retention, Date.now());
+
+  let looseEvents = 0;
+  for (const unit of units.filter(({ sessionId }) => sessionId === null)) {
+    looseEvents += await deleteLooseEvents(query, unit);
+  }
+  const sessionIds = units.flatMap(({ sessionId }) => sessionId ?? []);
   // An Event that arrives meanwhile comes after `offset`, so its session stays.
-  return await deleteSessions(
-    query,
-    old.map(({ session }) => session),
-    Math.min(keepAfter, offset),
-  );
+  const keepAfter = Math.min(retention.keepAfter ?? Infinity, offset);
+  const { sessions, events } = await deleteSessions(query, sessionIds, keepAfter);
+  return { sessions, events: events + looseEvents };
+}
+
+async function deleteLooseEvents(query: Query, { sender, lastOffset }: Unit): Promise<number> {
+  let total = 0;
+  for (;;) {
+    const [step] = await query<{ count: number }>(DELETE_LOOSE, sender, lastOffset);
+    if (step === undefined || step.count === 0) return total;
+    total += step.count;
+  }
 }
 
 /**

@@ -1,23 +1,26 @@
+import { UNKNOWN } from '@aepkit/access/principal';
 import { HistoryError } from '@aepkit/history';
+import { LOOSE } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
-import { SCHEMA } from './schema.js';
+import { COMMIT, MOVE, SCHEMA } from './schema.js';
 
 /**
- * Renames `notes`, `mail` and the member `helper` of calls. An activity contains its open calls.
- * JSON escapes the quotes inside a string, so `replace` finds only the name of a member.
+ * Adds senders and times of arrival. An old session counts as arrived at the time of its last
+ * Event, unless that is in the future. Only the requests in an activity have the member `event`.
  */
-const VERSION_3_TO_4 = `
-  ALTER TABLE notes RENAME TO checkpoints;
-  ALTER TABLE mail RENAME TO messages;
-  UPDATE facts SET data = data - 'helper' || jsonb_build_object('subagent', data -> 'helper') WHERE kind = 'calls';
-  UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
-`;
-
-/** Only the requests in an activity have the member `event`. */
 const VERSION_4_TO_5 = `
-  UPDATE facts SET data = data || '{"call":null}' WHERE kind = 'requests';
+  ALTER TABLE events ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
+  CREATE INDEX loose_events ON events (sender, pos) WHERE ${LOOSE};
+  ALTER TABLE repeats ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}';
+  ALTER TABLE sessions ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
+  CREATE INDEX sessions_by_sender ON sessions (sender);
+  UPDATE sessions SET arrived_at = least(last_time, extract(epoch FROM now()) * 1000) WHERE last_time IS NOT NULL;
+  UPDATE facts SET data = data || '{"call":null,"approver":null}' WHERE kind = 'requests';
   UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
+  DROP FUNCTION aep_commit;
+  ${COMMIT}
+  ${MOVE}
 `;
 
 /** Changes a schema from one version to a later one. */
@@ -36,8 +39,7 @@ export interface Migration {
  * breaking.
  */
 export const MIGRATIONS: readonly Migration[] = [
-  { from: 0, to: 4, sql: SCHEMA, isBreaking: true },
-  { from: 3, to: 4, sql: VERSION_3_TO_4, isBreaking: true },
+  { from: 0, to: 5, sql: SCHEMA, isBreaking: true },
   { from: 4, to: 5, sql: VERSION_4_TO_5, isBreaking: true },
 ];
 

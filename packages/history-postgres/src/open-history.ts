@@ -13,6 +13,7 @@ import { migrate } from './migrations.js';
 import { changes, checkpoint, event, events, gaps, rows, sessions, sizes } from './queries.js';
 import { deletedPosition, replay } from './replay.js';
 import { search } from './search.js';
+import { findSessions, move, senders } from './senders.js';
 import { SharedLog } from './shared-log.js';
 import { SharedRouter } from './shared-router.js';
 import { sqlInteger } from './sql.js';
@@ -46,7 +47,7 @@ export interface PostgresHistory extends History {
    * Returns `commands` for the hub of this process. Commands reach the emitters of all processes. A
    * second call throws TypeError.
    */
-  readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
+  readonly createRouter: (options?: Omit<RouterOptions, 'onChange' | 'findSender'>) => Commands;
 }
 
 /**
@@ -143,7 +144,10 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     buffer,
     offset: () => log.offset,
     revision: () => log.head.revision,
-    append: (batch) => log.append(batch),
+    append: (batch, sender) => log.append(batch, sender),
+    findSessions: (wanted) => findSessions(read, wanted),
+    senders: () => senders(read),
+    move: (wanted) => announced(move(read, wanted)),
     sync: () => log.sync(),
     onCommit: (listener) => listen('commit', listener),
     onChange: (listener) => listen('change', listener),

@@ -14,7 +14,7 @@ import type {
 } from '@aepkit/history';
 import {
   DEFAULT_LIMIT,
-  LogEvent,
+  SentEvent,
   SEQUENCED,
   type SummaryRow,
   toSummary,
@@ -23,6 +23,7 @@ import {
 import { checkLimit } from '@aepkit/utils';
 
 import type { Query } from './database.js';
+import { OF_SENDERS } from './senders.js';
 import {
   conditions,
   digestName,
@@ -43,7 +44,7 @@ const ORDERS = {
 export const IN_FOLDER =
   "EXISTS (SELECT FROM unnest(?::text[]) AS wanted WHERE starts_with(folder || '/', wanted || '/') OR starts_with(folder, wanted || '\\'))";
 
-const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
+const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, sender, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
     greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt"
   FROM sessions LEFT JOIN activities USING (session)`;
@@ -59,6 +60,7 @@ export async function sessions(
   const where = conditions({
     'source = ?': escaped(wanted.source),
     'name_key = ?': digestName(wanted.session),
+    'sender = ANY (?)': wanted.senders,
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.sessionId,
     'first_time >= ?': wanted.since,
@@ -111,6 +113,7 @@ export async function rows<Row>(
   const where = conditions({
     'kind = ?': table,
     'session = ?': wanted.sessionId,
+    [OF_SENDERS]: wanted.senders,
     "(data ->> 'turn')::bigint = ?": wanted.turn,
     "data ->> 'inputDigest' = ?": wanted.inputDigest,
     "data ->> 'outcome' = ANY (?)": wanted.outcomes,
@@ -143,6 +146,7 @@ export async function* events(
   let left = checkLimit('limit', limit, 0);
   const filter = conditions({
     'source_key = ?': digestName(wanted.source),
+    [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
     'type = ANY (?)': wanted.types,
@@ -155,11 +159,14 @@ export async function* events(
       : { epoch: start, seq: start, pos: sqlInteger(after ?? start) };
   while (last !== undefined && left > 0) {
     const sql = limitBytes(selectPage(last, { session, order, filter: filter.sql }));
-    const found: (Cursor & { json: string | null })[] = await query(sql, ...filter.values);
-    for (const { json, pos } of found) {
+    const found: (Cursor & { json: string | null; sender: string })[] = await query(
+      sql,
+      ...filter.values,
+    );
+    for (const { json, pos, sender } of found) {
       if (json === null || left === 0) continue;
       left -= 1;
-      yield new LogEvent(json, pos);
+      yield new SentEvent(json, pos, sender);
     }
     // `limitBytes` can shorten a page, so only an empty page means the end.
     last = found.at(-1);
@@ -185,7 +192,7 @@ function selectPage(
   }: { session: string | undefined; order: keyof typeof ORDERS; filter: string },
 ): string {
   const { sign, sort } = ORDERS[order];
-  const select = `SELECT epoch, seq, pos, CASE WHEN ${filter} THEN json END AS json FROM events`;
+  const select = `SELECT epoch, seq, pos, sender, CASE WHEN ${filter} THEN json END AS json FROM events`;
   if (session === undefined) {
     return `${select} WHERE pos ${sign} ${pos} ORDER BY pos ${sort} LIMIT ${PAGE_EVENTS}`;
   }
@@ -205,11 +212,11 @@ export async function event(
   id: string,
 ): Promise<StoredEvent | undefined> {
   const where = conditions({ 'id_key = ?': digestName(id), 'source_key = ?': digestName(source) });
-  const [row] = await query<{ pos: number; json: string }>(
-    `SELECT pos, json FROM events WHERE ${where.sql} LIMIT 1`,
+  const [row] = await query<{ pos: number; json: string; sender: string }>(
+    `SELECT pos, json, sender FROM events WHERE ${where.sql} LIMIT 1`,
     ...where.values,
   );
-  return row === undefined ? undefined : new LogEvent(row.json, row.pos);
+  return row === undefined ? undefined : new SentEvent(row.json, row.pos, row.sender);
 }
 
 /** Returns the value of a checkpoint. */

@@ -1,4 +1,6 @@
 // The tables and functions of a history. `migrations.ts` changes them.
+import { UNKNOWN } from '@aepkit/access/principal';
+import { LOOSE } from '@aepkit/history/internal';
 
 /**
  * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits`
@@ -9,7 +11,8 @@
  *
  * `events.kind` is 0 for an Event with a position, and NULL for one without a session. Others, such
  * as commands, have 1 and the position of their anchor: the highest Event of the session at their
- * arrival. If there is none, they have 2 and a session without `source`.
+ * arrival. If there is none, they have 2 and a session without `source`. All other rows of one name
+ * in `sessions` have the same `sender`. `arrived_at` is by the clock of the collector.
  *
  * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns,
  * calls, requests and usages of `@aepkit/activity`.
@@ -22,18 +25,22 @@ const TABLES = `
   INSERT INTO commits VALUES (0);
   CREATE TABLE events (
     pos bigint PRIMARY KEY, id_key uuid NOT NULL, source_key uuid NOT NULL, session bigint, epoch bigint NOT NULL, seq bigint NOT NULL,
-    time bigint NOT NULL, kind smallint, admission text NOT NULL, type text NOT NULL, json text NOT NULL
+    time bigint NOT NULL, kind smallint, admission text NOT NULL, type text NOT NULL, json text NOT NULL,
+    sender text NOT NULL DEFAULT '${UNKNOWN}', arrived_at bigint
   ) PARTITION BY RANGE (pos);
+  CREATE INDEX loose_events ON events (sender, pos) WHERE ${LOOSE};
   CREATE INDEX ON events (id_key, source_key);
   CREATE INDEX ON events (session, kind, epoch, seq, pos);
   CREATE TABLE partitions (name text PRIMARY KEY, first bigint NOT NULL, last bigint NOT NULL);
-  CREATE TABLE repeats (pos bigint PRIMARY KEY, name_key uuid, json text NOT NULL);
+  CREATE TABLE repeats (pos bigint PRIMARY KEY, name_key uuid, json text NOT NULL, sender text NOT NULL DEFAULT '${UNKNOWN}');
   CREATE TABLE sessions (
     session bigserial PRIMARY KEY, name_key uuid NOT NULL, name text NOT NULL, source text, agent text NOT NULL,
     first_pos bigint NOT NULL, start_known boolean NOT NULL, events bigint NOT NULL DEFAULT 0, bytes bigint NOT NULL DEFAULT 0,
     first_time bigint, last_time bigint, last_pos bigint, last_type text, ended boolean NOT NULL DEFAULT false,
-    label text, pinned boolean NOT NULL DEFAULT false, seen_at bigint NOT NULL DEFAULT 0
+    label text, pinned boolean NOT NULL DEFAULT false, seen_at bigint NOT NULL DEFAULT 0,
+    sender text NOT NULL DEFAULT '${UNKNOWN}', arrived_at bigint
   );
+  CREATE INDEX sessions_by_sender ON sessions (sender);
   CREATE INDEX ON sessions (name_key);
   CREATE INDEX ON sessions (last_time, session);
   CREATE TABLE deleted (
@@ -73,22 +80,36 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit
  * and of the one before it.
  *
+ * The arrays `written_…` list the sessions that the group adds to, with their senders. If some of
+ * them belong to other senders, nothing is stored, and `taken` has their numbers, from 1.
+ *
  * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the
  * end or until a decision has to read them. `buffer` is the number of Events that a replay returns
- * per session. Each array has one element per Event. `h` is the head, `e` the current Event, and
- * `s` its session. `checked` is the name for which `deleted_at` was read. `stored` counts the new
- * Events of all sessions, so the sum `s.events + stored` may be higher than the number of Events in
- * `s`.
+ * per session. Each other array has one element per Event. `h` is the head, `e` the current Event,
+ * and `s` its session. `checked` is the name for which `deleted_at` was read. `stored` counts the
+ * new Events of all sessions, so the sum `s.events + stored` may be higher than the number of
+ * Events in `s`.
  */
-const COMMIT = `
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const COMMIT: string = `
   CREATE FUNCTION aep_commit(
-    buffer bigint, id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
-    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid
+    buffer bigint, arrival bigint, written_keys uuid[], written_senders text[], written_adopts boolean[],
+    id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
+    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], senders text[],
+    OUT taken bigint[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid
   ) ${FUNCTION} AS $$
   DECLARE h head; e record; s sessions; anchor record; sums record; checked uuid; deleted_at bigint; part text;
-    pending events[]; stored int := 0; total int := cardinality(jsons);
+    adopted bigint[]; number bigint; pending events[]; stored int := 0; total int := cardinality(jsons);
   BEGIN
     SELECT * INTO h FROM head FOR UPDATE;
+    SELECT array_agg(n) FILTER (WHERE first.sender <> '${UNKNOWN}' OR NOT adopts), array_agg(n) INTO taken, adopted
+    FROM unnest(written_keys, written_senders, written_adopts) WITH ORDINALITY AS written (name_key, sender, adopts, n),
+      LATERAL (SELECT sender FROM sessions WHERE name_key = written.name_key AND source IS NOT NULL LIMIT 1) AS first
+    WHERE first.sender <> written.sender;
+    IF taken IS NOT NULL THEN RETURN; END IF;
+    FOREACH number IN ARRAY coalesce(adopted, '{}') LOOP
+      UPDATE sessions SET sender = written_senders[number] WHERE name_key = written_keys[number];
+    END LOOP;
     WHILE h.pos + total > h.room LOOP
       part := 'events_' || h.room + 1;
       -- Unlike PARTITION OF, this does not wait for readers, such as a backup.
@@ -109,7 +130,7 @@ const COMMIT = `
       -- Events of deleted sessions are neither stored nor forwarded.
       CONTINUE WHEN e.time <= deleted_at;
       IF e.is_duplicate THEN
-        INSERT INTO repeats VALUES (e.pos, e.name_key, jsons[e.n]);
+        INSERT INTO repeats VALUES (e.pos, e.name_key, jsons[e.n], senders[e.n]);
         CONTINUE;
       END IF;
       IF e.name IS NOT NULL AND e.seq IS NULL THEN
@@ -127,8 +148,8 @@ const COMMIT = `
           SELECT * INTO s FROM sessions WHERE name_key = e.name_key AND source IS NOT DISTINCT FROM e.source;
         END IF;
         IF s.session IS NULL THEN
-          INSERT INTO sessions (name_key, name, source, agent, first_pos, start_known)
-          VALUES (e.name_key, e.name, e.source, agents[e.n], e.pos, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE)
+          INSERT INTO sessions (name_key, name, source, agent, first_pos, start_known, sender)
+          VALUES (e.name_key, e.name, e.source, agents[e.n], e.pos, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE, senders[e.n])
           RETURNING * INTO s;
         END IF;
         e.session := s.session;
@@ -141,7 +162,7 @@ const COMMIT = `
         IF FOUND THEN admissions[e.n] := 'late'; END IF;
       END IF;
       stored := stored + 1;
-      pending[stored] := ROW(e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, jsons[e.n])::events;
+      pending[stored] := ROW(e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, jsons[e.n], senders[e.n], arrival)::events;
     END LOOP;
     ${INSERT_PENDING}
     FOR sums IN
@@ -150,7 +171,7 @@ const COMMIT = `
         bool_or(type = 'session.ended') AS ends FROM added WHERE kind = 0 GROUP BY session
     LOOP
       UPDATE sessions SET events = events + sums.count, bytes = bytes + sums.size, first_time = least(first_time, sums.min),
-        last_time = greatest(last_time, sums.max), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends
+        last_time = greatest(last_time, sums.max), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends, arrived_at = arrival
       WHERE session = sums.session;
     END LOOP;
     UPDATE head SET pos = pos + total, events = events + stored, room = h.room;
@@ -218,6 +239,26 @@ const DELETE = `
 `;
 
 /**
+ * Gives sessions to another sender. It locks `head`, so that no commit of the old sender runs
+ * meanwhile. Each activity gets its own revision, so that `changes` can continue after any.
+ */
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const MOVE: string = `
+  CREATE FUNCTION aep_move(old_sender text, new_sender text, name_keys uuid[], OUT total int) ${FUNCTION} AS $$
+  DECLARE ids bigint[]; changed bigint;
+  BEGIN
+    PERFORM FROM head FOR UPDATE;
+    ids := ARRAY(SELECT session FROM sessions WHERE sender = old_sender AND source IS NOT NULL AND (name_keys IS NULL OR name_key = ANY (name_keys)));
+    total := cardinality(ids);
+    IF total = 0 THEN RETURN; END IF;
+    UPDATE state SET revision = aep_after(revision) + total RETURNING revision INTO changed;
+    UPDATE sessions SET sender = new_sender WHERE session = ANY (ids);
+    UPDATE activities SET revision = changed - total + n FROM unnest(ids) WITH ORDINALITY AS moved (id, n) WHERE session = id;
+    DELETE FROM checkpoints WHERE starts_with(name, 'received from ') AND split_part(name, ' ', 4) = new_sender;
+  END $$;
+`;
+
+/**
  * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter,
  * and `messages` the messages between processes. These tables are unlogged: a crash or a failover
  * empties them, so no message is read twice. Processes write their claims again.
@@ -229,4 +270,4 @@ const COMMANDS = `
 `;
 
 /** Creates the schema in an empty database. */
-export const SCHEMA: string = TABLES + DELETE + COMMANDS + COMMIT;
+export const SCHEMA: string = TABLES + DELETE + COMMANDS + COMMIT + MOVE;

@@ -4,14 +4,15 @@
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import {
   hasWantedOutcome,
-  LogEvent,
   matchEvent,
   planSearch,
   type SearchPlan,
+  SentEvent,
 } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
 import { IN_FOLDER } from './queries.js';
+import { OF_SENDERS } from './senders.js';
 import { conditions, jsonb, limitBytes } from './sql.js';
 
 /** Maximum number of steps for one page. A step is one query for candidates. */
@@ -51,6 +52,7 @@ interface Candidate {
   readonly session: number | null;
   readonly time: number;
   readonly json: string;
+  readonly sender: string;
 }
 
 /** A query, and its words. */
@@ -93,6 +95,7 @@ function readCandidates(
 ): Promise<Candidate[]> {
   const where = conditions({
     'session = ?': wanted.sessionId,
+    [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
     [OF_FOLDER]: wanted.folders,
@@ -104,7 +107,7 @@ function readCandidates(
     where.values.push(`%${literal}%`);
     where.sql += ` AND text LIKE $${where.values.length}`;
   }
-  const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
+  const sql = `SELECT recency, pos, session, time, json, sender FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
   return query(limitBytes(sql), ...where.values);
 }
 
@@ -115,7 +118,7 @@ async function findHits(
   candidates: readonly Candidate[],
 ): Promise<{ hit: SearchHit; recency: number }[]> {
   const matching = candidates.flatMap((candidate) => {
-    const stored = new LogEvent(candidate.json, candidate.pos);
+    const stored = new SentEvent(candidate.json, candidate.pos, candidate.sender);
     const match = matchEvent(stored.event, wanted, words);
     return match === undefined ? [] : [{ ...candidate, stored, found: match.found }];
   });

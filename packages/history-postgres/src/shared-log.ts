@@ -2,8 +2,14 @@ import { EventEmitter } from 'node:events';
 
 import { epochOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import { HistoryError } from '@aepkit/history';
-import { BatchQueue, LogEvent } from '@aepkit/history/internal';
-import type { Admission, CommittedBatch } from '@aepkit/hub';
+import { BatchQueue, LogEvent, type Waiting } from '@aepkit/history/internal';
+import {
+  type Admission,
+  type CommittedBatch,
+  findWrittenSessions,
+  type Sender,
+  sessionTakenError,
+} from '@aepkit/hub';
 import { coalesced, serial } from '@aepkit/utils';
 
 import type { Query } from './database.js';
@@ -29,7 +35,15 @@ export interface Head {
   readonly derived: number;
 }
 
+/** A session that a batch adds to. */
+interface Written {
+  readonly session: string;
+  readonly batch: Waiting;
+}
+
 interface Commit {
+  /** Numbers of the written sessions that belong to other senders. Then nothing was stored. */
+  readonly taken: readonly number[] | null;
   readonly admissions: readonly Admission[];
   readonly commit_tag: string;
   readonly previous_tag: string;
@@ -44,6 +58,7 @@ type FeedRow = Head & {
   readonly at: number;
   readonly admission: Admission;
   readonly json: string | null;
+  readonly sender: string;
 };
 
 /** An argument of `aep_commit`: a list with one value per Event. */
@@ -75,16 +90,17 @@ const COLUMNS: readonly Column[] = [
  * `aep_commit` in schema.ts stores a group of Events. It returns an admission for each, such as
  * `admitted` or `duplicate`.
  */
-const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
-  FROM aep_commit($1, ${COLUMNS.map(({ type }, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
+const COMMIT = `SELECT to_json(taken) AS taken, to_json(admissions) AS admissions, commit_tag, previous_tag
+  FROM aep_commit($1, $2, $3, $4, $5, ${COLUMNS.map(({ type }, index) => `string_to_array($${index + 6}, chr(30), '')::${type}[]`).join(', ')},
+    string_to_array($${COLUMNS.length + 6}, chr(30)))`;
 
 /** One statement, so that Events and head belong to the same state of the same server. */
 const FEED = `
   SELECT last.pos, tag, revision, CASE WHEN EXISTS (SELECT FROM activities WHERE behind) THEN -1 ELSE derived END AS derived,
-    ARRAY(SELECT tag FROM commits WHERE tag = ANY ($2::uuid[])) @> $2 AS intact, at, admission, json
+    ARRAY(SELECT tag FROM commits WHERE tag = ANY ($2::uuid[])) @> $2 AS intact, at, admission, json, sender
   FROM (SELECT pos, tag FROM commits ORDER BY pos DESC LIMIT 1) AS last CROSS JOIN (SELECT * FROM state LIMIT 1) AS state LEFT JOIN (${limitBytes(`
-    (SELECT pos AS at, admission, json FROM events WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
-    UNION ALL (SELECT pos, 'duplicate', json FROM repeats WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
+    (SELECT pos AS at, admission, json, sender FROM events WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
+    UNION ALL (SELECT pos, 'duplicate', json, sender FROM repeats WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
     ORDER BY at LIMIT ${FEED_EVENTS}`)}) AS feed ON true ORDER BY at`;
 
 /**
@@ -124,11 +140,11 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
    * Resolves when the batch is committed and emitted. After a rejection it may be stored anyway,
    * and sending it again is harmless.
    */
-  append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
+  append(events: readonly WireEvent[], sender?: Sender): Promise<readonly Admission[]> {
     // `#commit` runs only after this function has returned, so it finds the batch that the next
     // line adds.
-    void this.#writes(() => this.#commit());
-    return this.#waiting.add(events);
+    void this.#writes(() => this.#commit(this.#waiting.takeGroup()));
+    return this.#waiting.add(events, sender);
   }
 
   /**
@@ -144,28 +160,49 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     return this.#writes(() => this.#reads(() => undefined));
   }
 
-  async #commit(): Promise<void> {
-    const group = this.#waiting.takeGroup();
+  async #commit(group: readonly Waiting[]): Promise<void> {
     // Each append asks for a commit, but an earlier one may have taken its batch.
     if (group.length === 0) return;
+    const written = group.flatMap((batch) =>
+      findWrittenSessions(batch.events, batch.sender).map((session) => ({ session, batch })),
+    );
+    // `aep_commit` compares senders only with what is stored already.
+    if (hasRivals(written)) {
+      for (const batch of group) await this.#commit([batch]);
+      return;
+    }
+
     const events = group.flatMap((batch) => batch.events);
+    const senders = group.flatMap((batch) => batch.events.map(() => batch.sender.name));
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
 
     let result: Commit | undefined;
     try {
       await this.beforeCommit();
-      [result] = await this.#query<Commit>(COMMIT, this.#buffer, ...encodeColumns(events));
+      [result] = await this.#query<Commit>(
+        COMMIT,
+        this.#buffer,
+        Date.now(),
+        ...encodeWritten(written),
+        ...encodeColumns(events),
+        senders.join('\x1e'),
+      );
     } catch (error) {
       fail(error);
     }
     if (result === undefined) return;
+    if (result.taken !== null) {
+      const taken = result.taken.flatMap((number) => written[number - 1] ?? []);
+      await this.#commit(rejectTaken(group, taken));
+      return;
+    }
 
     this.notify();
     this.counts.commits += 1;
     this.counts.appended += events.length;
     // The next group does not wait for this read.
     this.#reads(async () => {
-      await this.#emitOwn(events, result);
+      await this.#emitOwn({ events, senders }, result);
       const admissions = [...result.admissions];
       for (const batch of group) batch.resolve(admissions.splice(0, batch.events.length));
     }).catch(fail);
@@ -176,14 +213,14 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
    * which duplicates belong to deleted sessions.
    */
   async #emitOwn(
-    events: readonly WireEvent[],
+    { events, senders }: Required<Pick<CommittedBatch, 'events' | 'senders'>>,
     { admissions, commit_tag, previous_tag }: Commit,
   ): Promise<void> {
     const isNext = previous_tag === this.head.tag && this.offset === this.head.pos;
     if (isNext && !admissions.includes('duplicate')) {
       this.offset += events.length;
       this.head = { ...this.head, pos: this.offset, tag: commit_tag };
-      this.emit('commit', { events, admissions, offset: this.offset });
+      this.emit('commit', { events, admissions, senders, offset: this.offset });
     } else {
       await this.#read(commit_tag);
     }
@@ -223,6 +260,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
         this.emit('commit', {
           events,
           admissions: rows.map(({ admission }) => admission),
+          senders: rows.map(({ sender }) => sender),
           offset: this.offset,
         });
       }
@@ -232,6 +270,31 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
       target ??= pos;
     } while (this.offset < target);
   }
+}
+
+/** Returns whether two senders add to the same session. */
+function hasRivals(written: readonly Written[]): boolean {
+  const last = new Map(written.map(({ session, batch }) => [session, batch.sender.name]));
+  return written.some(({ session, batch }) => last.get(session) !== batch.sender.name);
+}
+
+/** Rejects the batches that add to the sessions of other senders. Returns the other batches. */
+function rejectTaken(group: readonly Waiting[], taken: readonly Written[]): Waiting[] {
+  const rejected = Map.groupBy(taken, ({ batch }) => batch);
+  for (const [batch, entries] of rejected) {
+    const sessions = entries.map(({ session }) => session);
+    batch.reject(sessionTakenError(sessions, batch.events));
+  }
+  return group.filter((batch) => !rejected.has(batch));
+}
+
+/** Returns the arguments `written_…` of `aep_commit`. */
+function encodeWritten(written: readonly Written[]): unknown[][] {
+  return [
+    written.map(({ session }) => digestName(session)),
+    written.map(({ batch }) => batch.sender.name),
+    written.map(({ batch }) => batch.sender.mayAdopt),
+  ];
 }
 
 /** Returns a string for each of {@link COLUMNS}. */

@@ -2,6 +2,7 @@
 // the commands for a session. That connection is the target.
 import { randomUUID } from 'node:crypto';
 
+import { senderOf } from '@aepkit/access/principal';
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
@@ -9,6 +10,7 @@ import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/u
 
 import { decodePeer, encodePeer, findReplica, notify, RECENT, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
+import { findSender } from './senders.js';
 import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
@@ -82,8 +84,12 @@ export class SharedRouter implements Commands {
     this.#router.hello({ ...connection, send: () => connection.canSend?.() ?? true });
   }
 
-  seen(connection: PeerConnection, event: WireEvent): void {
-    this.#router.seen(connection, event);
+  seen(connection: PeerConnection, event: WireEvent, sender?: string): void {
+    this.#router.seen(connection, event, sender);
+  }
+
+  unclaim(connection: PeerConnection, session: string): void {
+    this.#router.unclaim(connection, session);
   }
 
   closed(connection: PeerConnection): void {
@@ -92,8 +98,8 @@ export class SharedRouter implements Commands {
     this.#claims.local.delete(this.#claims.idOf(connection));
   }
 
-  roster(): readonly RosterEntry[] {
-    return this.#router.roster();
+  roster(senders?: readonly string[]): readonly RosterEntry[] {
+    return this.#router.roster(senders);
   }
 
   async route(command: WireEvent, from: PeerConnection): Promise<RouteResult> {
@@ -121,11 +127,13 @@ export class SharedRouter implements Commands {
     from: PeerConnection,
     elsewhere: (replica: string) => RouteResult | Promise<RouteResult>,
   ): Promise<RouteResult> {
-    const decision = this.#router.route(command, from);
+    const sessionSender = await findSender(this.#query, command.event.session ?? '');
+    const decision = this.#router.route(command, from, sessionSender);
     if (decision.type === 'refused') return decision;
     const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
     if (target === undefined) return await elsewhere(findReplica(decision.connection));
-    const admissions = await this.#log.append([command]);
+    const sender = { name: senderOf(from.principal), mayAdopt: false, isExempt: () => true };
+    const admissions = await this.#log.append([command], sender);
     // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
     // sender gets no ack.
     ignoreErrors(() => target.send(command));

@@ -67,6 +67,7 @@ function selectSessions({
   until,
   agent,
   folders,
+  senders,
   sessionId,
 }: PeriodQuery): Record<string, unknown> {
   return {
@@ -74,6 +75,7 @@ function selectSessions({
     'first_time < ?': until,
     'agent = ?': escaped(agent),
     'folder = ANY (?)': folders,
+    'sender = ANY (?)': senders,
     'session = ?': sessionId,
   };
 }

@@ -9,7 +9,7 @@ import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { topology } from '../../control/test/topology.js';
-import { at, tested, testStore } from '../../history/test/support.js';
+import { arrive, at, sender, tested, testStore } from '../../history/test/support.js';
 import { checkDurability, type Query } from '../src/database.js';
 import { migrate, MIGRATIONS } from '../src/migrations.js';
 import { historyOn } from '../src/open-history.js';
@@ -26,8 +26,8 @@ const query: Query = async <Row>(sql: string, ...values: readonly unknown[]) => 
 await migrate(query);
 
 const EMPTY = `
-  ${['events', 'repeats', 'sessions', 'deleted', 'activities', 'facts', 'search', 'commits WHERE pos > 0'].map((table) => `DELETE FROM ${table};`).join('')}
-  UPDATE head SET pos = 0, events = 0; UPDATE state SET derived = 0, revision = 0, erased = 0; SELECT setval('sessions_session_seq', 1, false)`;
+  ${['events', 'repeats', 'sessions', 'deleted', 'activities', 'facts', 'search', 'commits'].map((table) => `DELETE FROM ${table};`).join('')}
+  INSERT INTO commits VALUES (0); UPDATE head SET pos = 0, events = 0; UPDATE state SET derived = 0, revision = 0, erased = 0; SELECT setval('sessions_session_seq', 1, false)`;
 let current = '';
 
 tested.isFile = false;
@@ -59,6 +59,8 @@ describe.each([
   'trends',
   'search',
   'deletion',
+  'senders',
+  'retention',
 ])('%s', async (name) => {
   await import(`../../history/test/${name}.test.ts`);
 });
@@ -111,6 +113,14 @@ it('processes that commit at the same time emit the same Events in the same orde
   await settle();
   expect(emitted[0]?.toSorted()).toEqual([0, 1, 2, 9, 9]);
   expect(emitted).toEqual(replicas.map(() => emitted[0]));
+});
+
+it('of two senders that start a session at different processes, one gets it', async () => {
+  const { replicas } = await topology.start({});
+  const results = await Promise.allSettled(
+    replicas.map(async ({ log }, seq) => await log.append([at(seq)], sender(`laptop-${seq}`))),
+  );
+  expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected', 'rejected']);
 });
 
 it('a history warns if the server confirms commits before it has stored them', async () => {
@@ -212,10 +222,8 @@ it('retention drops the partitions that it has emptied', async () => {
   await db.exec(
     'DROP TABLE IF EXISTS events_1; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 2',
   );
-  await store.history.append([
-    ...[0, 1, 2].map((seq) => at(seq, { time: '2020-01-01T00:00:00Z' })),
-    at(0, { session: 'new' }),
-  ]);
+  await arrive(store.history, '2020-01-01', [at(0), at(1), at(2)]);
+  await store.history.append([at(0, { session: 'new' })]);
   await store.history.prune({ before: Date.parse('2021-01-01') });
   expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([
     { tablename: 'events_3' },
@@ -223,29 +231,26 @@ it('retention drops the partitions that it has emptied', async () => {
   await db.exec('DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0');
 });
 
-it('an upgrade of schema version 3 keeps checkpoints, and the subagents of all calls', async () => {
+it('an upgrade of schema version 4 leaves old sessions to the next sender with a key', async () => {
   await using store = await testStore();
-  const start = (seq: number) =>
-    at(seq, { id: `call-${seq}`, type: 'tool.requested', data: { subagent: 'a1' } });
-  await store.history.append([start(0), start(1)]);
-  await store.history.caughtUp();
-  await store.history.setCheckpoint('sent', 2);
+  await store.history.append([
+    at(0),
+    at(0, { session: 'old', time: '2020-01-01T00:00:00Z' }),
+    at(0, { session: 'future', time: '2999-01-01T00:00:00Z' }),
+  ]);
   await store.history.close();
   await db.exec(`
-    ALTER TABLE checkpoints RENAME TO notes;
-    ALTER TABLE messages RENAME TO mail;
-    UPDATE facts SET data = replace(data::text, '"subagent"', '"helper"')::jsonb;
-    UPDATE activities SET json = replace(json, '"subagent"', '"helper"');
-    UPDATE aep_version SET version = 3, oldest = 0`);
+    ALTER TABLE events DROP COLUMN sender, DROP COLUMN arrived_at;
+    ALTER TABLE sessions DROP COLUMN sender, DROP COLUMN arrived_at;
+    ALTER TABLE repeats DROP COLUMN sender;
+    DROP FUNCTION aep_move;
+    UPDATE aep_version SET version = 4, oldest = 0`);
 
   const history = await store.reopen();
-  await history.append([at(2, { type: 'tool.completed', cause: 'call-1' })]);
-  await history.caughtUp();
-  expect(await history.checkpoint('sent')).toBe(2);
-  expect(await history.rows('calls')).toMatchObject([
-    { subagent: 'a1', outcome: 'running' },
-    { subagent: 'a1', outcome: 'completed' },
-  ]);
+  await history.append([at(1)], sender('laptop'));
+  expect(await history.prune({ before: Date.parse('2021-01-01') })).toMatchObject({ sessions: 1 });
+  expect(await history.senders()).toMatchObject([{ sender: 'laptop' }, { sender: 'unknown' }]);
+  expect(await history.prune({ before: Date.now() + 60_000 })).toMatchObject({ sessions: 2 });
 });
 
 it('a database that is too old for an upgrade is rejected', async () => {

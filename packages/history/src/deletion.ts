@@ -5,9 +5,10 @@ import { rmSync, statSync } from 'node:fs';
 import type { Database } from './database.js';
 import { clearDerived } from './derive.js';
 import { HistoryError, toHistoryError } from './errors.js';
-import { hashName, NEWEST, nthHighest } from './positions.js';
+import { hashName, nthHighest } from './positions.js';
 import { listCopies } from './prepare-file.js';
-import { ANCHORED, NO_SOURCE, readState, SEQUENCED } from './schema.js';
+import { chooseExpired, type Retention, sumBytes, type Unit } from './retention.js';
+import { ANCHORED, LOOSE, NO_SOURCE, readState, SEQUENCED } from './schema.js';
 
 /** Events that one step deletes. */
 const STEP_EVENTS = 200;
@@ -20,50 +21,51 @@ export interface Deleted {
   readonly events: number;
 }
 
-/** Sessions to keep, for {@link History.prune}. Pinned sessions stay in any case. */
-export interface Retention {
-  /** Delete sessions whose last Event is before this time, in milliseconds since 1970. */
-  readonly before?: number | undefined;
-  /** Delete the oldest sessions until the history needs at most this much space. */
-  readonly maxBytes?: number | undefined;
-  /**
-   * Keep sessions that have an Event after this offset, for example because it was not sent yet.
-   */
-  readonly keepAfter?: number | undefined;
-}
+/** Units that one step of a retention deletes. Commits wait for a step. */
+export const STEP_UNITS = 20;
 
-/**
- * Sessions that one step of a retention deletes. They are few, so that the history does not shrink
- * far below `maxBytes`.
- */
-const STEP_SESSIONS = 20;
-/** A session is deleted because of `maxBytes` only if it has had no Event for this time. */
-export const QUIET_MS = 3_600_000;
+const UNITS = `
+  SELECT session AS sessionId, sender, bytes, arrived_at AS arrivedAt, last_offset AS lastOffset, pinned FROM sessions WHERE last_offset IS NOT NULL
+  UNION ALL SELECT NULL, sender, sum(octet_length(json)), NULL, max(offset), 0 FROM events WHERE ${LOOSE} GROUP BY sender`;
 
-/**
- * Returns the ids of some sessions that a retention does not keep, the oldest first. Empty: all
- * others stay.
- */
-export function expiredSessions(
-  db: Database,
-  { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention,
-): readonly number[] {
+/** Returns what a retention does not keep. Empty: all stays. */
+export function findExpired(db: Database, retention: Retention, now: number): readonly Unit[] {
   // Space of deleted Events is free for new ones.
-  const bytes =
+  const fileBytes =
     db.value(
       'SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size',
     ) ?? 0;
+  const units = db.all<Unit>(UNITS);
+  // Rows and indexes grow with the JSON text, so the text has to shrink as much as the file.
+  const { maxBytes = Infinity } = retention;
+  const maxText = fileBytes > maxBytes ? (sumBytes(units) * maxBytes) / fileBytes : Infinity;
+  return chooseExpired(units, { ...retention, maxBytes: maxText }, now);
+}
+
+/**
+ * Returns those of some sessions that have no pin, and no Event after an offset. Either can have
+ * come since {@link findExpired} chose them.
+ */
+export function filterUnchanged(
+  db: Database,
+  sessionIds: readonly number[],
+  keepAfter: number,
+): readonly number[] {
   // `last_offset` leaves out Events that other sources sent about the session (`ANCHORED`), such as
-  // commands, so they are checked separately. Each `+` keeps SQLite from searching by offset. The
-  // indexes by time and by session fit better.
-  const sql = `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
-      AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)
-    ORDER BY last_time LIMIT ${STEP_SESSIONS}`;
-  const limits = {
-    before: bytes > maxBytes ? Math.max(before, Date.now() - QUIET_MS) : before,
-    keepAfter,
-  };
-  return db.column(sql, limits);
+  // commands, so they are checked separately. Each `+` keeps SQLite from searching by offset.
+  const sql = `SELECT session FROM sessions WHERE session IN (SELECT value FROM json_each(:ids)) AND pinned = 0 AND +last_offset <= :keepAfter
+    AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)`;
+  return db.column(sql, { ids: JSON.stringify(sessionIds), keepAfter });
+}
+
+/** Deletes some loose Events of a sender up to an offset, and returns their number. */
+export function deleteLooseEvents(db: Database, { sender, lastOffset }: Unit): number {
+  const some = `FROM events WHERE sender = ? AND offset <= ? AND ${LOOSE} ORDER BY offset LIMIT ${STEP_EVENTS}`;
+  return db.transaction('write', () => {
+    // No later Event may get the offset of a deleted one.
+    db.run('UPDATE state SET lastOffset = ?', readState(db).offset);
+    return deleteSome(db, some, sender, lastOffset);
+  });
 }
 
 /**
@@ -139,7 +141,7 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
   // The index keeps the words of deleted Events until its parts are merged. A negative number of
   // pages tells SQLite to start a merge of all parts.
   mergeIndex(db, -MERGE_PAGES);
-  while (mergeIndex(db, MERGE_PAGES)) yield;
+  while (mergeIndex(db)) yield;
   rewriteFile(db, path);
   db.run('UPDATE state SET erase = 0');
 }
@@ -147,16 +149,24 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
 /** Deletes some Events of a session, and returns their number. */
 function deleteEvents(db: Database, session: number): number {
   const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
+  return deleteSome(db, some, session);
+}
+
+/** Deletes the Events that the end of a query selects, and returns their number. */
+function deleteSome(db: Database, some: string, ...values: readonly (string | number)[]): number {
   // `texts` is the index of words. Its row id is `events.recency`, which combines the hour and the
   // offset of an Event.
-  db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, session);
-  const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, session);
+  db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, ...values);
+  const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, ...values);
   db.run('UPDATE state SET deletedEvents = deletedEvents + ?', count);
   return count;
 }
 
-/** Returns whether there was something to merge. */
-function mergeIndex(db: Database, pages: number): boolean {
+/**
+ * Merges some parts of the index of words, which frees the space of deleted Events. Returns whether
+ * there was something to merge.
+ */
+export function mergeIndex(db: Database, pages: number = MERGE_PAGES): boolean {
   const changes = (): number => db.value('SELECT total_changes()') ?? 0;
   const before = changes();
   db.run("INSERT INTO texts (texts, rank) VALUES ('merge', ?)", pages);

@@ -15,8 +15,9 @@ import {
 } from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 
+import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
-import { readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
+import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
 
 /**
  * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
@@ -46,6 +47,10 @@ const START_AGAIN = 1;
 const READING_AGAIN = 2;
 
 const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
+
+/** A command is stored with any source that shares the name of its session. */
+const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id IN (?, ?)
+  AND +session IN (SELECT session FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}) ORDER BY offset`;
 
 /** The part to derive, and the offset up to which it has to be complete. */
 export interface DeriveGoal {
@@ -257,6 +262,11 @@ class Step {
 
   #add(session: number, activity: SessionActivity, event: AepEvent): void {
     for (const change of addEvent(activity, event)) {
+      if (change.kind === 'request' && reportsAnswer(event)) {
+        const { id, cause = id, session: name = '' } = event;
+        const stored = this.#db.all<SentJson>(ANSWER_EVENTS, id, cause, name);
+        Object.assign(change.row, { approver: findApprover(change.row, event, stored) });
+      }
       this.#changes.set(change.row, [session, change]);
     }
   }

@@ -2,9 +2,11 @@
 import type { Position } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 
-import type { Deleted, Retention } from './deletion.js';
+import type { Deleted } from './deletion.js';
 import type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
+import type { Retention } from './retention.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
+import type { Move, SenderSummary } from './senders.js';
 import type {
   Changes,
   RowQuery,
@@ -44,6 +46,8 @@ export interface HistoryReader {
   caughtUp(part?: 'rows' | 'search'): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */
   sessions(query?: SessionQuery): Promise<readonly SessionSummary[]>;
+  /** Returns the senders that have sessions, by name. */
+  senders(): Promise<readonly SenderSummary[]>;
   /** Returns what changed after a {@link revision}. Default limit: 100 sessions. */
   changes(after: number, limit?: number): Promise<Changes>;
   /** Number of the latest change of an activity. It only grows, also after a restart. */
@@ -117,6 +121,11 @@ export interface History extends EventLog, HistoryReader {
    * Events use the space. To remove the text of sessions from the disk as well, use {@link delete}.
    */
   prune(retention: Retention): Promise<Deleted>;
+  /**
+   * Gives sessions to another sender, and returns their number. Their Events keep the sender that
+   * was stored with them. Removes the checkpoints `received from … <to>`.
+   */
+  move(move: Move): Promise<number>;
   /**
    * Changes marks of a session, by its {@link SessionSummary.sessionId}. {@link changes} reports
    * it.

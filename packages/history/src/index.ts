@@ -4,13 +4,15 @@ export { openHistory } from './open-history.js';
 export { readHistory } from './read-history.js';
 export { rescueHistory } from './rescue.js';
 
-export type { Deleted, Retention } from './deletion.js';
+export type { Deleted } from './deletion.js';
 export type { HistoryErrorCode } from './errors.js';
 export type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 export type { History, HistoryReader, HistoryStats } from './history.js';
 export type { HistoryOptions } from './options.js';
 export type { ReadOnlyHistory } from './read-history.js';
 export type { Rescued } from './rescue.js';
+export type { Retention } from './retention.js';
+export type { Move, SenderSummary } from './senders.js';
 export type { SearchHit, SearchPage, SearchQuery } from './search-queries.js';
 export type { Excerpt } from './search-words.js';
 export type {

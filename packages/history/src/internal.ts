@@ -1,9 +1,9 @@
 // Rules that every store shares, for `@aepkit/history-postgres`. This entry may change in any
 // release.
-export { QUIET_MS } from './deletion.js';
+export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export { evictedError } from './errors.js';
-export { LogEvent } from './event-queries.js';
-export { BatchQueue } from './group-commit.js';
+export { LogEvent, SentEvent } from './event-queries.js';
+export { BatchQueue, type Waiting } from './group-commit.js';
 export { REPLAY_LIMITS } from './options.js';
 export {
   endOfUnknown,
@@ -13,7 +13,8 @@ export {
   type ReplayWindow,
   planRuns,
 } from './replay-rules.js';
-export { ANCHORED, SEQUENCED, UNANCHORED } from './schema.js';
+export { chooseExpired, type Unit } from './retention.js';
+export { ANCHORED, LOOSE, SEQUENCED, UNANCHORED } from './schema.js';
 export {
   hasWantedOutcome,
   matchEvent,

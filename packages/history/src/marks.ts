@@ -13,8 +13,11 @@ export function setMarks(
   if (name !== undefined) set('label', name);
   if (pinned !== undefined) set('pinned', Number(pinned));
   if (seenAt !== undefined) set('seen_at', seenAt);
+  reportChange(db, sessionId);
+}
 
-  // `History.changes` finds sessions by the revision of their activity.
+/** Makes `History.changes` report a session. It finds them by the revision of their activity. */
+export function reportChange(db: Database, sessionId: number): void {
   db.run('UPDATE state SET revision = revision + 1');
   db.run(
     'UPDATE activities SET revision = (SELECT revision FROM state) WHERE session = ?',

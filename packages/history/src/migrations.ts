@@ -1,5 +1,7 @@
+import { UNKNOWN } from '@aepkit/access/principal';
+
 import { type Database, PAGE_BYTES } from './database.js';
-import { APPLICATION_ID, TABLES } from './schema.js';
+import { APPLICATION_ID, LOOSE, SEQUENCED, TABLES } from './schema.js';
 
 /**
  * Renames `notes`, `calls.helper`, and `session` in rows. An activity contains its open calls. JSON
@@ -15,8 +17,21 @@ const VERSION_4_TO_5 = `
   UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
 `;
 
-/** Only the requests in an activity have the member `event`. */
+/**
+ * Adds senders and times of arrival. An old session counts as arrived at the time of its last
+ * Event, unless that is in the future. Only the requests in an activity have the member `event`.
+ */
 const VERSION_5_TO_6 = `
+  ALTER TABLE events ADD COLUMN sender TEXT NOT NULL DEFAULT '${UNKNOWN}';
+  ALTER TABLE events ADD COLUMN arrived_at INTEGER;
+  CREATE INDEX loose_events ON events (sender) WHERE ${LOOSE};
+  ALTER TABLE sessions ADD COLUMN sender TEXT NOT NULL DEFAULT '${UNKNOWN}';
+  ALTER TABLE sessions ADD COLUMN arrived_at INTEGER;
+  ALTER TABLE sessions ADD COLUMN bytes INTEGER NOT NULL DEFAULT 0;
+  CREATE INDEX sessions_by_sender ON sessions (sender);
+  UPDATE sessions SET arrived_at = min(last_time, unixepoch() * 1000),
+    bytes = (SELECT ifnull(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED});
+  ALTER TABLE requests ADD COLUMN approver TEXT;
   ALTER TABLE requests ADD COLUMN call INTEGER;
   UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
 `;
@@ -34,7 +49,7 @@ export interface Migration {
  * take the same way.
  */
 export const MIGRATIONS: readonly Migration[] = [
-  { from: 0, to: 5, sql: TABLES },
+  { from: 0, to: 6, sql: TABLES },
   { from: 4, to: 5, sql: VERSION_4_TO_5 },
   { from: 5, to: 6, sql: VERSION_5_TO_6 },
 ];

@@ -15,6 +15,7 @@ import { fileSize, hasContent, readSchemaVersion } from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
+import { senders } from './senders.js';
 import { changes, rows, sessions } from './session-queries.js';
 import { tools, usage, waits } from './trend-queries.js';
 
@@ -79,6 +80,7 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     checkpoint: (name) =>
       reader.ask(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
     sessions: (query) => reader.ask(() => sessions(db, query)),
+    senders: () => reader.ask(() => senders(db)),
     changes: (after, limit) => reader.ask(() => changes(db, after, limit)),
     rows: (table, query) => reader.ask(() => rows(db, table, query)),
     deletedPosition: (session) => reader.ask(() => deletedPosition(db, session)),

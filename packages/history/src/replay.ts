@@ -163,7 +163,8 @@ function readRun(
   { session, kind, ...start }: ReplayRun,
   { runs, upTo }: { readonly runs: number; readonly upTo: LogOffset },
 ): Iterator<SortedRow> {
-  const sql = `SELECT offset, json, epoch, seq, type FROM events
+  // A replay needs no sender, and reading it would cost time.
+  const sql = `SELECT offset, json, '', epoch, seq, type FROM events
     WHERE session = ? AND kind = ? AND (epoch, seq, offset) > (?, ?, ?) AND offset <= ? ORDER BY epoch, seq, offset`;
   return sortedRun(start, runs, ({ epoch, seq, offset }) => {
     if (db.value('SELECT 1 FROM deleted WHERE session = ?', session) !== undefined) {

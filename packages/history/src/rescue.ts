@@ -25,7 +25,7 @@ export interface Rescued {
 const STEP_ROWS = 1000;
 /** The columns of `events` without `recency`, which SQLite computes. */
 const STORED_EVENT_COLUMNS =
-  'offset, source, id, session, kind, late, epoch, seq, type, time, json';
+  'offset, source, id, session, kind, late, epoch, seq, type, time, json, sender, arrived_at';
 /**
  * Places outside `events` that store an offset of the log. No new Event may get an old offset, or a
  * reader would skip it.
@@ -45,18 +45,19 @@ const LAST_OFFSETS = [
  */
 const RESTORE_SESSIONS = `
   INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
-  INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)
-    SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NO_SOURCE}), json ->> '$.agent', min(offset), 0
+  INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known, sender)
+    SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NO_SOURCE}), json ->> '$.agent', min(offset), 0, sender
     FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session`;
 
 /** Computes the summaries of all sessions again. */
 const SUMMARISE_SESSIONS = `
-  UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0;
+  UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0, bytes = 0;
   UPDATE sessions SET events = total, first_time = earliest, last_time = latest, last_offset = newest,
-    last_type = (SELECT type FROM events WHERE offset = newest), ended = ends
+    last_type = (SELECT type FROM events WHERE offset = newest), ended = ends, bytes = size,
+    arrived_at = ifnull(arrived, min(latest, unixepoch() * 1000))
   FROM (
     SELECT session AS session_id, count(*) AS total, min(time) AS earliest, max(time) AS latest, max(offset) AS newest,
-      max(type = 'session.ended') AS ends
+      max(type = 'session.ended') AS ends, sum(octet_length(json)) AS size, max(arrived_at) AS arrived
     FROM events WHERE kind = ${SEQUENCED} GROUP BY session
   ) WHERE session = session_id`;
 

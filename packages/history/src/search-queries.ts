@@ -6,11 +6,12 @@ import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/utils';
 
 import { type Conditions, conditions, type Database } from './database.js';
-import { LogEvent, type StoredEvent } from './event-queries.js';
+import { SentEvent, type StoredEvent } from './event-queries.js';
 import { NEWEST } from './positions.js';
 import type { Read } from './reader.js';
 import { readState } from './schema.js';
 import { type Excerpt, SearchWords } from './search-words.js';
+import { ofSenders } from './senders.js';
 import { IN_FOLDER, type StoredRow } from './session-queries.js';
 
 /** Conditions of {@link History.search}. An Event has to meet all of them. */
@@ -22,6 +23,8 @@ export interface SearchQuery {
   readonly text?: string | undefined;
   /** {@link SessionSummary.sessionId} */
   readonly sessionId?: number | undefined;
+  /** Only sessions that belong to one of these senders. */
+  readonly senders?: readonly string[] | undefined;
   readonly agent?: string | undefined;
   readonly tool?: string | undefined;
   /** Folders. The agent works in one of them, or below it. */
@@ -95,6 +98,7 @@ type Candidate = readonly [
   session: number | null,
   time: number,
   json: string | null,
+  sender: string,
 ];
 
 /** Numbers of JavaScript are bound as REAL, which FTS5 does not compare with. */
@@ -157,7 +161,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
     const end = match === undefined ? floor : findEndOfStep(db, before, floor);
     const lookedBefore = looked;
     let chars = 0;
-    for (const [recency, offset, sessionId, time, json] of db.arrays<Candidate>(
+    for (const [recency, offset, sessionId, time, json, sender] of db.arrays<Candidate>(
       sql,
       ...values,
       before,
@@ -169,7 +173,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
 
       const hit = toHit(
         db,
-        { event: new LogEvent(json, offset), sessionId, time },
+        { event: new SentEvent(json, offset, sender), sessionId, time },
         { query, words },
       );
       if (hit !== undefined) hits.push(hit);
@@ -198,13 +202,14 @@ function selectCandidates(query: SearchQuery, match: string | undefined): Condit
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({
     'session = ?': query.sessionId,
+    [ofSenders('events.session')]: query.senders,
     'time >= ?': query.since,
     'time < ?': query.until,
     [inFolder]: query.folders,
   });
   // In WHERE, conditions that few Events meet could make one statement read the whole log. With
   // `iif`, Events that fail them count for the LIMIT too.
-  const select = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL)`;
+  const select = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL), sender`;
   return match === undefined
     ? { sql: `${select} ${ALL} LIMIT ${STEP_EVENTS}`, values: where.values }
     : { sql: `${select} ${MATCHING} LIMIT ${STEP_EVENTS}`, values: [...where.values, match] };

@@ -1,10 +1,11 @@
 // A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has
 // none and is sorted after one: its anchor.
+import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
 import { hashName, nthHighest, START } from './positions.js';
-import { SEQUENCED } from './schema.js';
+import { NO_SOURCE, SEQUENCED } from './schema.js';
 
 /** Size at which the cache is full, in characters. */
 const CACHE_CHARS = 32 * 1024 ** 2;
@@ -27,16 +28,27 @@ export interface Session {
 /** Sessions of one name, which is the attribute `session` of their Events. */
 interface Named {
   readonly bySource: Map<number, Session>;
+  /** Sender to which they belong. Undefined before the first sequenced Event. */
+  sender: string | undefined;
   /** Events up to this time belong to a deleted session, in milliseconds since 1970. */
   readonly deletedAt: number | undefined;
+}
+
+/** The Event that opens a session. */
+interface FirstEvent {
+  readonly agent: string;
+  readonly sender: string;
+  readonly offset: number;
+  /** Nothing can have come before it (AEP-0003 §5). */
+  readonly isStart: boolean;
 }
 
 /**
  * Adds a session with a new id. The id of a deleted session is not used again, because Events with
  * that id may still wait to be erased.
  */
-const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known)
-  VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
+const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
+  VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?, ?) RETURNING session`;
 
 /**
  * The writer's cache of sources and sessions. Replace it between transactions: if it is full, after
@@ -77,8 +89,8 @@ export class SessionCache {
   }
 
   #load(name: string): Named {
-    const rows = this.#db.all<{ source: number; id: number; events: number }>(
-      'SELECT source, session AS id, events FROM sessions WHERE name = ?',
+    const rows = this.#db.all<{ source: number; id: number; events: number; sender: string }>(
+      'SELECT source, session AS id, events, sender FROM sessions WHERE name = ?',
       name,
     );
     const bySource = new Map<number, Session>();
@@ -91,25 +103,29 @@ export class SessionCache {
       'SELECT max(time) FROM deleted WHERE name = ?',
       hashName(name),
     );
-    const named = { bySource, deletedAt };
+    const sender = rows.find(({ source }) => source !== NO_SOURCE)?.sender;
+    const named = { bySource, sender, deletedAt };
     this.#names.set(name, named);
     this.#chars += name.length + ENTRY_CHARS * (1 + bySource.size);
     return named;
   }
 
-  /**
-   * Adds a session for its first Event. `isStart`: nothing can have come before that Event
-   * (AEP-0003 §5).
-   */
-  open(
-    name: string,
-    source: number,
-    first: { readonly agent: string; readonly offset: number; readonly isStart: boolean },
-  ): Session {
-    const { bySource, deletedAt } = this.named(name);
+  /** Gives a session to a sender, if an older version has stored it without one. */
+  adopt(name: string, sender: string): void {
+    const named = this.named(name);
+    if (named.sender !== UNKNOWN) return;
+    this.#db.run('UPDATE sessions SET sender = ? WHERE name = ?', sender, name);
+    named.sender = sender;
+  }
+
+  /** Adds a session for its first Event. */
+  open(name: string, source: number, { agent, sender, offset, isStart }: FirstEvent): Session {
+    const named = this.named(name);
+    const { bySource, deletedAt } = named;
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
-    const isStartKnown = first.isStart && deletedAt === undefined;
-    const id = this.#db.value(OPEN, name, source, first.agent, first.offset, Number(isStartKnown));
+    const isStartKnown = isStart && deletedAt === undefined;
+    const id = this.#db.value(OPEN, name, source, agent, offset, Number(isStartKnown), sender);
+    if (source !== NO_SOURCE) named.sender = sender;
     const session = { id: Number(id), events: 0, highest: undefined, lateBelow: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;

@@ -4,6 +4,7 @@ import type { LogOffset } from '@aepkit/hub';
 import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
 import { NEWEST } from './positions.js';
 import { readState } from './schema.js';
+import { ofSenders } from './senders.js';
 
 /**
  * Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970.
@@ -16,6 +17,8 @@ export interface SessionSummary {
   readonly session: string;
   /** `agent` of its first Event. */
   readonly agent: string;
+  /** Sender to which the session belongs. See {@link StoredEvent.sender}. */
+  readonly sender: string;
   readonly firstTime: number;
   readonly lastTime: number;
   /** Number of stored Events with a position. */
@@ -68,6 +71,8 @@ export interface Changes {
 export interface SessionQuery {
   readonly source?: string | undefined;
   readonly session?: string | undefined;
+  /** Only sessions that belong to one of these senders. */
+  readonly senders?: readonly string[] | undefined;
   /** Beginning of the name of the session. */
   readonly prefix?: string | undefined;
   /** Folders. The agent works in one of them, or below it. */
@@ -99,7 +104,7 @@ export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
  * In the tables, `session` is the id, and `name` is the `session` of the Events. Names are JSON,
  * because Node 22 ends a string at U+0000.
  */
-const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
+const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label, sender,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
   ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt`;
 
@@ -141,6 +146,7 @@ export function sessions(
     'session = ?': wanted.sessionId,
     'uri = ?': wanted.source,
     'name = ?': wanted.session,
+    [`sender ${IN_LIST}`]: wanted.senders,
     // A range up to the last character of Unicode. Unlike LIKE, it uses the index.
     'name >= ? AND name < ? || char(1114111)': wanted.prefix,
     'first_time >= ?': wanted.since,
@@ -199,6 +205,8 @@ export interface RowQuery<Column = string> {
    * time.
    */
   readonly sessionId?: number | undefined;
+  /** Only sessions that belong to one of these senders. */
+  readonly senders?: readonly string[] | undefined;
   /** Rows of one turn of that session. */
   readonly turn?: number | undefined;
   /** Calls with this input. */
@@ -234,6 +242,7 @@ export function rows<Row>(
   const start = TIME_COLUMNS[table];
   const where = conditions({
     'sessionId = ?': wanted.sessionId,
+    [ofSenders(`${table}.sessionId`)]: wanted.senders,
     'turn = ?': wanted.turn,
     'inputDigest = ?': wanted.inputDigest,
     [`outcome ${IN_LIST}`]: wanted.outcomes,

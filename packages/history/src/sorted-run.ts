@@ -12,13 +12,15 @@ export interface SortedRow extends StoredPosition {
    * pause.
    */
   readonly json: string | null;
+  readonly sender: string;
   readonly type: string;
 }
 
-/** Columns of a {@link SortedRow}. The order of the log needs the first two only. */
+/** Columns of a {@link SortedRow}. The order of the log needs the first three at most. */
 type Columns = readonly [
   offset: number,
   json: string | null,
+  sender?: string,
   epoch?: number,
   seq?: number,
   type?: string,
@@ -43,8 +45,8 @@ export function* sortedRun(
     let chars = 0;
     rows = [];
     isFull = false;
-    for (const [offset, json, epoch = 0, seq = 0, type = ''] of read(last)) {
-      rows.push({ epoch, seq, offset, json, type });
+    for (const [offset, json, sender = '', epoch = 0, seq = 0, type = ''] of read(last)) {
+      rows.push({ epoch, seq, offset, json, sender, type });
       chars += json?.length ?? 0;
       isFull = rows.length * runs >= STEP_ITEMS || chars * runs >= STEP_CHARS;
       if (isFull) break;

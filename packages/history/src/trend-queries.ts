@@ -17,6 +17,8 @@ export interface PeriodQuery {
   readonly agent?: string;
   /** Only sessions that work in exactly one of these folders. */
   readonly folders?: readonly string[] | undefined;
+  /** Only sessions that belong to one of these senders. */
+  readonly senders?: readonly string[] | undefined;
   /** Only this session: {@link SessionSummary.sessionId}. */
   readonly sessionId?: number;
 }
@@ -192,13 +194,14 @@ function addCall(tally: Tally, ms: number | null, failed: 0 | 1): void {
 
 function* readSessions(
   db: Database,
-  { since, until, agent, folders, sessionId }: PeriodQuery,
+  { since, until, agent, folders, senders, sessionId }: PeriodQuery,
 ): Generator<SessionOfPeriod> {
   const where = conditions({
     'last_time >= ?': since,
     'first_time < ?': until,
     'agent = ?': agent,
     [`folder ${IN_LIST}`]: folders,
+    [`sender ${IN_LIST}`]: senders,
     'session = ?': sessionId,
   });
   const sql = `SELECT session AS sessionId, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { Database } from '../src/database.js';
 import { deriveSome } from '../src/derive.js';
-import { toEventRows } from '../src/group-commit.js';
+import { toBatch } from '../src/group-commit.js';
 import type { Changes } from '../src/index.js';
 import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
@@ -80,7 +80,7 @@ if (tested.isFile) {
           using db = new Database(':memory:');
           const writer = writerOn(db);
           for (const [index, event] of arriving.entries()) {
-            writer.commit([toEventRows([event])]);
+            writer.commit([toBatch([event])]);
             // One step, which may stop before the latest Event, or in a session that is read again.
             if (index % period === 0) {
               deriveSome(db, { part: 'rows', upTo: index - (index % 3) }, 0);
@@ -100,11 +100,11 @@ if (tested.isFile) {
     using db = new Database(':memory:');
     const writer = writerOn(db);
     const events = TYPES.map((type, seq) => at(seq, { type, data }));
-    writer.commit([toEventRows(events.slice(0, 2))]);
+    writer.commit([toBatch(events.slice(0, 2))]);
     db.exec(
       "CREATE TRIGGER broken BEFORE INSERT ON calls BEGIN SELECT raise(FAIL, 'no room'); END",
     );
-    expect(writer.commit([toEventRows(events.slice(2))])).toMatchObject({
+    expect(writer.commit([toBatch(events.slice(2))])).toMatchObject({
       batches: [{ code: 'unavailable' }],
       offset: 2,
     });
@@ -113,7 +113,7 @@ if (tested.isFile) {
       expected(events.slice(0, 2)),
     ]);
     db.exec('DROP TRIGGER broken');
-    writer.commit([toEventRows(events.slice(2))]);
+    writer.commit([toBatch(events.slice(2))]);
     expect(tables(db)).toEqual(expected(events));
     expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(
       buildActivity(
@@ -133,16 +133,16 @@ if (tested.isFile) {
       at(seq, { type: 'tool.completed', data }),
     );
     const early = events.slice(0, 50);
-    writer.commit([toEventRows(events.slice(50, -1))]);
-    writer.commit([toEventRows(early.splice(-1))]);
+    writer.commit([toBatch(events.slice(50, -1))]);
+    writer.commit([toBatch(early.splice(-1))]);
     const upTo = writer.offset;
     while (!deriveSome(db, { part: 'rows', upTo: upTo }, 0) && early.length > 0) {
-      writer.commit([toEventRows(early.splice(-1))]);
+      writer.commit([toBatch(early.splice(-1))]);
     }
     expect(early).not.toEqual([]);
-    writer.commit([toEventRows(early)]);
+    writer.commit([toBatch(early)]);
     deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
-    writer.commit([toEventRows(events.slice(-1))]);
+    writer.commit([toBatch(events.slice(-1))]);
     expect(tables(db)).toEqual(expected(events));
   });
 }
@@ -188,9 +188,8 @@ if (tested.isFile) {
           const writer = writerOn(db);
           for (const [seq, [type, [plain, nested]]] of steps.entries()) {
             expect(
-              writer.commit([
-                toEventRows([at(seq, { type, run: 'r', data: { ...plain, ...nested } })]),
-              ]).batches,
+              writer.commit([toBatch([at(seq, { type, run: 'r', data: { ...plain, ...nested } })])])
+                .batches,
             ).toEqual([['admitted']]);
           }
         },

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { withDatabase } from '../src/database.js';
 import { finishDeletion, startDeletion } from '../src/deletion.js';
 import type { History } from '../src/index.js';
-import { at, command, from, position, replay, tested, testStore } from './support.js';
+import { arrive, at, command, from, position, replay, tested, testStore } from './support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -118,11 +118,10 @@ it('prune deletes the oldest sessions by age and by size, and keeps pinned ones'
   await using store = await testStore();
   const { history } = store;
   for (const [index, name] of ['a', 'b', 'c', 'd'].entries()) {
-    await history.append([
+    await arrive(history, `2026-01-0${index + 1}T00:00:00Z`, [
       at(0, {
         session: name,
         type: 'run.started',
-        time: `2026-01-0${index + 1}T00:00:00Z`,
         data: { prompt: 'x'.repeat(200_000) },
       }),
     ]);
@@ -174,7 +173,7 @@ it('a session that continued before prune deleted it keeps the Events that arriv
     at(1, { time: '2021-01-01T00:00:00Z' }),
   ];
   await store.history.append([old]);
-  await store.history.prune({ before: Date.parse('2020-06-01') });
+  await store.history.prune({ before: Infinity });
   expect(await store.history.append([old, waited])).toEqual(['duplicate', 'admitted']);
 });
 
@@ -182,7 +181,9 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
   await using store = await testStore();
   const { history } = store;
   const recent = (seq: number) => at(seq, { time: '2026-06-01T00:00:00Z' });
+  vi.setSystemTime('2026-01-01');
   for (let index = 0; index < 30; index += 1) await fill(history, `old-${index}`, 'x', 20);
+  vi.useRealTimers();
   await history.append(Array.from({ length: 600 }, (_, seq) => recent(seq)));
   const replayed: unknown[] = [];
   let next = 600;

@@ -9,7 +9,7 @@ import { expect, it, vi } from 'vitest';
 import { Database } from '../src/database.js';
 import { type History, openHistory } from '../src/index.js';
 import { prepareFile } from '../src/prepare-file.js';
-import { at } from './support.js';
+import { at, sender } from './support.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -65,6 +65,21 @@ it('a call of a subagent that was open before an upgrade can end after it', asyn
     { callId: 'c1', subagent: 'a1' },
     { callId: 'c2', subagent: 'a1' },
   ]);
+  await history.close();
+});
+
+it('a session from before an upgrade belongs to the next sender that may adopt it', async () => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  createStore4(path);
+  const history = await openHistory({ path });
+  const taken = { code: 'session-taken' };
+  const keyless = sender('anonymous', { mayAdopt: false });
+  await expect(history.append([at(6)], keyless)).rejects.toMatchObject(taken);
+  await history.append([at(6)], sender('laptop-a'));
+  await expect(history.append([at(7)], sender('laptop-b'))).rejects.toMatchObject(taken);
+  expect(await history.senders()).toMatchObject([{ sender: 'laptop-a' }, { sender: 'unknown' }]);
+  expect(await history.prune({ maxBytes: 1 })).toMatchObject({ sessions: 2 });
   await history.close();
 });
 

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { startDeletion } from '../src/deletion.js';
 import { deriveSome } from '../src/derive.js';
-import { toEventRows } from '../src/group-commit.js';
+import { toBatch } from '../src/group-commit.js';
 import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
 import { createQueries } from '../src/read-history.js';
@@ -30,7 +30,7 @@ it('no query scans all Events or sessions to find a few', async () => {
   migrate(db, 0);
   const writer = new Writer(db, resolveOptions({ path: 'unused', buffer: 1 }));
   writer.commit([
-    toEventRows([
+    toBatch([
       at(2),
       at(3),
       at(1, { type: 'run.started', data: { prompt: 'word' } }),

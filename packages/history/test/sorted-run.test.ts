@@ -11,11 +11,11 @@ function runOf(
   onRead?: () => void,
 ): Generator<SortedRow> {
   return sortedRun(START, runs, function* (after) {
-    for (const { epoch, seq, offset, json, type } of rows
+    for (const { epoch, seq, offset, json, sender, type } of rows
       .filter((row) => compareStored(row, after) > 0)
       .sort(compareStored)) {
       onRead?.();
-      yield [offset, json, epoch, seq, type];
+      yield [offset, json, sender, epoch, seq, type];
     }
   });
 }
@@ -33,6 +33,7 @@ it('a merge puts sorted runs into one order, however far they read ahead', () =>
             ...each,
             offset: (offset += 1),
             json: '{}',
+            sender: 'owner',
             type: 'run.started',
           })),
         );
@@ -52,6 +53,7 @@ it('a run reads a bounded number of characters ahead, and at least one row', () 
     seq,
     offset: seq,
     json: 'x'.repeat(200_000),
+    sender: 'owner',
     type: 'run.started',
   }));
   for (const [runs, expected] of [

@@ -1,6 +1,7 @@
 import { type Position, type WireEvent, wireEvent } from '@aepkit/envelope';
-import type { EventLog, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import type { EventLog, Replayed, ReplayFrom, ReplayHint, Sender } from '@aepkit/hub';
 import { buildEvent, buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
+import { vi } from 'vitest';
 
 import {
   type EventQuery,
@@ -65,6 +66,22 @@ export function command(session = 's1', overrides: EventOverrides = {}): WireEve
     data: undefined,
     ...overrides,
   });
+}
+
+/** A sender with a token, which may send commands and `attention.routed` about any session. */
+export function sender(name: string, overrides: Partial<Sender> = {}): Sender {
+  return { name, mayAdopt: true, isExempt: () => true, ...overrides };
+}
+
+/** Appends Events while the clock shows another time. */
+export async function arrive(
+  history: History,
+  time: string,
+  events: readonly WireEvent[],
+  by?: Sender,
+): Promise<void> {
+  vi.setSystemTime(time);
+  await history.append(events, by).finally(() => vi.useRealTimers());
 }
 
 export function position(seq: number, epoch = 0, session = 's1'): Position {

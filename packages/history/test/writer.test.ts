@@ -5,7 +5,7 @@ import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import { openWriter } from '../src/database.js';
-import { toEventRows } from '../src/group-commit.js';
+import { toBatch } from '../src/group-commit.js';
 import { resolveOptions } from '../src/options.js';
 import { prepareFile } from '../src/prepare-file.js';
 import { Writer } from '../src/writer.js';
@@ -27,7 +27,7 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
   return {
     writer,
     commit(...group) {
-      const { batches } = writer.commit(group.map(toEventRows));
+      const { batches } = writer.commit(group.map((events) => toBatch(events)));
       return {
         admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)),
         failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])),

@@ -170,16 +170,19 @@ export interface Commands {
   hello(connection: PeerConnection): void;
   /**
    * Called for each numbered Event of an emitter connection. The first one of a session claims the
-   * session.
+   * session for its `sender`. Default: the sender of the connection.
    */
-  seen(connection: PeerConnection, event: WireEvent): void;
+  seen(connection: PeerConnection, event: WireEvent, sender?: string): void;
+  /** Called if the log has rejected an Event after `seen`, because its session is taken. */
+  unclaim?(connection: PeerConnection, session: string): void;
   /** Called when a peer has disconnected. */
   closed(connection: PeerConnection): void;
   /**
    * Returns a promise if several processes share the log. The hub then does not append the command.
    */
   route(command: WireEvent, from: PeerConnection): Handed | Refused | Promise<Routed | Refused>;
-  roster(): readonly RosterEntry[];
+  /** Returns the claims. With `senders`, only those of these senders. */
+  roster(senders?: readonly string[]): readonly RosterEntry[];
 }
 
 /** Highest capture level that a subscription receives. `undefined`: Events are sent as stored. */

@@ -16,6 +16,8 @@ const STATUS = {
    * WebSocket, or was not passed on: see `refusal` (AEP-0004 §4.1).
    */
   'command-refused': 403,
+  /** An Event is for a session that belongs to another sender. See `Sender`. */
+  'session-taken': 409,
   /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
   /** A limit of the endpoint was reached. The detail names it (AEP-0003 §6.5). */
@@ -41,6 +43,8 @@ export type HubErrorCode = keyof typeof STATUS;
 export interface HubErrorContext {
   /** Zero-based index of the Event in its batch. */
   readonly index?: number;
+  /** For `session-taken`: all sessions of the batch that belong to other senders. */
+  readonly sessions?: readonly string[];
   /** Why a command was not passed on to an agent. */
   readonly refusal?: Refused;
   /** The original error. */
@@ -54,11 +58,13 @@ export interface HubErrorContext {
 export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
   /** HTTP status to respond with. After a 503 the client may try again. */
-  readonly status: 400 | 403 | 503;
+  readonly status: 400 | 403 | 409 | 503;
   /** Explanation for people. Names the member or the limit, and contains no content of Events. */
   readonly detail: string;
   /** Zero-based index of the invalid Event in its batch. */
   readonly index: number | undefined;
+  /** For `session-taken`: all sessions of the batch that belong to other senders. */
+  readonly sessions: readonly string[];
   /** Why a command was not passed on to an agent. */
   readonly refusal: Refused | undefined;
 
@@ -67,6 +73,7 @@ export class HubError extends CodedError<HubErrorCode> {
     this.status = STATUS[code];
     this.detail = detail;
     this.index = context.index;
+    this.sessions = context.sessions ?? [];
     this.refusal = context.refusal;
   }
 

@@ -8,6 +8,8 @@ import type {
 } from '@aepkit/replay-buffer';
 import { addListener } from '@aepkit/utils';
 
+import type { Sender } from './sender.js';
+
 // All logs share these types with the replay buffer.
 export type { Admission, Replayed, ReplayFrom, ReplayHint };
 
@@ -26,6 +28,8 @@ export interface CommittedBatch {
   readonly events: readonly WireEvent[];
   /** The result of storing each Event, such as `admitted` or `duplicate`, in the same order. */
   readonly admissions: readonly Admission[];
+  /** Name of the sender of each Event, in the same order. Missing if the log stores none. */
+  readonly senders?: readonly string[];
   /** The offset after this batch. A replay up to it includes the batch. */
   readonly offset: LogOffset;
 }
@@ -48,8 +52,22 @@ export interface EventLog {
   /**
    * Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same
    * order.
+   *
+   * A log that stores senders rejects with `sessionTakenError` if the batch adds to a session of
+   * another sender, even with a duplicate. `memoryLog` stores none. Default sender: the owner.
    */
-  append(batch: readonly WireEvent[]): Promise<readonly Admission[]>;
+  append(batch: readonly WireEvent[], sender?: Sender): Promise<readonly Admission[]>;
+  /**
+   * Returns the sender to which a session belongs, or undefined if it has none. Optional for a log
+   * that stores no senders, and for a shared log, whose router asks the database.
+   */
+  findSender?(session: string): string | undefined;
+  /**
+   * Returns the sessions that belong to some senders. A log that has this method must replay only
+   * the sessions that a {@link ReplayHint} names. Without it, a token that is limited to its own
+   * sessions cannot subscribe.
+   */
+  findSessions?(senders: readonly string[]): Promise<readonly string[]>;
   /** Registers the listener that starts fan-out. Returns a function that removes it. */
   onCommit(listener: (batch: CommittedBatch) => void): () => void;
   /**

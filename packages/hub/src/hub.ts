@@ -27,6 +27,7 @@ import {
   notifyCommands,
   resolveOptions,
 } from './hub-state.js';
+import { type Sender, toSender } from './sender.js';
 
 /**
  * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that
@@ -66,23 +67,23 @@ export class Hub {
    *
    * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`,
    *   `invalid-event`, `overloaded` or `closing`. `index` names the invalid Event. The promise
-   *   rejects with `unavailable` if the log could not store the batch, and with `command-refused`
-   *   if `commands` rejects a command later. No Event of the batch is sent to consumers, unless a
-   *   shared log has stored the batch but its confirmation was lost.
+   *   rejects with `unavailable` if the log could not store the batch, with `session-taken` if it
+   *   adds to the session of another sender, and with `command-refused` if `commands` rejects a
+   *   command later. No Event of the batch is sent to consumers, unless a shared log has stored the
+   *   batch but its confirmation was lost.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
     try {
       const bytes = checkBatch(this.#state, events, from);
       const peer = from.via === 'connection' ? from.connection : undefined;
-      const routing = peer === undefined ? undefined : this.#claimAndRoute(events, peer);
+      const sender = toSender(from);
+      const routing = peer === undefined ? undefined : this.#claimAndRoute(events, peer, sender);
       // `from.accepted` would let the sender pass its next batch. That batch could overtake the
       // command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, bytes);
 
-      const append = async (): Promise<IngestReceipt> => ({
-        admissions: await this.#state.options.log.append(events),
-      });
+      const append = (): Promise<IngestReceipt> => this.#append(events, sender, peer);
       const receipt =
         events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
       from.accepted?.();
@@ -196,10 +197,11 @@ export class Hub {
   #claimAndRoute(
     events: readonly WireEvent[],
     peer: PeerConnection,
+    sender: Sender,
   ): Promise<Routed | Refused> | undefined {
     for (const wire of events) {
       if (peer.role !== 'consumer' && Object.hasOwn(wire.event, 'seq')) {
-        notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire));
+        notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire, sender.name));
       }
     }
 
@@ -209,6 +211,22 @@ export class Hub {
     if (result instanceof Promise) return result;
     if (result?.type === 'refused') throw rejectedCommand(result.code, result.detail);
     return undefined;
+  }
+
+  /** Appends a batch. If its sessions are taken, the claims that it has made end. */
+  async #append(
+    events: readonly WireEvent[],
+    sender: Sender,
+    peer: PeerConnection | undefined,
+  ): Promise<IngestReceipt> {
+    try {
+      return { admissions: await this.#state.options.log.append(events, sender) };
+    } catch (error) {
+      for (const session of error instanceof HubError ? error.sessions : []) {
+        notifyCommands(this.#state, peer, (commands, each) => commands.unclaim?.(each, session));
+      }
+      throw error;
+    }
   }
 
   /** Waits for a router that stores the command itself. */
@@ -227,6 +245,7 @@ export class Hub {
       return await commit();
     } catch (error) {
       counters.rejected++;
+      if (error instanceof HubError && error.code === 'session-taken') throw error;
       throw new HubError('unavailable', 'the log could not store the batch. Send it again', {
         cause: error,
       });

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
-import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
 import { type LiveSubscription, lower, type QueuedBatch, widest } from './fanout.js';
 import type { ResolvedOptions } from './hub-state.js';
 
@@ -175,7 +175,12 @@ export async function* readReplay(
   });
 
   let scannedChars = 0;
-  for await (const chunk of options.log.replay(from, upTo, toReplayHint(wanted))) {
+  const senders = wanted[0]?.senders;
+  const hint =
+    senders === undefined
+      ? toReplayHint(wanted)
+      : await limitToSenders(options.log, toReplayHint(wanted), senders);
+  for await (const chunk of options.log.replay(from, upTo, hint)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
         // A gap marker (`exhausted`) has to come after the Events of the previous session and
@@ -206,4 +211,14 @@ export async function* readReplay(
 function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
   if (subscriptions.some(({ filter }) => filter.sessions === undefined)) return {};
   return { sessions: new Set(subscriptions.flatMap(({ filter }) => [...(filter.sessions ?? [])])) };
+}
+
+/** Leaves only the sessions of some senders in a hint. */
+async function limitToSenders(
+  log: EventLog,
+  { sessions }: ReplayHint,
+  senders: readonly string[],
+): Promise<ReplayHint> {
+  const own = (await log.findSessions?.(senders)) ?? [];
+  return { sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
 }

@@ -10,7 +10,10 @@ import { CEILINGS, type LiveSubscription } from './fanout.js';
 import type { ResolvedOptions } from './hub-state.js';
 
 /** A valid subscription request. */
-interface CheckedRequest extends Pick<LiveSubscription, 'id' | 'filter' | 'rank' | 'live'> {
+interface CheckedRequest extends Pick<
+  LiveSubscription,
+  'id' | 'filter' | 'senders' | 'rank' | 'live'
+> {
   /** `undefined`: no replay. */
   readonly from: ReplayFrom | undefined;
 }
@@ -36,6 +39,13 @@ export function checkRequest(
   const id = checkId(request.id);
   const wanted = request.filter === undefined ? MATCH_ALL : checkFilter(request.filter);
   const filter = restrict(wanted, principal.only);
+  const senders = principal.only?.sender;
+  if (senders !== undefined && options.log.findSessions === undefined) {
+    throw new HubError(
+      'unauthorized',
+      'the token is limited to its own sessions, but this endpoint stores no senders. Use a collector, or another token',
+    );
+  }
 
   // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's
   // and the token's counts.
@@ -52,7 +62,7 @@ export function checkRequest(
     );
   }
   const from = withinFilter(checkFrom(request.from, options), filter);
-  return { id, filter, rank, from, live: request.live !== false };
+  return { id, filter, senders, rank, from, live: request.live !== false };
 }
 
 function checkId(id: unknown): string {

@@ -42,6 +42,7 @@ export const FIRST_DECISION = Type.Object({
   outcome: REQUEST.properties.outcome,
   decision: CONTENT,
   by: nullable(METADATA),
+  approver: nullable(METADATA),
   via: nullable(METADATA),
   at: NUMBER_OR_NULL,
 });

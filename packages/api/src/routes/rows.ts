@@ -98,12 +98,15 @@ export const REQUEST = Type.Object(
     decision: CONTENT,
     decidedBy: nullable(METADATA),
     decidedVia: nullable(METADATA),
+    approver: nullable(METADATA),
   },
   { title: 'Request' },
 );
 /**
  * A question of an agent, with the beginning of its text. A decision is `sent` until the agent
  * confirms it, and then `answered`. After 30 seconds without that, it is `unconfirmed`.
+ * `approver` is its sender, as the collector has checked it. `decidedBy` is only the name that the
+ * Event gives.
  */
 export type Request = Data<typeof REQUEST>;
 

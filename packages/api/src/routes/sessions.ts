@@ -30,6 +30,7 @@ export const SESSION = Type.Object(
     source: METADATA,
     session: METADATA,
     agent: METADATA,
+    sender: METADATA,
     name: SESSION_NAME,
     folder: CONTENT,
     branch: CONTENT,
@@ -58,6 +59,7 @@ export const SESSION = Type.Object(
 /**
  * A session.
  * - `sessionId` is its number in this collector. `source` and `session` are those of its Events.
+ * - It belongs to its `sender`: `owner`, the name of a token, `anonymous` or `unknown`.
  * - Up to `seenAt`, a person has seen what the agent did.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.
  * - `usualMs` is how long the last call with the same input took.
@@ -130,7 +132,8 @@ export const SESSION_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/events/{id}', {
-    summary: 'one Event with its whole text: input, output, question',
+    summary:
+      'one Event with its whole text: input, output, question. The header `aep-sender` says who sent it',
     scope: 'observe',
     parameters: { sessionId: SESSION_ID, id: string('`id` of the Event') },
     response: STORED_EVENT,

@@ -3,6 +3,7 @@
 import {
   type Access,
   isLoopbackHost,
+  OWNER,
   type Principal,
   proofNeeded,
   type Scope,
@@ -198,12 +199,12 @@ function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Princip
   const name = `${BROWSER}${id}`;
   if (token !== null) {
     const rights = access.findPrincipal(token);
-    return rights && { ...rights, name };
+    return rights && { ...rights, name, sender: rights.name };
   }
 
   // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope
   // `owner` depends on the origin at which the browser key was made.
   const scopes = new Set<Scope>(SCOPES);
   if (isLoopbackHost(new URL(origin).hostname)) scopes.add('owner');
-  return { name, scopes, authenticated: true };
+  return { name, sender: OWNER, scopes, authenticated: true };
 }

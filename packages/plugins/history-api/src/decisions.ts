@@ -96,6 +96,7 @@ async function findFirstDecision(
     outcome: row.outcome,
     decision: row.answer,
     by: row.answeredBy,
+    approver: row.approver,
     via: row.answeredVia,
     at: row.settledAt,
   });

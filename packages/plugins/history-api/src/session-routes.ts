@@ -49,7 +49,8 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const event = await findEvent(history, sessionId, id);
     if (event === undefined) throw unknownEvent();
     // The stored JSON text keeps numbers that parsing would round.
-    return new Response(viewEvent(event, caller).json, { headers: EVENT_HEADERS });
+    const headers = { ...EVENT_HEADERS, 'aep-sender': event.sender };
+    return new Response(viewEvent(event, caller).json, { headers });
   });
 }
 

@@ -68,6 +68,7 @@ export function viewSession(
     : { ...activity, label: null, folder: null };
   return {
     sessionId: summary.sessionId,
+    sender: summary.sender,
     pinned: marks.pinned,
     seenAt: marks.seenAt,
     ...toOverview(named, now, marks.seenAt),

@@ -28,15 +28,12 @@ const MAX_REMEMBERED_ACKS = 10_000;
  */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 
-/** Events of the collector itself. */
-const ADAPTER = {
-  principal: {
-    name: 'adapter',
-    scopes: new Set(['emit', 'observe'] as const),
-    authenticated: true,
-  },
-  via: 'adapter',
-} as const;
+/** The collector itself, as the target of commands. */
+const ADAPTER: Principal = {
+  name: 'adapter',
+  scopes: new Set(['emit', 'observe']),
+  authenticated: true,
+};
 
 /** Parts of {@link Approvals}. */
 export interface ApprovalsParts {
@@ -147,11 +144,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     const isOpen = (adapter: HookAdapter): boolean =>
       adapter.requests(session).some((request) => request.id === id);
     hookIngest
-      .add(
-        { agent, session },
-        (adapter) => (isOpen(adapter) ? closeRequest(adapter, request) : []),
-        ADAPTER,
-      )
+      .add({ agent, session }, (adapter) => (isOpen(adapter) ? closeRequest(adapter, request) : []))
       .catch((error: unknown) => {
         log.error(
           { agent, err: error },
@@ -193,7 +186,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     try {
       // `add` calls `createEvents` after earlier calls of the session, and resolves when its Events
       // are stored.
-      await hookIngest.add({ agent, session }, createEvents, ADAPTER);
+      await hookIngest.add({ agent, session }, createEvents);
       if (verdict?.type === 'accepted') {
         end(verdict.pending, { outcome: 'answered', decision: verdict.decision });
       }
@@ -226,16 +219,18 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   };
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
-  const sink = callbackSink(({ subject = '' }) => {
+  const sink = callbackSink(({ subject = '', session }) => {
     const pending = open.get(subject);
-    if (pending !== undefined && !pending.isDecided) end(pending, { outcome: 'released' });
+    // Any sender can name the request in a session of its own.
+    if (pending === undefined || pending.request.session !== session) return;
+    if (!pending.isDecided) end(pending, { outcome: 'released' });
   });
 
   const peers = new Map<string, PeerConnection>();
   for (const agent of times.keys()) {
     const peer: PeerConnection = {
       id: `adapter-${agent}`,
-      principal: ADAPTER.principal,
+      principal: ADAPTER,
       role: 'both',
       agent,
       instance,

@@ -15,7 +15,12 @@ export interface HookProofs {
    * Returns the response to the challenge of a hook command. Undefined if the challenge proves no
    * secret, or if the port in `host` is not one of this collector.
    */
-  respond(challenge: string, host: string): string | undefined;
+  respond(challenge: string, host: string, connection?: object): string | undefined;
+  /**
+   * Returns whether a challenge on this connection has proved the hook key. Only the owner can read
+   * that key, and hook commands send their call on the connection of their challenge.
+   */
+  isOwner(connection: object): boolean;
   /**
    * Writes the hook key where the hook commands of this user look for it. Rejects if the file
    * cannot be written.
@@ -38,10 +43,11 @@ export function createHookProofs(
 ): HookProofs {
   const hookKey = createOwnerToken();
   const ports = new Set(publicUrls.map((url) => new URL(url).port));
+  const ofOwner = new WeakSet<object>();
   let writtenFile: string | undefined;
 
   return {
-    respond(challenge, host) {
+    respond(challenge, host, connection) {
       const nonce = /^([0-9A-Z]{26}) /.exec(challenge)?.[1];
       const port = URL.parse(`http://${host}`)?.port;
       if (nonce === undefined || port === undefined || !ports.has(port)) return undefined;
@@ -49,8 +55,12 @@ export function createHookProofs(
       const proofs = [hookKey, ...tokenHashes()].map((secret) =>
         createHookProof({ secret, host, nonce }),
       );
-      return proofs.find((proof) => isSameProof(proof.challenge, challenge))?.response;
+      const index = proofs.findIndex((proof) => isSameProof(proof.challenge, challenge));
+      if (index === 0 && connection !== undefined) ofOwner.add(connection);
+      return proofs[index]?.response;
     },
+
+    isOwner: (connection) => ofOwner.has(connection),
 
     async writeHookKey(address) {
       // Hook commands connect to exactly this address: another user may listen on the same port of

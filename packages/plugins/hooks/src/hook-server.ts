@@ -1,7 +1,9 @@
 // Connects the parts that turn hook calls into Events, and knows the order of their start and end.
+import type { IncomingMessage } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
+import { OWNER } from '@aepkit/access';
 import type { AdapterDefinition, AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import { countLostCalls } from '@aepkit/agents/hooks';
 import type { HookState } from '@aepkit/api';
@@ -112,7 +114,7 @@ export class HookServer {
       log,
     });
     this.#proofs = createHookProofs(() => access.tokenHashes(), values['public-url']);
-    this.take = hookRoute({
+    const take = hookRoute({
       limits,
       settings: () => this.values,
       adapters,
@@ -123,6 +125,11 @@ export class HookServer {
       liveTokens: this.#liveTokens,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
+    // The owner's calls come by socket, port and spool in turn, and must have one sender.
+    this.take = (c, caller) => {
+      const isOwner = this.#proofs.isOwner(findConnection(c));
+      return take(c, isOwner ? { ...caller, sender: OWNER, authenticated: true } : caller);
+    };
   }
 
   /**
@@ -133,6 +140,7 @@ export class HookServer {
     const proof = this.#proofs.respond(
       c.req.header(PROOF_HEADER) ?? '',
       c.req.header('host') ?? '',
+      findConnection(c),
     );
     if (proof === undefined) {
       const advice = `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`;
@@ -256,6 +264,10 @@ export class HookServer {
     this.#countLost(1, `a call of ${agent} was unreadable`);
     this.#parts.host.log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
   }
+}
+
+function findConnection(c: Context): object {
+  return (c.env as { readonly incoming: IncomingMessage }).incoming.socket;
 }
 
 function loadAdapterOptions(values: HookValues): AdapterOptions {

@@ -1,8 +1,15 @@
+import { OWNER, senderOf, UNKNOWN } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/adapter-kit';
 import { isProbe } from '@aepkit/agents/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
+import {
+  type Hub,
+  HubError,
+  type Ingress,
+  type PeerConnection,
+  sessionTakenError,
+} from '@aepkit/hub';
 import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
 
 /**
@@ -46,7 +53,7 @@ export type HookIngest = ReturnType<typeof createHookIngest>;
 export interface HookIngestParts {
   /** By name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
-  readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition'>;
+  readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
   /** Called for each call that was stored. */
   readonly onStored?: (record: HookRecord) => void;
@@ -95,6 +102,24 @@ export function createHookIngest({
     });
     queues.set(session, result);
     return result;
+  };
+
+  /**
+   * The hub rejects the Events of another sender. But by then the adapter would have changed the
+   * state of the session, and a call without Events would not reach the hub at all.
+   */
+  const findTakenError = (session: string, { principal }: Ingress): HubError | undefined => {
+    const sender = history.findSender?.(session) ?? UNKNOWN;
+    const isTaken = sender !== UNKNOWN && sender !== senderOf(principal);
+    return isTaken ? sessionTakenError([session]) : undefined;
+  };
+
+  /** Returns the sender of Events that the collector adds on behalf of a session. */
+  const onBehalfOf = (session: string): Ingress => {
+    const stored = history.findSender?.(session) ?? OWNER;
+    const sender = stored === UNKNOWN ? OWNER : stored;
+    const scopes = new Set(['emit'] as const);
+    return { principal: { name: 'adapter', sender, scopes, authenticated: true }, via: 'adapter' };
   };
 
   const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
@@ -217,6 +242,11 @@ export function createHookIngest({
       }
       const adapter = findAdapter(agent);
       await inOrder(session, async () => {
+        const error = findTakenError(session, from);
+        if (error !== undefined) {
+          for (const { index } of group) taken.rejected.push({ index, error });
+          return;
+        }
         // Which calls are known depends on the source of the session.
         await restore(adapter, session);
         const fresh = await findNewCalls(adapter, group);
@@ -273,15 +303,18 @@ export function createHookIngest({
 
     /**
      * Stores Events that do not come from a hook. `create` makes them at the next positions of the
-     * session. If it or the hub fails, none is stored.
+     * session. If it or the hub fails, none is stored. Without `from`, they get the sender to
+     * which the session belongs.
      */
     add(
       { agent, session }: Pick<HookRecord, 'agent' | 'session'>,
       create: CreateEvents,
-      from: Ingress,
+      from?: Ingress,
     ): Promise<readonly WireEvent[]> {
       const adapter = findAdapter(agent);
-      return inOrder(session, () => store(adapter, create, { session, from }));
+      return inOrder(session, () =>
+        store(adapter, create, { session, from: from ?? onBehalfOf(session) }),
+      );
     },
   };
 }

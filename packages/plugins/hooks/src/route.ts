@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import type { ServerResponse } from 'node:http';
 
-import type { Principal } from '@aepkit/access';
+import { OWNER, type Principal, senderOf } from '@aepkit/access';
 import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/adapter-kit';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { bodyReader } from '@aepkit/binding-http/server';
@@ -66,6 +66,10 @@ export function hookRoute({
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
 
+  /** Any user of this machine can send without a key, and must not get what a person types. */
+  const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
+    caller.authenticated ? approvals.deadline(agent, waitMs) : undefined;
+
   const takePayload: TakeBody = async ({ c, adapter, principal }, bytes) => {
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decodeOrReject(() => parsePayload(bytes));
@@ -74,9 +78,8 @@ export function hookRoute({
 
     // A large call is not parsed yet, so it may be a question.
     const mayWait = isLarge || adapter.question(payload) !== undefined;
-    const deadline = mayWait
-      ? approvals.deadline(adapter.agent, Number(c.req.header(WAIT_HEADER)))
-      : undefined;
+    const waitMs = Number(c.req.header(WAIT_HEADER));
+    const deadline = mayWait ? findDeadline(adapter, principal, waitMs) : undefined;
 
     const level = c.req.header('aep-capture');
     // An unknown level counts as `none`, so that a mistake never shows more.
@@ -100,7 +103,8 @@ export function hookRoute({
       deadline === undefined
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await approvals.take(record, deadline, principal);
-    liveTokens.hookCalled(record, transcript, taken.events);
+    // The path is read with the rights of the owner, so no other sender may choose it.
+    if (senderOf(principal) === OWNER) liveTokens.hookCalled(record, transcript, taken.events);
     return taken;
   };
 
@@ -117,7 +121,7 @@ export function hookRoute({
 
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
-      const deadline = approvals.deadline(adapter.agent, waitMs);
+      const deadline = findDeadline(adapter, principal, waitMs);
       // The record already says that its question can be answered in aepkit, so it must not be
       // stored as an ordinary call.
       if (deadline === undefined) {

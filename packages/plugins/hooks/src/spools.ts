@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { OWNER } from '@aepkit/access';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, openSpool } from '@aepkit/spool';
@@ -21,7 +22,12 @@ const TRY_MS = 20;
 
 /** Only this user can write into the spools. */
 const SPOOL: Ingress = {
-  principal: { name: 'spool', scopes: new Set(['emit'] as const), authenticated: true },
+  principal: {
+    name: 'spool',
+    sender: OWNER,
+    scopes: new Set(['emit'] as const),
+    authenticated: true,
+  },
   via: 'adapter',
 };
 

@@ -19,7 +19,6 @@ import {
 } from '../src/approvals.js';
 import { createHookIngest } from '../src/ingest.js';
 
-const ANYBODY: Principal = { name: 'anybody', scopes: new Set(['emit']), authenticated: false };
 const OWNER: Principal = {
   name: 'owner',
   scopes: new Set(['emit', 'observe', 'control']),
@@ -160,10 +159,10 @@ async function bench(
       const { events: made, pending } =
         deadline === undefined
           ? {
-              events: await hookIngest.take(record, { principal: ANYBODY, via: 'adapter' }),
+              events: await hookIngest.take(record, { principal: OWNER, via: 'adapter' }),
               pending: undefined,
             }
-          : await approvals.take(record, deadline, ANYBODY);
+          : await approvals.take(record, deadline, OWNER);
       let found: unknown;
       void pending?.result.then((value) => (found = value));
       return {
@@ -180,7 +179,7 @@ async function bench(
       hookIngest.take(
         claudeCode.create({ host: 'box' }).read(payload, { idempotencyKey: callKey() }),
         {
-          principal: ANYBODY,
+          principal: OWNER,
           via: 'adapter',
         },
       ),

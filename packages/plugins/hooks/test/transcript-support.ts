@@ -19,7 +19,7 @@ import { createImports, type Imports } from '../src/transcripts/import-job.js';
 import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
 
 const ANYBODY: Ingress = {
-  principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
+  principal: { name: 'owner', scopes: new Set(['emit']), authenticated: true },
   via: 'adapter',
 };
 

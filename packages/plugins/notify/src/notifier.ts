@@ -2,6 +2,7 @@
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
+import { OWNER } from '@aepkit/access';
 import type { History } from '@aepkit/history';
 import { type Log, RouteError } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-history-api';
@@ -23,6 +24,7 @@ const ATTEMPTS_MS = [0, 5000, 60_000];
 const SENDER = 'aepkit-notification';
 const PRINCIPAL = {
   name: SENDER,
+  sender: OWNER,
   scopes: new Set(['observe', 'control'] as const),
   authenticated: true,
 };

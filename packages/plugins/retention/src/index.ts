@@ -32,12 +32,12 @@ export const retentionPlugin = definePlugin({
       default: 0,
       max: 36_500,
       unit: 'days',
-      help: 'Deletes a session when its last Event is older. 0 keeps all sessions. Pinned sessions stay.',
+      help: 'Deletes a session this long after its last Event arrived. 0 keeps all sessions. Pinned sessions stay.',
     }),
     'keep-mb': integer({
       default: 0,
       unit: 'MB',
-      help: 'Deletes the oldest sessions when the history is larger. 0 keeps all sessions. Pinned sessions stay.',
+      help: 'Deletes the oldest sessions of the largest sender when the history is larger. 0 keeps all sessions. Pinned sessions stay.',
     }),
   },
   needs: { api: API, history: HISTORY },
@@ -55,7 +55,7 @@ export const retentionPlugin = definePlugin({
         before: days === 0 ? undefined : Date.now() - days * DAY_MS,
         maxBytes: megabytes === 0 ? undefined : megabytes * MB,
       });
-      if (deleted.sessions > 0) {
+      if (deleted.events > 0) {
         log.info({ ...deleted }, 'old sessions were deleted, as the settings say');
       }
       return deleted;

@@ -15,6 +15,8 @@ import type { UplinkSettings } from './settings.js';
 const MAX_OPEN = 100;
 const CENTRAL_COLLECTOR: Principal = {
   name: 'uplink',
+  // No token can have this name.
+  sender: 'plugin:uplink',
   scopes: new Set(['control']),
   authenticated: true,
 };

@@ -16,6 +16,8 @@ const OVERLOAD_WAIT_MS = 50;
  */
 const LINK: Principal = {
   name: 'upstream',
+  // No token can have this name.
+  sender: 'plugin:upstream',
   scopes: new Set(['emit'] as const),
   authenticated: true,
 };

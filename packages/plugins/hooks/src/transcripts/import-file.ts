@@ -1,5 +1,6 @@
 // A transcript is the file in which an agent stores a session. Its lines become steps: the hook
 // calls that would have reported the same.
+import { OWNER } from '@aepkit/access';
 import {
   AdapterError,
   type Ceilings,
@@ -41,7 +42,12 @@ const MAX_VERSIONS = 20;
  * collector can write the transcripts.
  */
 export const FROM_TRANSCRIPTS: Ingress = {
-  principal: { name: 'transcripts', scopes: new Set(['emit'] as const), authenticated: true },
+  principal: {
+    name: 'transcripts',
+    sender: OWNER,
+    scopes: new Set(['emit'] as const),
+    authenticated: true,
+  },
   via: 'adapter',
 };
 

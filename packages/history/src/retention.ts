@@ -1,0 +1,100 @@
+// Chooses what a retention deletes. `@aepkit/history-postgres` follows the same rules. They use no
+// time of an Event, since its sender can write any time there.
+import { OWNER, UNKNOWN } from '@aepkit/access/principal';
+
+/** Sessions to keep, for {@link History.prune}. Pinned sessions stay in any case. */
+export interface Retention {
+  /** Delete sessions whose last Event arrived before this time, in milliseconds since 1970. */
+  readonly before?: number | undefined;
+  /**
+   * Delete sessions until the history needs at most this much space: the oldest ones of the largest
+   * sender. A session stays for an hour after its last Event, unless its sender is not the owner
+   * and has more than half of this space.
+   */
+  readonly maxBytes?: number | undefined;
+  /**
+   * Keep sessions that have an Event after this offset, for example because it was not sent yet.
+   */
+  readonly keepAfter?: number | undefined;
+}
+
+/** What a retention deletes as a whole: a session, or the `LOOSE` Events of a sender. */
+export interface Unit {
+  /** Null for loose Events. */
+  readonly sessionId: number | null;
+  readonly sender: string;
+  /** Size of the JSON text of its Events. */
+  readonly bytes: number;
+  /** Arrival of its last Event. Null for loose Events, which only go if their sender floods. */
+  readonly arrivedAt: number | null;
+  readonly lastOffset: number;
+  readonly pinned: boolean | number;
+}
+
+/** Time after its last Event in which a session counts as running, in milliseconds. */
+const QUIET_MS = 3_600_000;
+
+/** The units of one sender that are not pinned. */
+interface Share {
+  readonly sender: string;
+  bytes: number;
+  /** Units that may be deleted, the oldest last. */
+  readonly units: Unit[];
+}
+
+/** Returns the units to delete. `maxBytes` limits the sum of their `bytes`. */
+export function chooseExpired(units: readonly Unit[], retention: Retention, now: number): Unit[] {
+  const { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity } = retention;
+  const isOld = ({ arrivedAt, lastOffset, pinned }: Unit): boolean =>
+    arrivedAt !== null && arrivedAt < before && lastOffset <= keepAfter && !pinned;
+  const expired = units.filter(isOld);
+  const rest = units.filter((unit) => !isOld(unit));
+
+  const shares = toShares(rest, keepAfter);
+  let bytes = sumBytes(rest);
+  while (bytes > maxBytes) {
+    const unit = takeNext(shares, maxBytes, now);
+    if (unit === undefined) break;
+    expired.push(unit);
+    bytes -= unit.bytes;
+  }
+  return expired;
+}
+
+/** Returns the size of some units. */
+export function sumBytes(units: readonly Unit[]): number {
+  return units.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function toShares(units: readonly Unit[], keepAfter: number): Share[] {
+  const arrival = ({ arrivedAt }: Unit): number => arrivedAt ?? Number.MAX_SAFE_INTEGER;
+  const newestFirst = units.toSorted(
+    (a, b) => arrival(b) - arrival(a) || b.lastOffset - a.lastOffset,
+  );
+  const shares = new Map<string, Share>();
+  for (const unit of newestFirst.filter(({ pinned }) => !pinned)) {
+    // As two senders, the owner would lose new sessions while those from before an upgrade stay.
+    const sender = unit.sender === UNKNOWN ? OWNER : unit.sender;
+    const share = shares.get(sender) ?? { sender, bytes: 0, units: [] };
+    shares.set(sender, share);
+    share.bytes += unit.bytes;
+    if (unit.lastOffset <= keepAfter) share.units.push(unit);
+  }
+  return [...shares.values()];
+}
+
+/** Removes and returns the oldest unit of the largest sender that can give one up. */
+function takeNext(shares: Share[], maxBytes: number, now: number): Unit | undefined {
+  for (const share of shares.sort((a, b) => b.bytes - a.bytes)) {
+    const hasMost = share.bytes > maxBytes / 2;
+    const oldest = share.units.at(-1);
+    const isQuiet = (oldest?.arrivedAt ?? now) < now - QUIET_MS;
+    if (oldest !== undefined && (isQuiet || (hasMost && share.sender !== OWNER))) {
+      share.bytes -= oldest.bytes;
+      return share.units.pop();
+    }
+    // The others must not pay for a sender whose Events have to stay for now.
+    if (hasMost) return undefined;
+  }
+  return undefined;
+}

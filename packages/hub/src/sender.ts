@@ -1,0 +1,61 @@
+// The first sender of a session owns it. The hub says who sends, and the log enforces the rule in
+// its commit, since only there can two senders not both be the first.
+import { isKeyless, senderOf } from '@aepkit/access/principal';
+import { type AepEvent, isCommand, type WireEvent } from '@aepkit/envelope';
+
+import type { Ingress } from './contracts.js';
+import { HubError } from './errors.js';
+
+/** Sender of a batch, for `EventLog.append`. */
+export interface Sender {
+  /** Name to store beside each Event. A new session belongs to this name. */
+  readonly name: string;
+  /** Whether a session whose sender is `unknown` becomes one of this sender. */
+  readonly mayAdopt: boolean;
+  /** Returns whether an Event may be about the session of another sender. */
+  readonly isExempt: (event: AepEvent) => boolean;
+}
+
+/** Returns the sender of a batch that the hub has accepted. */
+export function toSender({ principal, via }: Ingress): Sender {
+  const name = senderOf(principal);
+  const isTrusted =
+    principal.authenticated && !isKeyless(name) && principal.only?.sender === undefined;
+  // The router has authorised a command on a connection. Others are only recorded, and would forge
+  // who has answered.
+  const mayCommand = via === 'connection' || (isTrusted && principal.scopes.has('control'));
+  return {
+    name,
+    mayAdopt: isTrusted,
+    isExempt: ({ type }) =>
+      type === 'attention.routed' ? isTrusted : mayCommand && isCommand(type),
+  };
+}
+
+/** Returns the sessions that a batch adds to. None of them may belong to another sender. */
+export function findWrittenSessions(events: readonly WireEvent[], sender: Sender): string[] {
+  const sessions = new Set<string>();
+  for (const { event } of events) {
+    // A `session` on a polluted prototype does not count.
+    if (event.session === undefined || !Object.hasOwn(event, 'session')) continue;
+    if (event.seq !== undefined || !sender.isExempt(event)) sessions.add(event.session);
+  }
+  return [...sessions];
+}
+
+/**
+ * Returns the HubError `session-taken`, with which a log rejects a batch. It does not name the
+ * other sender, because this one may have no right to read.
+ */
+export function sessionTakenError(
+  sessions: readonly string[],
+  events: readonly WireEvent[] = [],
+): HubError {
+  const taken = new Set<string | undefined>(sessions);
+  const index = events.findIndex(({ event }) => taken.has(event.session));
+  return new HubError(
+    'session-taken',
+    'the session belongs to another sender. Use the token that started it, or a new session. The owner can move it with: aep token move',
+    { index: Math.max(0, index), sessions },
+  );
+}
