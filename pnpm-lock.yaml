@@ -284,6 +284,9 @@ importers:
 
   apps/console:
     devDependencies:
+      '@aepkit/access':
+        specifier: workspace:*
+        version: link:../../packages/access
       '@aepkit/activity':
         specifier: workspace:*
         version: link:../../packages/activity

@@ -1,3 +1,4 @@
+import { OWNER, UNKNOWN } from '@aepkit/access/principal';
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 
@@ -18,13 +19,16 @@ const MIN_SUBJECT_COLUMNS = 10;
 
 /**
  * Returns a line per session: state and since when, name, agent, id, and what it is about. With
- * several machines, it names the machine.
+ * several machines, it names the machine. With several senders, it names the sender.
  */
 export function sessionLines(found: readonly Session[], now: number): string[] {
   const machines = found.map(findMachine);
   const hasMachines = new Set(machines.filter((name) => name !== '')).size > 1;
+  const senders = found.map(({ sender }) => (sender === UNKNOWN ? OWNER : sender));
+  const hasSenders = new Set(senders).size > 1;
   const columns = [
     found.map(({ since }) => formatDuration(now - since)),
+    ...(hasSenders ? [found.map(({ sender }) => sender)] : []),
     ...(hasMachines ? [machines] : []),
     found.map(({ name }) => name),
     found.map(({ agent }) => agent),

@@ -70,7 +70,24 @@ it('aep has only the rights of a created token in AEP_TOKEN, although it finds t
   expect((await aep.run(['sessions'], options)).stderr).toContain('401');
 });
 
+it('aep lists the senders, finds the sessions of a person, and moves them to a new token', async () => {
+  const old = await create('kim-old --scope emit --person kim');
+  await create('kim-new --scope emit observe --person kim --own-sessions');
+  await fetch(`${collector.url}/hooks/codex`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${old}`, 'content-type': 'application/json' },
+    body: JSON.stringify({ session_id: 'of-kim', hook_event_name: 'SessionStart' }),
+  });
+  expect((await run('list')).stdout).toMatch(/kim-new .+ belongs to kim, only own sessions/);
+  expect((await run('move kim-old kim-new')).stdout).toBe('Moved 1 session to kim-new.\n');
+  expect((await run('senders')).stdout).toMatch(/^kim-new \(kim\) +1 session,/m);
+  const listed = await aep.run(['sessions', '--person', 'kim', '--json'], { env });
+  expect(JSON.parse(listed.stdout)).toMatchObject({ session: 'of-kim', sender: 'kim-new' });
+});
+
 it.each([
+  ['create owner --scope emit', 'none of: owner'],
+  ['create reader --scope observe --own-sessions', '--person'],
   ['create admin --scope emit', 'aep token revoke admin'],
   ['create old --scope emit --expires 2020-01-01', 'in the future'],
   ['revoke nobody', 'aep token list'],

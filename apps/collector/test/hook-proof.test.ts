@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { Agent, type IncomingMessage, request } from 'node:http';
+import { text } from 'node:stream/consumers';
+
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
@@ -17,7 +21,7 @@ describe('a collector', () => {
       spool: dir.file('spool'),
       token: secret,
     });
-    const request = (
+    const prove = (
       challenge: string,
       headers: Readonly<Record<string, string>> = {},
     ): Promise<Response> =>
@@ -29,13 +33,42 @@ describe('a collector', () => {
       createHookProof({ secret: each, host: new URL(collector.url).host, nonce }),
     );
     for (const { challenge, response } of proofs) {
-      const { status, headers } = await request(challenge);
+      const { status, headers } = await prove(challenge);
       expect([status, headers.get(PROOF_HEADER)]).toEqual([204, response]);
     }
-    expect((await request('x')).status).toBe(403);
+    expect((await prove('x')).status).toBe(403);
     expect(
-      (await request(proofs[0]?.challenge ?? '', { origin: 'https://elsewhere.example' })).status,
+      (await prove(proofs[0]?.challenge ?? '', { origin: 'https://elsewhere.example' })).status,
     ).toBe(403);
+    await collector.close();
+  });
+
+  it('a hook call at the port comes from the owner only if its connection has proved the hook key', async () => {
+    await using dir = await tempDir();
+    const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
+    const url = new URL(`${collector.url}/hooks/claude-code`);
+    const key = await readOwnerToken(hookKeyFile(url));
+
+    for (const [session, known] of Object.entries({ proved: key?.token ?? '', guessed: secret })) {
+      const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+      const send = async (method: string, headers: object, body?: string): Promise<void> => {
+        const sent = request(url, { agent, method, headers: { ...headers } }).end(body);
+        const [response] = (await once(sent, 'response')) as [IncomingMessage];
+        await text(response);
+      };
+      const { challenge } = createHookProof({ secret: known, host: url.host, nonce });
+      const call = JSON.stringify({ session_id: session, hook_event_name: 'SessionStart' });
+      await send('GET', { [PROOF_HEADER]: challenge });
+      await send('POST', { 'content-type': 'application/json' }, call);
+      agent.destroy();
+    }
+
+    expect(await (await fetch(`${collector.url}/api/sessions`)).json()).toMatchObject({
+      sessions: [
+        { session: 'guessed', sender: 'anonymous' },
+        { session: 'proved', sender: 'owner' },
+      ],
+    });
     await collector.close();
   });
 });

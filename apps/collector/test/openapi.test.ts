@@ -251,6 +251,7 @@ it('each route answers as the description says', async () => {
     'hour',
     'seen',
     'agents',
+    'senders',
     'changes',
     'export',
     'openapi.json',
@@ -293,6 +294,7 @@ it('each route answers as the description says', async () => {
     session,
   );
   await change('POST /api/delete', { sessionIds: [open.sessionId] });
+  await change('POST /api/senders/move', { from: 'anonymous', to: 'owner' });
   await change('POST /api/prune');
   await get('uplink');
   await get('uplinks/{id}', '', { id: 'other' });

@@ -16,6 +16,7 @@ import {
 import { spoken } from './notify.js';
 import { isDrawerOpen, toggleDrawer } from './requests.js';
 import { address } from './route.js';
+import { team } from './senders.js';
 import { SettingsDialog } from './settings.js';
 
 const VIEWS = [
@@ -63,6 +64,7 @@ export function Header() {
         </button>
       )}
       <div class="status line apart">
+        {team.value && <team.value.PersonFilter />}
         <ConnectionState />
         {hasLoaded.value && (
           <a

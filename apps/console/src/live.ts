@@ -12,6 +12,7 @@ import { computed, signal } from '@preact/signals';
 
 import { api, asErrorResponse } from './api.js';
 import { formatTime, MINUTE_MS, visible } from './format.js';
+import { noticeSenders, team } from './senders.js';
 
 /** Whether the page is up to date. */
 export interface Connection {
@@ -99,11 +100,12 @@ export function agentName(agent: string): string {
 }
 
 /** Returns where a session comes from: `Codex since 13:02, gpt-5, on main`. */
-export function describeSession({ agent, startedAt, model, branch }: Session): string {
+export function describeSession({ agent, startedAt, model, branch, sender }: Session): string {
   const parts = [
     `${agentName(agent)} since ${formatTime(startedAt, minute.value)}`,
     model,
     branch && `on ${branch}`,
+    team.value?.describeSender(sender),
   ];
   return visible(parts.filter(Boolean).join(', '));
 }
@@ -204,6 +206,7 @@ function setSessions(
   now.value = list.now;
   appliedRevision = list.revision;
   const all = [...known, ...list.sessions].filter(({ sessionId }) => !deleted.has(sessionId));
+  noticeSenders(list.sessions.map(({ sender }) => sender));
   sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
@@ -220,6 +223,7 @@ async function loadQuestions(): Promise<void> {
   if (number < questionLoads.shown) return;
 
   questionLoads.shown = number;
+  noticeSenders(past.map(({ approver }) => approver));
   settled.value = past;
   questions.value = waiting;
 }

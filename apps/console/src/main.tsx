@@ -12,8 +12,9 @@ import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
 import { address, followLinks, go, goBack } from './route.js';
+import { loadTeam } from './senders.js';
 import { SessionPage } from './session/session.js';
-import { applySettings } from './settings.js';
+import { applySettings, settings } from './settings.js';
 import { Setup } from './setup/setup.js';
 import { followChanges } from './stream.js';
 import { LazyTrends } from './trends/lazy-trends.js';
@@ -60,10 +61,16 @@ listenToKeys({
   },
 });
 announceQuestions();
+const hasPerson = settings.value.person !== '';
 // If there is no session, go to the view "Setup". The page does not leave that view when the first
 // session arrives.
 effect(() => {
-  if (hasLoaded.value && ordered.value.length === 0 && address.peek().pathname === '/') {
+  if (
+    !hasPerson &&
+    hasLoaded.value &&
+    ordered.value.length === 0 &&
+    address.peek().pathname === '/'
+  ) {
     go('/setup', { replace: true });
   }
 });
@@ -77,4 +84,7 @@ render(
   document.body,
 );
 // With a top-level `await`, the bundler would split this script in two.
-void browserKeyLoaded.then(followChanges);
+void browserKeyLoaded.then(() => {
+  followChanges();
+  if (hasPerson) loadTeam();
+});

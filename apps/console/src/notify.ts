@@ -1,9 +1,10 @@
 // Draws attention to questions: in the tab, to screen readers, and with notifications of the
 // browser.
+import { isKeyless } from '@aepkit/access/principal';
 import { effect, signal } from '@preact/signals';
 
 import { askCount, visible } from './format.js';
-import { hasLoaded, type Question, questions } from './live.js';
+import { hasLoaded, type Question, questions, sessions } from './live.js';
 import { go } from './route.js';
 import { settings } from './settings.js';
 
@@ -47,7 +48,8 @@ export function announceQuestions(): void {
   });
 }
 
-function notify({ name, text, tool, event }: Question): void {
+function notify({ sessionId, name, text, tool, event }: Question): void {
+  if (isKeyless(sessions.peek().get(sessionId)?.sender ?? '')) return;
   try {
     // All tabs use the same tag, so the browser shows the notification once.
     const notification = new Notification(`${visible(name)} asks you`, {

@@ -31,7 +31,7 @@ import {
   settled,
 } from './live.js';
 import { useAction, useCosts, useLoad } from './load.js';
-import { AllRequests, describeDecision, questionKey } from './requests.js';
+import { AllRequests, describeApprover, describeDecision, questionKey } from './requests.js';
 import { seen, Strip, useHour } from './strip.js';
 
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
@@ -260,6 +260,7 @@ function Answered() {
             <span>{describeDecision(question)}</span>
             <span class="cut">{visible(question.name)}</span>
             <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>
+            <span class="approver quiet cut">{describeApprover(question)}</span>
           </li>
         ))}
       </ul>

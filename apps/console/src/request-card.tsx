@@ -1,4 +1,5 @@
 // The card of one question. An agent can send any payload, so nothing in it is trusted.
+import { isKeyless } from '@aepkit/access/principal';
 import type { Session } from '@aepkit/api';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
@@ -19,6 +20,7 @@ import {
   settled,
 } from './live.js';
 import { useAction } from './load.js';
+import { team } from './senders.js';
 import { SessionName } from './strip.js';
 import { beginning, More, Text } from './text.js';
 
@@ -113,7 +115,10 @@ function CardHeader({ question }: { question: Question }) {
         </span>
         <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
-      {session && isNameShared(session.name) && <WhichSession session={session} />}
+      {session && (isNameShared(name) || team.value) && <WhichSession session={session} />}
+      {session && isKeyless(session.sender) && (
+        <p class="note fail">Sent without a key. Any user of that machine can have written this.</p>
+      )}
     </>
   );
 }

@@ -10,6 +10,7 @@ import { useListener } from './keys.js';
 import { hasLoaded, now, type Question, questions, settled } from './live.js';
 import { RequestCard } from './request-card.js';
 import { address } from './route.js';
+import { team } from './senders.js';
 import { SessionName } from './strip.js';
 
 /**
@@ -131,6 +132,11 @@ export function describeDecision({ decision }: Pick<Question, 'decision'>): stri
   return decision === 'deny' ? 'Denied' : 'Answered';
 }
 
+/** Returns who gave a decision: `by kim`. Undefined on the page of one person. */
+export function describeApprover({ approver }: Pick<Question, 'approver'>): string | undefined {
+  return approver === null ? undefined : team.value && `by ${team.value.nameSender(approver)}`;
+}
+
 /** Where a decision came from, by the name of its sender. */
 const SENDERS = new Map<string | null, string>([
   ['aep-cli', 'in the terminal'],
@@ -148,7 +154,7 @@ function describeResult(question: Question | undefined, page: 'here' | 'elsewher
     question.decidedVia === 'control'
       ? (SENDERS.get(question.decidedBy) ?? page)
       : 'in the terminal';
-  return `${describeDecision(question)} ${where}`;
+  return `${describeDecision(question)} ${describeApprover(question) ?? where}`;
 }
 
 /**

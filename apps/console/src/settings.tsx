@@ -12,10 +12,18 @@ export interface Settings {
   readonly keys: boolean;
   /** The browser shows a notification when an agent asks. */
   readonly notify: boolean;
+  /** The only person or sender whose sessions are shown. Empty: everyone. */
+  readonly person: string;
 }
 
 const STORAGE_KEY = 'aepkit-settings';
-const DEFAULTS: Settings = { theme: 'system', density: 'comfortable', keys: true, notify: false };
+const DEFAULTS: Settings = {
+  theme: 'system',
+  density: 'comfortable',
+  keys: true,
+  notify: false,
+  person: '',
+};
 
 /** The settings in force. */
 export const settings = signal<Settings>(readSettings());
@@ -33,8 +41,11 @@ export function applySettings(): void {
   addEventListener('storage', () => {
     settings.value = readSettings();
   });
+  const { person } = settings.value;
   effect(() => {
     const { theme, density } = settings.value;
+    // All that the page has loaded is about the person that was chosen before.
+    if (settings.value.person !== person) setTimeout(() => location.reload());
     document.documentElement.dataset.theme = theme;
     document.documentElement.dataset.density = density;
     // Lists measure the height of their rows again.
@@ -42,7 +53,8 @@ export function applySettings(): void {
   });
 }
 
-function change(changes: Partial<Settings>): void {
+/** Changes settings, in all tabs. */
+export function changeSettings(changes: Partial<Settings>): void {
   settings.value = { ...settings.value, ...changes };
   // Last, since it throws in a browser that stores nothing.
   localStorage.setItem(STORAGE_KEY, JSON.stringify(settings.value));
@@ -76,7 +88,7 @@ export function SettingsDialog() {
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
   const toggleNotify = async (): Promise<void> => {
     const permission = notify ? undefined : await Notification.requestPermission();
-    change({ notify: permission === 'granted' });
+    changeSettings({ notify: permission === 'granted' });
   };
   return (
     <Dialog
@@ -101,7 +113,7 @@ export function SettingsDialog() {
       </label>
       {!mayNotify && <p class="note">Your browser does not allow notifications of this page.</p>}
       <label class="line">
-        <input type="checkbox" checked={keys} onChange={() => change({ keys: !keys })} />
+        <input type="checkbox" checked={keys} onChange={() => changeSettings({ keys: !keys })} />
         Single keys
       </label>
       <dl class="well list">
@@ -139,7 +151,7 @@ function Choice({
       label={label}
       choices={choices}
       value={settings.value[name]}
-      onChoose={(value) => change({ [name]: value })}
+      onChoose={(value) => changeSettings({ [name]: value })}
     />
   );
   return (

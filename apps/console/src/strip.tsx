@@ -27,6 +27,7 @@ import {
 } from './format.js';
 import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
+import { team } from './senders.js';
 
 /**
  * After this time without an Event, a working session shows "no sign". It may still run one long
@@ -76,6 +77,7 @@ export function Strip({ session }: { session: Session }) {
             <SessionName name={name} id={sessionId} />
           </h3>
           <small class="cut">
+            {team.value && `${team.value.nameSender(session.sender)}, `}
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>

@@ -88,6 +88,13 @@ export function toKeylessSender(passedOnBy: string): string {
   return `${ANONYMOUS}@${passedOnBy}`;
 }
 
+/**
+ * Returns the sender that has delivered the Events of a sender: `laptop` for `anonymous@laptop`.
+ */
+export function findDeliverer(sender: string): string {
+  return sender.slice(sender.indexOf('@') + 1);
+}
+
 /** Returns whether a sender had no key. Any user of its machine can be behind it. */
 export function isKeyless(sender: string): boolean {
   return sender === ANONYMOUS || sender.startsWith(toKeylessSender(''));

@@ -23,6 +23,7 @@ export {
   type Hits,
   type SearchConditions,
 } from './routes/search.js';
+export { SENDER_INFO, type SenderInfo } from './routes/senders.js';
 export {
   CHANGES,
   type Changes,

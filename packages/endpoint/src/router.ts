@@ -7,7 +7,7 @@ import {
   type Principal,
   type Scope,
 } from '@aepkit/access';
-import { type Host, json, type UpgradeHandler } from '@aepkit/plugin';
+import { type Host, json, type RouteOptions, type UpgradeHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
@@ -50,11 +50,11 @@ export class Router {
     );
   }
 
-  readonly route: Host['route'] = (path, methods, scope, handle) => {
+  readonly route: Host['route'] = (path, methods, scope, handle, options) => {
     const handlers = this.#handlers.get(path) ?? this.#addPath(path);
     for (const method of methods) {
       if (handlers.has(method)) throw new TypeError(`${method} ${path} is taken`);
-      handlers.set(method, (c) => handle(c, this.#admit(c, scope)));
+      handlers.set(method, (c) => handle(c, this.#admit(c, scope, options)));
     }
   };
 
@@ -88,16 +88,27 @@ export class Router {
     return handlers;
   }
 
-  #admit(c: Context, scope: Scope | 'open'): Principal {
+  #admit(
+    c: Context,
+    scope: Scope | 'open',
+    { obeysSenders = false }: RouteOptions = {},
+  ): Principal {
     if (scope === 'open') {
       this.#access.checkOrigin(honoRequestInfo(c));
       return NOBODY;
     }
     const principal = this.#access.admit(honoRequestInfo(c), scope);
     if (principal.only === undefined || scope === 'emit') return principal;
+    if ((principal.only.agent ?? principal.only.session) !== undefined) {
+      throw new AccessError(
+        'insufficient-scope',
+        'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket',
+      );
+    }
+    if (obeysSenders) return principal;
     throw new AccessError(
       'insufficient-scope',
-      'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket',
+      'this concerns all sessions, but the token is limited to its own. Use another token',
     );
   }
 }

@@ -244,7 +244,7 @@ const DELETE = `
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
 export const MOVE: string = `
-  CREATE FUNCTION aep_move(old_sender text, new_sender text, name_keys uuid[], OUT total int) ${FUNCTION} AS $$
+  CREATE FUNCTION aep_move(old_sender text, new_sender text, uplink text, name_keys uuid[], OUT total int) ${FUNCTION} AS $$
   DECLARE ids bigint[]; changed bigint;
   BEGIN
     PERFORM FROM head FOR UPDATE;
@@ -254,7 +254,7 @@ export const MOVE: string = `
     UPDATE state SET revision = aep_after(revision) + total RETURNING revision INTO changed;
     UPDATE sessions SET sender = new_sender WHERE session = ANY (ids);
     UPDATE activities SET revision = changed - total + n FROM unnest(ids) WITH ORDINALITY AS moved (id, n) WHERE session = id;
-    DELETE FROM checkpoints WHERE starts_with(name, 'received from ') AND split_part(name, ' ', 4) = new_sender;
+    DELETE FROM checkpoints WHERE starts_with(name, 'received from ') AND split_part(name, ' ', 4) = uplink;
   END $$;
 `;
 

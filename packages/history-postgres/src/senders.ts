@@ -1,5 +1,6 @@
 // The first sender of a session owns it: see `aep_commit`. This file reads and changes who that is.
 // `History` in `@aepkit/history` describes the functions.
+import { findDeliverer } from '@aepkit/access/principal';
 import type { Move, SenderSummary } from '@aepkit/history';
 
 import type { Query } from './database.js';
@@ -33,9 +34,10 @@ export async function findSessions(query: Query, wanted: readonly string[]): Pro
 export async function move(query: Query, { from, to, sessions }: Move): Promise<number> {
   const keys = sessions?.map(digestName) ?? null;
   const [row] = await query<{ total: number }>(
-    'SELECT aep_move($1, $2, $3) AS total',
+    'SELECT aep_move($1, $2, $3, $4) AS total',
     from,
     to,
+    findDeliverer(to),
     keys,
   );
   return row?.total ?? 0;

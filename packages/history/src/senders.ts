@@ -1,4 +1,6 @@
 // The first sender of a session owns it: see `Writer`. This file reads and changes who that is.
+import { findDeliverer } from '@aepkit/access/principal';
+
 import { conditions, type Database, IN_LIST } from './database.js';
 import { reportChange } from './marks.js';
 import { NO_SOURCE } from './schema.js';
@@ -57,7 +59,7 @@ export function moveSessions(db: Database, { from, to, sessions }: Move): number
   for (const sessionId of moved) reportChange(db, sessionId);
   // The uplink of that sender has left out the sessions that were not its own. It starts again.
   if (moved.length > 0) {
-    db.run("DELETE FROM checkpoints WHERE name GLOB 'received from * ' || ?", to);
+    db.run("DELETE FROM checkpoints WHERE name GLOB 'received from * ' || ?", findDeliverer(to));
   }
   return moved.length;
 }

@@ -10,6 +10,15 @@ import type { Context, Hono } from 'hono';
 
 import type { Service } from './service.js';
 
+/** Options of {@link Host.route}. */
+export interface RouteOptions {
+  /**
+   * Lets tokens in that are limited to their own sessions. The handler must then obey
+   * `only.sender` of its caller: see `mayAccessSender` in `@aepkit/access`. Default `false`.
+   */
+  readonly obeysSenders?: boolean;
+}
+
 /** The endpoint, as a plugin sees it. The plugins of aepkit get the same as any other. */
 export interface Host {
   /** Identity of the endpoint. */
@@ -30,7 +39,8 @@ export interface Host {
    * If `handle` throws a `RouteError`, that is the response. Any other error is logged, and gives
    * 500.
    * A token that is restricted to some agents or sessions can only use routes with the scope
-   * `emit`, where the hub checks each Event.
+   * `emit`, where the hub checks each Event. So can a token that is limited to its own sessions,
+   * unless `options` lets it in.
    *
    * @throws TypeError if the path already has one of the methods
    */
@@ -39,6 +49,7 @@ export interface Host {
     methods: readonly string[],
     scope: Scope | 'open',
     handle: RouteHandler,
+    options?: RouteOptions,
   ): void;
   /** Adds the routes of a Hono app below a path. The app must check its callers with `access`. */
   mount(path: string, app: Hono): void;

@@ -4,6 +4,7 @@ export type {
   Log,
   Metric,
   RouteHandler,
+  RouteOptions,
   StoredSession,
   UpgradeHandler,
 } from './host.js';

@@ -7,11 +7,16 @@ import { exactJson, print, say } from '../terminal.js';
 export const sessionsCommand = clientCommand('sessions')
   .description('List sessions, the latest first.')
   .option('--folder <path>', 'Only sessions in this folder and below it')
+  .option('--person <name>', 'Only sessions of this person or token')
   .option('--limit <n>', 'Maximum number of sessions', positive, 20)
   .addHelpText('after', '\nExample: aep sessions --folder . --limit 5')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
-    const found = await history.sessions({ folder: folderNames(flags.folder), limit: flags.limit });
+    const found = await history.sessions({
+      folder: folderNames(flags.folder),
+      person: flags.person,
+      limit: flags.limit,
+    });
     if (found.length === 0 && flags.json !== true) {
       say('found no sessions. To add past ones, run: aep import --from all');
     }

@@ -133,8 +133,9 @@ function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
 async function uplinkLines(history: HistoryClient): Promise<string[]> {
   const uplink = await history.uplink();
   if (uplink === null) return [];
-  const { url, capture, waiting, error } = uplink;
+  const { url, capture, waiting, leftOut, error } = uplink;
   const state = waiting === 0 ? 'all sent' : `${formatCount(waiting, 'Event')} to send`;
+  const taken = leftOut === 0 ? '' : `, except ${formatCount(leftOut, 'Event')} (see: aep doctor)`;
   const problem = error === null ? '' : `. Problem: ${error}`;
-  return [oneLine(`Uplink to ${url} (${capture}): ${state}${problem}`)];
+  return [oneLine(`Uplink to ${url} (${capture}): ${state}${taken}${problem}`)];
 }

@@ -22,6 +22,7 @@ import { request } from '../api.js';
 import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';
 import { USER_SOURCES } from '../installation.js';
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
+import { moveCommand, sendersCommand } from './token-senders.js';
 
 /** Longest wait for the collector, in milliseconds. */
 const WAIT_MS = 10_000;
@@ -53,6 +54,8 @@ const createCommand = fileCommand('create')
       'Rights: send Events, read them, answer agents, read /metrics',
     ).choices(['emit', 'observe', 'control', 'metrics'] as const),
   )
+  .option('--person <name>', 'Person to whom it belongs, such as kim')
+  .option('--own-sessions', 'Only read and answer the sessions of this token and of its person')
   .option('--agent <agent...>', 'Only for these agents, such as claude-code')
   .option('--session <session...>', 'Only for these sessions (full ids)')
   .option(
@@ -61,7 +64,10 @@ const createCommand = fileCommand('create')
     futureTime,
   )
   .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
-  .addHelpText('after', '\nExample: aep token create build-server --scope emit --expires 90d');
+  .addHelpText(
+    'after',
+    '\nExamples: aep token create build-server --scope emit --expires 90d\n          aep token create kim-phone --scope observe control --person kim --own-sessions',
+  );
 createCommand.action(create);
 
 fileCommand('list')
@@ -75,12 +81,12 @@ fileCommand('revoke')
   .addHelpText('after', '\nExample: aep token revoke build-server')
   .action(revoke);
 
+tokenCommand.addCommand(sendersCommand).addCommand(moveCommand);
+
 type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
 
-async function create(
-  name: string,
-  { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>,
-): Promise<void> {
+async function create(name: string, flags: FlagsOf<typeof createCommand>): Promise<void> {
+  const { scope, person, ownSessions, agent, session, expires: expiresAt, rate } = flags;
   if (scope === undefined) {
     throw new CliError(
       'say what the token may do: --scope with one or more of emit, observe, control and metrics',
@@ -94,8 +100,16 @@ async function create(
     );
   }
 
+  if (ownSessions === true && person === undefined && !scope.includes('emit')) {
+    throw new CliError(
+      'this token would have no sessions. Add --person, or the scope emit',
+      EXIT.usage,
+    );
+  }
+
   const token = createToken();
-  const entry = { name, token, scopes: scope, only: defined({ agent, session }), expiresAt, rate };
+  const only = defined({ agent, session });
+  const entry = { name, token, scopes: scope, person, ownSessions, only, expiresAt, rate };
   const { file, count } = await changeTokens(flags, (path) => addToken(path, entry)).catch(
     (error: unknown) => {
       if (!(error instanceof TokenStoreError) || error.code !== 'name-taken') throw error;
@@ -113,7 +127,7 @@ async function create(
 
 async function revoke(name: string, flags: FileFlags): Promise<void> {
   const { count } = await changeTokens(flags, (path) => removeToken(path, name));
-  say(`Revoked ${name}.`);
+  say(`Revoked ${name}. Its sessions stay, and a new token with this name continues them.`);
   if (count === 0) {
     say(
       'That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.',
@@ -145,8 +159,10 @@ function describeExpiry(expiresAt: number | undefined): string {
   return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`;
 }
 
-function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
+function describeLimits({ person, ownSessions, only = {}, expiresAt, rate }: TokenEntry): string {
   const limits = [describeExpiry(expiresAt)];
+  if (person !== undefined) limits.push(`belongs to ${person}`);
+  if (ownSessions === true) limits.push('only own sessions');
   if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);
   if (only.session) limits.push(`only session ${only.session.join(' or ')}`);
   if (rate !== undefined) limits.push(`${rate} per second`);

@@ -20,6 +20,7 @@ export const usageCommand = clientCommand('usage')
     firstDay,
   )
   .option(...UNTIL_FLAG)
+  .option('--person <name>', 'Only sessions of this person or token')
   .option('--agent <name>', 'Only this agent, such as claude-code')
   .option('--folder <path>', 'Only sessions in exactly this folder')
   .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
@@ -39,6 +40,7 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
     by: flags.by === 'project' ? 'folder' : flags.by,
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    person: flags.person,
     agent: flags.agent,
     folder: folderNames(flags.folder),
     since: flags.since ?? firstDay('7d'),

@@ -13,7 +13,7 @@ import {
   visible,
 } from '../format.js';
 import { now } from '../live.js';
-import { describeDecision } from '../requests.js';
+import { describeApprover, describeDecision } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
 
 const BAR_WIDTH = 144;
@@ -152,8 +152,10 @@ function FoldRow({
 }
 
 function SettledQuestion({ request }: { request: Request }) {
+  const decision = describeDecision(request);
+  const approver = describeApprover(request);
   const results: Record<string, string> = {
-    answered: `You ${describeDecision(request).toLowerCase()}`,
+    answered: approver === undefined ? `You ${decision.toLowerCase()}` : `${decision} ${approver}:`,
     expired: 'Nobody answered',
   };
   return (

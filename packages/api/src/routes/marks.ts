@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, type Data, EXPECTED, nullable, NUMBER } from '../schema.js';
-import { SESSION_ID } from './parameters.js';
+import { PERSON, SESSION_ID } from './parameters.js';
 
 const MAX_NAME_CHARS = 100;
 
@@ -34,6 +34,7 @@ export const MARK_ROUTES = routeTable(
   defineRoute('GET /api/seen', {
     summary: 'turns and waits since a person looked',
     scope: 'observe',
+    parameters: { person: PERSON },
     response: SEEN,
   }),
 

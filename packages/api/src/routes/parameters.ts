@@ -35,3 +35,6 @@ export const FILTER = string('filter in attr-match, such as `{"type":"tool.*"}`'
 
 /** The session in a path. */
 export const SESSION_ID = integer('`sessionId` of the session');
+
+/** The person, or the sender, whose sessions a response is about. */
+export const PERSON = string('only sessions of this person or sender: see `/api/senders`');

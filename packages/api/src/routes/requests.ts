@@ -13,7 +13,7 @@ import {
   NUMBER_OR_NULL,
   withDefault,
 } from '../schema.js';
-import { integer, limit, SESSION_ID, string } from './parameters.js';
+import { integer, limit, PERSON, SESSION_ID, string } from './parameters.js';
 import { REQUEST } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
@@ -59,6 +59,7 @@ export const REQUEST_ROUTES = routeTable(
         Type.Enum(['open', 'settled'], { description: 'which questions' }),
         'open',
       ),
+      person: PERSON,
       before: integer('`next` of the previous response'),
       limit: limit({ max: 200, byDefault: 50 }),
     },

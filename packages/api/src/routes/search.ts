@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { type Data, gated, METADATA, NUMBER, record, withDefault } from '../schema.js';
-import { FILTER, folders, integer, limit, list, string } from './parameters.js';
+import { FILTER, folders, integer, limit, list, PERSON, string } from './parameters.js';
 import { CALL, TURN } from './rows.js';
 import { SESSION, SESSION_NAME } from './sessions.js';
 
@@ -69,6 +69,7 @@ export type HitCounts = Data<typeof HIT_COUNTS>;
 const CONDITIONS = {
   text: string('words in the Event; needs a token'),
   sessionId: integer('`sessionId` of a session'),
+  person: PERSON,
   agent: string('name of an agent'),
   tool: string('name of a tool'),
   folder: folders('folder of the session, or one above it; needs a token'),

@@ -13,7 +13,7 @@ import {
   NUMBER,
   NUMBER_OR_NULL,
 } from '../schema.js';
-import { FILTER, folders, integer, limit, list, SESSION_ID, string } from './parameters.js';
+import { FILTER, folders, integer, limit, list, PERSON, SESSION_ID, string } from './parameters.js';
 import { TOKENS, TURN, TURN_PROPERTIES } from './rows.js';
 
 /**
@@ -108,6 +108,7 @@ export const SESSION_ROUTES = routeTable(
       'While there is a `next`, continue with it as `before`',
     scope: 'observe',
     parameters: {
+      person: PERSON,
       prefix: string('beginning of `session`'),
       folder: folders('folder, or one above it; needs a token'),
       since: integer('sessions whose first Event is not before this time'),
@@ -144,6 +145,7 @@ export const SESSION_ROUTES = routeTable(
       'Server-Sent Events: `sessions` that changed, in their latest state, and ids of `deleted` ones',
     scope: 'observe',
     parameters: {
+      person: PERSON,
       after: integer('`revision` to continue from'),
       sessionId: integer('the only session to report'),
     },

@@ -6,6 +6,7 @@ import { NOTIFICATION_ROUTES } from './notifications.js';
 import { REQUEST_ROUTES } from './requests.js';
 import { ROW_ROUTES } from './rows.js';
 import { SEARCH_ROUTES } from './search.js';
+import { SENDER_ROUTES } from './senders.js';
 import { SESSION_ROUTES } from './sessions.js';
 import { SETUP_ROUTES } from './setup.js';
 import { STORAGE_ROUTES } from './storage.js';
@@ -32,6 +33,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof SEARCH_ROUTES &
   typeof TREND_ROUTES &
   typeof MARK_ROUTES &
+  typeof SENDER_ROUTES &
   typeof STORAGE_ROUTES &
   typeof UPLINK_ROUTES &
   typeof BROWSER_KEY_ROUTES &
@@ -49,6 +51,7 @@ export const ROUTES: Routes = {
   ...SEARCH_ROUTES,
   ...TREND_ROUTES,
   ...MARK_ROUTES,
+  ...SENDER_ROUTES,
   ...STORAGE_ROUTES,
   ...UPLINK_ROUTES,
   ...BROWSER_KEY_ROUTES,

@@ -13,7 +13,7 @@ import {
   record,
   withDefault,
 } from '../schema.js';
-import { folders, integer, limit, string } from './parameters.js';
+import { folders, integer, limit, PERSON, string } from './parameters.js';
 import { TOKENS } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
@@ -127,6 +127,7 @@ const PERIOD_PARAMETERS = {
   since: integer('start of the period, by default six days before the day of its end', 0, MAX_TIME),
   until: integer('end of the period, by default now', 0, MAX_TIME),
   zone: string('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
+  person: PERSON,
   agent: string('name of an agent'),
   folder: folders('folder of the sessions; needs a token'),
   sessionId: integer('`sessionId` of a session, by default with all its time'),
@@ -165,6 +166,7 @@ export const TREND_ROUTES = routeTable(
   defineRoute('GET /api/hour', {
     summary: 'the last hour, by session: calls and failures per minute, and waits',
     scope: 'observe',
+    parameters: { person: PERSON },
     response: HOUR,
   }),
 );

@@ -10,9 +10,13 @@ export const UPLINK_STATE = Type.Object({
   url: METADATA,
   capture: METADATA,
   waiting: NUMBER,
+  leftOut: NUMBER,
   error: nullable(METADATA),
 });
-/** State of an uplink. `waiting` Events are not sent yet. `error` is from the last attempt. */
+/**
+ * State of an uplink. `waiting` Events are not sent yet. `leftOut` Events are of sessions that
+ * belong to another sender at the central collector. `error` is from the last attempt.
+ */
 export type UplinkState = Data<typeof UPLINK_STATE>;
 
 /** Routes of both ends of an uplink. */

@@ -22,8 +22,12 @@ export type Handler<C extends Contract> = (
   c: Context,
 ) => HandlerResult<C> | Promise<HandlerResult<C>>;
 
-/** Adds a route to a server. */
-export type AddRoute = <C extends Contract>(contract: C, handler: NoInfer<Handler<C>>) => void;
+/** Adds a route to a server. `RouteOptions` in `@aepkit/plugin` describes the options. */
+export type AddRoute = <C extends Contract>(
+  contract: C,
+  handler: NoInfer<Handler<C>>,
+  options?: { readonly obeysSenders?: boolean },
+) => void;
 
 /** Returns the path of a route as Hono takes it, such as `/api/sessions/:sessionId`. */
 export function routePattern({ path }: Contract): string {

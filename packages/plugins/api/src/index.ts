@@ -29,9 +29,9 @@ export const apiPlugin = definePlugin({
   provides: [API],
   setup(host) {
     const contracts: Contract[] = [];
-    const api: AddRoute = (contract, handler) => {
+    const api: AddRoute = (contract, handler, options) => {
       const handle = createRouteHandler(contract, handler);
-      host.route(routePattern(contract), [contract.method], contract.scope, handle);
+      host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };
     api(ROUTES['GET /api/openapi.json'], () => describeApi(contracts, API_INFO));

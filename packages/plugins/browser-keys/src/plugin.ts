@@ -104,34 +104,38 @@ class PageOrigins {
 }
 
 function codeRoute(api: AddRoute, browserKeys: BrowserKeys, publicUrl: string | null): void {
-  api(ROUTES['POST /api/browser-keys/codes'], (_input, caller) => {
-    if (caller.needsProof === true) throw proofNeeded();
-    // A browser may not create codes. Otherwise it could get a second browser key, and keep its
-    // rights after the owner has removed the first.
-    if (!caller.authenticated || caller.name.startsWith(BROWSER)) {
-      throw new RouteError(
-        403,
-        'key-needed',
-        'only the owner, or a caller with a token, can let browsers in',
-      );
-    }
+  api(
+    ROUTES['POST /api/browser-keys/codes'],
+    (_input, caller) => {
+      if (caller.needsProof === true) throw proofNeeded();
+      // A browser may not create codes. Otherwise it could get a second browser key, and keep its
+      // rights after the owner has removed the first.
+      if (!caller.authenticated || caller.name.startsWith(BROWSER)) {
+        throw new RouteError(
+          403,
+          'key-needed',
+          'only the owner, or a caller with a token, can let browsers in',
+        );
+      }
 
-    // Null stands for the owner. Away from this machine, the owner token has neither the scope
-    // `owner` nor a `tokenId`.
-    const tokenId = caller.scopes.has('owner') ? null : caller.tokenId;
-    if (tokenId === undefined) {
-      throw new RouteError(
-        403,
-        'key-needed',
-        'at this address a browser needs a token. Create one with: aep token create',
-      );
-    }
+      // Null stands for the owner. Away from this machine, the owner token has neither the scope
+      // `owner` nor a `tokenId`.
+      const tokenId = caller.scopes.has('owner') ? null : caller.tokenId;
+      if (tokenId === undefined) {
+        throw new RouteError(
+          403,
+          'key-needed',
+          'at this address a browser needs a token. Create one with: aep token create',
+        );
+      }
 
-    const { code, expiresAt } = browserKeys.createCode(tokenId);
-    // Another program on this port may have left its own page in the cache of the browser. `new`
-    // makes an address that is not in that cache.
-    return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl };
-  });
+      const { code, expiresAt } = browserKeys.createCode(tokenId);
+      // Another program on this port may have left its own page in the cache of the browser. `new`
+      // makes an address that is not in that cache.
+      return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl };
+    },
+    { obeysSenders: true },
+  );
 }
 
 function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {

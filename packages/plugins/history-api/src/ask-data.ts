@@ -1,11 +1,15 @@
 import type { Principal } from '@aepkit/access';
+import { listTokens } from '@aepkit/access/token-store';
 import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/api/server';
 import { createApp } from '@aepkit/endpoint';
 import { mapHistoryError } from '@aepkit/storage';
+import { tokenFile } from '@aepkit/storage/data-folder';
 import { openData } from '@aepkit/storage/maintenance';
 
 import { afterCatchingUp } from './catch-up.js';
+import { addLimitedRoutes } from './limited-history.js';
 import { readingRoutes } from './plugin.js';
+import { sendersRoute } from './sender-routes.js';
 
 /**
  * Longest wait for the search index and the rebuilds that a collector has not finished, in
@@ -25,13 +29,21 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
  * const response = await askData('./history', '/api/sessions?limit=5');
  */
 export async function askData(folder: string, path: string): Promise<Response> {
+  // Without the tokens, only the names of people are missing.
+  const tokens = await listTokens(tokenFile(folder)).catch(() => []);
+  const readPeople = () => new Map(tokens.map(({ name, person }) => [name, person]));
   const history = openData(folder);
   const app = createApp(mapHistoryError);
   const api: AddRoute = (contract, handler) => {
     const handle = createRouteHandler(contract, handler);
     app.on(contract.method, routePattern(contract), (c) => handle(c, OWNER));
   };
-  readingRoutes(afterCatchingUp(api, history, CATCH_UP_MS), history);
+  addLimitedRoutes(
+    afterCatchingUp(api, history, CATCH_UP_MS),
+    { history, readPeople },
+    readingRoutes,
+  );
+  sendersRoute(api, history, readPeople);
   try {
     return await app.request(path);
   } finally {

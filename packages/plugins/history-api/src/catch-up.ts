@@ -13,20 +13,24 @@ export function afterCatchingUp(
   history: HistoryReader,
   maxWaitMs: number,
 ): AddRoute {
-  return (contract, handler) => {
-    api(contract, async (input, caller, c) => {
-      // `text` has the words of a search. Other requests need only sessions, turns and calls.
-      const part = 'text' in input ? 'search' : 'rows';
-      const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
-      if (isReady) return handler(input, caller, c);
+  return (contract, handler, options) => {
+    api(
+      contract,
+      async (input, caller, c) => {
+        // `text` has the words of a search. Other requests need only sessions, turns and calls.
+        const part = 'text' in input ? 'search' : 'rows';
+        const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
+        if (isReady) return handler(input, caller, c);
 
-      throw new RouteError(
-        503,
-        'catching-up',
-        'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
-        { 'retry-after': '1' },
-      );
-    });
+        throw new RouteError(
+          503,
+          'catching-up',
+          'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
+          { 'retry-after': '1' },
+        );
+      },
+      options,
+    );
   };
 }
 

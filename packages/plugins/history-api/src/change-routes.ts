@@ -6,6 +6,7 @@ import type { Lifecycle } from '@aepkit/plugin';
 import { delay, systemTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
+import { limitHistory, type People, selectSenders } from './limited-history.js';
 import { viewSession } from './views.js';
 
 /** Shortest time between two updates of one client, in milliseconds. */
@@ -29,34 +30,42 @@ interface Subscription {
  * Adds `GET /api/changes`. The `id` of a message is the revision of the history to continue from,
  * so a client that slept or reads slowly gets one update, however much happened.
  */
-export function changeRoutes(api: AddRoute, history: History): Lifecycle {
+export function changeRoutes(api: AddRoute, history: History, readPeople: () => People): Lifecycle {
   const clients = new Set<AbortController>();
 
-  api(ROUTES['GET /api/changes'], ({ after, sessionId }, caller, c) => {
-    if (clients.size >= MAX_CLIENTS) {
-      throw new RouteError(
-        503,
-        'unavailable',
-        'too many clients read changes. Close some tabs of the page',
-        { 'retry-after': '10' },
-      );
-    }
-
-    // An `EventSource` reconnects with its original URL, so `Last-Event-ID` is newer than `after`.
-    const lastId = c.req.header('last-event-id') ?? '';
-    const revision = /^\d{1,16}$/.test(lastId) ? Number(lastId) : (after ?? history.revision());
-
-    const client = new AbortController();
-    clients.add(client);
-    return async function* (left) {
-      left.addEventListener('abort', () => client.abort());
-      try {
-        yield* updates(history, { after: revision, sessionId, caller }, client.signal);
-      } finally {
-        clients.delete(client);
+  api(
+    ROUTES['GET /api/changes'],
+    ({ after, sessionId, person }, caller, c) => {
+      if (clients.size >= MAX_CLIENTS) {
+        throw new RouteError(
+          503,
+          'unavailable',
+          'too many clients read changes. Close some tabs of the page',
+          { 'retry-after': '10' },
+        );
       }
-    };
-  });
+
+      // An `EventSource` reconnects with its original URL, so `Last-Event-ID` is newer than
+      // `after`.
+      const lastId = c.req.header('last-event-id') ?? '';
+      const revision = /^\d{1,16}$/.test(lastId) ? Number(lastId) : (after ?? history.revision());
+
+      const senders = selectSenders(caller, person, readPeople());
+      const visible = senders === undefined ? history : limitHistory(history, senders);
+
+      const client = new AbortController();
+      clients.add(client);
+      return async function* (left) {
+        left.addEventListener('abort', () => client.abort());
+        try {
+          yield* updates(visible, { after: revision, sessionId, caller }, client.signal);
+        } finally {
+          clients.delete(client);
+        }
+      };
+    },
+    { obeysSenders: true },
+  );
 
   return {
     stop() {

@@ -3,7 +3,7 @@
 // collector to this one. We store the offset that it has reached in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-import type { Principal } from '@aepkit/access';
+import { type Principal, senderOf, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
@@ -21,10 +21,17 @@ import { Hono } from 'hono';
  */
 export const UPLINK_HEADER = 'aep-uplink';
 
+/**
+ * Request header of an uplink, with any value: the Events came to its collector without a key. They
+ * then get no more trust here than there.
+ */
+export const KEYLESS_HEADER = 'aep-keyless';
+
 /** What passes between an HTTP request and the ingest of its Events. */
 interface ImportRequest {
   /** The uplink header. */
   readonly uplink: string | undefined;
+  readonly isKeyless: boolean;
   duplicates: number;
 }
 
@@ -49,7 +56,8 @@ export function importRoutes(
         request?.uplink === undefined ? undefined : parseUplinkRange(request.uplink, principal);
       if (range !== undefined) await checkNoneMissing(history, range);
 
-      const receipt = await host.hub.ingest(events, { principal, via: 'link' });
+      const from = request?.isKeyless === true ? toKeyless(principal) : principal;
+      const receipt = await host.hub.ingest(events, { principal: from, via: 'link' });
       // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
 
@@ -61,7 +69,8 @@ export function importRoutes(
 
   const app = new Hono();
   app.use('/events', async (c, next) => {
-    const request = { uplink: c.req.header(UPLINK_HEADER), duplicates: 0 };
+    const isKeyless = c.req.header(KEYLESS_HEADER) !== undefined;
+    const request = { uplink: c.req.header(UPLINK_HEADER), isKeyless, duplicates: 0 };
     await requests.run(request, next);
     if (c.res.status === 202) c.res.headers.set('aep-duplicates', String(request.duplicates));
   });
@@ -84,10 +93,14 @@ export function importRoutes(
   });
 }
 
+function toKeyless(caller: Principal): Principal {
+  return { ...caller, sender: toKeylessSender(senderOf(caller)) };
+}
+
 /**
  * A token needs the scope `control` to import commands. Otherwise its owner could forge who has
  * given a command to an agent. Callers without a token are not checked. They get here only from
- * this machine, and only while no tokens are configured.
+ * this machine, and the history rejects their commands for the sessions of others.
  */
 function checkCommands(events: readonly WireEvent[], sender: Principal): void {
   if (!sender.authenticated || sender.scopes.has('control')) return;

@@ -44,8 +44,8 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
   });
 }
 
-/** Adds the routes that store marks. */
-export function marksRoutes(api: AddRoute, history: History): void {
+/** Adds `PUT /api/seen`. Its time counts for all sessions. */
+export function markSeenRoute(api: AddRoute, history: History): void {
   api(ROUTES['PUT /api/seen'], async ({ body }) => {
     const now = Date.now();
     if (body.at > now + MAX_CLOCK_SKEW_MS) {
@@ -61,7 +61,10 @@ export function marksRoutes(api: AddRoute, history: History): void {
     await history.setCheckpoint('seenAt', seenAt);
     return { seenAt };
   });
+}
 
+/** Adds the route that stores the marks of one session. */
+export function markRoute(api: AddRoute, history: History): void {
   api(ROUTES['PUT /api/sessions/{sessionId}/marks'], async ({ sessionId, body }) => {
     const summary = await findSummary(history, sessionId);
     if (summary === undefined) throw unknownSession();

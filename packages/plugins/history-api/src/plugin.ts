@@ -13,9 +13,11 @@ import { deletionRoutes } from './deletion-routes.js';
 import { exportRoute } from './export-route.js';
 import { findRoutes } from './find-routes.js';
 import { importRoutes } from './import-routes.js';
-import { marksRoutes, seenRoute } from './marks-routes.js';
+import { addLimitedRoutes, type People } from './limited-history.js';
+import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
 import { requestRoutes } from './request-routes.js';
 import { rowRoutes } from './row-routes.js';
+import { moveRoute, sendersRoute } from './sender-routes.js';
 import { sessionRoutes } from './session-routes.js';
 import { trendRoutes } from './trend-routes.js';
 
@@ -44,14 +46,22 @@ export const historyApiPlugin = definePlugin({
     // Only a database that several collectors share has `sync`. Requests do not wait there: another
     // collector may derive the rows, at its own pace.
     const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
-    readingRoutes(caughtUp, history);
-    requestRoutes(caughtUp, history, hub);
+    const readPeople = (): People => host.access.people();
+    addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
+      readingRoutes(add, limited);
+      requestRoutes(add, limited, hub);
+    });
+    addLimitedRoutes(api, { history, readPeople }, (add, limited) => {
+      markRoute(add, limited);
+      exportRoute(add, limited);
+    });
+    sendersRoute(api, history, readPeople);
 
     deletionRoutes(api, history);
-    marksRoutes(api, history);
-    exportRoute(api, history);
+    markSeenRoute(api, history);
+    moveRoute(api, history, readPeople);
     importRoutes(host, { api, history, limits });
-    return changeRoutes(api, history);
+    return changeRoutes(api, history, readPeople);
   },
 });
 

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { UPLINK_HEADER } from '@aepkit/plugin-history-api';
+import { KEYLESS_HEADER, UPLINK_HEADER } from '@aepkit/plugin-history-api';
 import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
 import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
@@ -16,19 +16,27 @@ const MAX_DETAIL_CHARS = 200;
  * The central collector has not responded as expected.
  *
  * - `events-rejected`: because of their size or content.
+ * - `session-taken`: the session of the Event at `index` belongs to another sender there.
  * - `request-rejected`: for another reason.
  * - `not-a-collector`: another program has this URL.
  */
 export class CentralError extends CodedError<
-  'events-rejected' | 'request-rejected' | 'not-a-collector'
+  'events-rejected' | 'session-taken' | 'request-rejected' | 'not-a-collector'
 > {
   override readonly name = 'CentralError';
   /** Delay that the central collector asks for, in milliseconds. */
   readonly retryAfterMs: number;
+  /** Place of the rejected Event in its request, from 0. */
+  readonly index: number | undefined;
 
-  constructor(code: CentralError['code'], message: string, retryAfterMs = 0) {
+  constructor(
+    code: CentralError['code'],
+    message: string,
+    { retryAfterMs = 0, index }: { retryAfterMs?: number; index?: number } = {},
+  ) {
     super(code, message);
     this.retryAfterMs = retryAfterMs;
+    this.index = index;
   }
 }
 
@@ -87,13 +95,17 @@ export function createCentralClient(
     /**
      * Sends the Events between two offsets. Resolves when the central collector has stored them.
      */
-    async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
+    async send(
+      events: readonly WireEvent[],
+      { after, through, isKeyless }: { after: number; through: number; isKeyless: boolean },
+    ): Promise<void> {
       const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
       const headers = {
         'aep-version': '0.1',
         'content-type': 'application/x-ndjson',
         'content-encoding': 'gzip',
         [UPLINK_HEADER]: `${id} ${after} ${through}`,
+        ...(isKeyless ? { [KEYLESS_HEADER]: 'true' } : {}),
       };
       await request('api/import/events', 202, { method: 'POST', body, headers });
     },
@@ -111,12 +123,15 @@ function toCentralError(
   const safeReason = token === undefined ? reason : reason.replaceAll(token, '[token]');
   const detail = safeReason.slice(0, MAX_DETAIL_CHARS);
 
+  if (body.error === 'session-taken' && typeof body.index === 'number') {
+    return new CentralError('session-taken', detail, { index: body.index });
+  }
   // The central collector names an invalid Event by its index. Any other 400 is about the request,
   // so the same Events are tried again.
   const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',
     `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
-    parseRetryAfter(response.headers.get('retry-after')) ?? 0,
+    { retryAfterMs: parseRetryAfter(response.headers.get('retry-after')) ?? 0 },
   );
 }

@@ -61,6 +61,13 @@ export const uplinkPlugin = definePlugin({
     const { uplink } = await api.call('GET /api/uplink', { check: 'now' });
     if (uplink === null) return;
 
+    if (uplink.leftOut > 0) {
+      yield {
+        level: 'problem',
+        text: `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
+        remedy: 'Ask its owner to run: aep token move OLD NEW. The uplink then sends them again.',
+      };
+    }
     const left = `${formatCount(uplink.waiting, 'Event')} to send`;
     if (uplink.error === null) {
       yield { level: 'ok', text: `${uplink.url} answers, ${left}` };

@@ -75,13 +75,14 @@ export class RemoteDecisions {
   /** Call it with the Events that the central collector has stored. */
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
-      const { id, type, capture, subject = '' } = wire.event;
+      const { id, type, capture, session, subject = '' } = wire.event;
       // People must see what they allow. The uplink cannot redact, so it lowers a `full` question
       // to `metadata` if `uplink-capture` is `redacted`.
       if (acceptsRespond(wire) && (capture === 'redacted' || capture === 'full')) {
         this.#open.set(id, wire);
       } else if (type === 'attention.resolved' || type === 'attention.timeout') {
-        this.#open.delete(subject);
+        // Any sender can name the question in a session of its own.
+        if (this.#open.get(subject)?.event.session === session) this.#open.delete(subject);
       }
     }
     this.#claim(events.filter(({ event }) => this.#open.has(event.id)));

@@ -1,6 +1,7 @@
 // The uplink copies the history of this collector to the central collector of a team.
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { isKeyless } from '@aepkit/access';
 import { type UplinkState } from '@aepkit/api';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -38,13 +39,15 @@ export interface SenderParts {
     'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
   >;
   readonly log: Log;
-  /** Called with Events that the central collector has stored. */
+  /** Called with Events that the central collector has stored, unless they came without a key. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
 }
 
 interface Outgoing {
   readonly offset: number;
   readonly wire: WireEvent;
+  /** The same for all Events of a request. */
+  readonly isKeyless: boolean;
 }
 
 /**
@@ -67,6 +70,11 @@ function checkpointName(url: string): string {
   return `sent to ${url}`;
 }
 
+/** Returns the name under which the history stores the number of Events that were left out. */
+function leftOutName(url: string): string {
+  return `left out for ${url}`;
+}
+
 /**
  * Sends a history to the central collector, in the order of the log, until it is closed. Both sides
  * store the offset after the Events, and the lower one counts. So a crash or a restored backup on
@@ -81,6 +89,7 @@ export class UplinkSender {
   #sent = 0;
   /** Offset of the last Event that was sent or left out. */
   #read = 0;
+  #leftOut = 0;
   #error: string | null = null;
   #failures = 0;
   #checking: Promise<string | null> | undefined;
@@ -97,6 +106,7 @@ export class UplinkSender {
       url: settings.url,
       capture: settings.capture,
       waiting: history.offset() - this.#read,
+      leftOut: this.#leftOut,
       error: this.#error,
     };
   }
@@ -163,12 +173,14 @@ export class UplinkSender {
     const { history, settings, log } = this.#parts;
     this.#sent = await readSentOffset(history, settings);
     this.#read = this.#sent;
+    this.#leftOut = (await history.checkpoint(leftOutName(settings.url))) ?? 0;
     const offset = await this.#central.offset();
     if (offset >= this.#sent) return;
     log.warn(
       { uplink: settings.url, events: this.#sent - offset },
       'the central collector lacks Events that it had acknowledged, so the uplink sends them again',
     );
+    if (offset === 0) await this.#saveLeftOut(0);
     await this.#save(offset);
   }
 
@@ -184,13 +196,18 @@ export class UplinkSender {
       // To store a command, the token would need the right to send commands to all agents of the
       // team.
       if (isCommand(stored.event.type)) continue;
+      const keyless = isKeyless(stored.sender);
+      if (batch[0]?.isKeyless === !keyless) {
+        end = stored.offset - 1;
+        break;
+      }
       // `gate` removes the content above a capture level.
       const wire = gate(stored, settings.capture);
-      batch.push({ offset: stored.offset, wire });
+      batch.push({ offset: stored.offset, wire, isKeyless: keyless });
       chars += wire.json.length;
       if (batch.length === BATCH_EVENTS || chars >= BATCH_CHARS) end = stored.offset;
     }
-    await this.#send(batch, end);
+    if (batch.length > 0) await this.#send(batch, end);
     this.#read = end;
   }
 
@@ -200,17 +217,42 @@ export class UplinkSender {
    */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
-    if (first === undefined) return;
+    const keyless = first?.isKeyless === true;
     const events = batch.map(({ wire }) => wire);
     try {
-      await this.#central.send(events, this.#sent, through);
+      await this.#central.send(events, { after: this.#sent, through, isKeyless: keyless });
       await this.#save(through);
-      this.#parts.onSent?.(events);
+      if (!keyless) this.#parts.onSent?.(events);
     } catch (error) {
-      if (!(error instanceof CentralError && error.code === 'events-rejected')) throw error;
-      if (batch.length > 1) await this.#sendInHalves(batch, through);
+      if (!(error instanceof CentralError) || first === undefined) throw error;
+      if (error.code === 'session-taken') await this.#sendOthers(batch, through, error);
+      else if (error.code !== 'events-rejected') throw error;
+      else if (batch.length > 1) await this.#sendInHalves(batch, through);
       else await this.#sendWithLessContent(first, through, error);
     }
+  }
+
+  /**
+   * Leaves out a session that belongs to another sender, so that it blocks no other. Even an empty
+   * rest is sent, to move the offset. If the owner of the central collector moves the session to
+   * our token, that offset is reset, and the uplink sends all again.
+   */
+  async #sendOthers(
+    batch: readonly Outgoing[],
+    through: number,
+    error: CentralError,
+  ): Promise<void> {
+    const session = batch[error.index ?? 0]?.wire.event.session;
+    if (session === undefined) throw error;
+    const others = batch.filter(({ wire }) => wire.event.session !== session);
+    if (this.#leftOut === 0) {
+      this.#parts.log.warn(
+        { session },
+        'the uplink leaves out sessions that belong to another token at the central collector. Its owner can move them with: aep token move',
+      );
+    }
+    await this.#saveLeftOut(this.#leftOut + batch.length - others.length);
+    await this.#send(others, through);
   }
 
   /** Halving continues until the rejected Event is alone. */
@@ -242,6 +284,11 @@ export class UplinkSender {
     await this.#parts.history.setCheckpoint(checkpointName(this.#parts.settings.url), offset);
     this.#sent = offset;
     this.#read = offset;
+  }
+
+  async #saveLeftOut(events: number): Promise<void> {
+    await this.#parts.history.setCheckpoint(leftOutName(this.#parts.settings.url), events);
+    this.#leftOut = events;
   }
 
   #recordSuccess(): void {

@@ -1,0 +1,45 @@
+// Each session belongs to its first sender, and a sender with a token can belong to a person.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
+
+/** Schema of {@link SenderInfo}. */
+export const SENDER_INFO = Type.Object(
+  {
+    sender: METADATA,
+    person: nullable(METADATA),
+    sessions: NUMBER,
+    bytes: NUMBER,
+    arrivedAt: NUMBER_OR_NULL,
+  },
+  { title: 'Sender' },
+);
+/**
+ * A sender, with the number and size of its sessions, and the arrival of their last Event.
+ * `sender` is `owner`, the name of a token, `anonymous` for callers without a key, or `unknown` for
+ * sessions that an older version has stored.
+ */
+export type SenderInfo = Data<typeof SENDER_INFO>;
+
+/** Routes for senders. */
+export const SENDER_ROUTES = routeTable(
+  defineRoute('GET /api/senders', {
+    summary: 'all tokens, and all other senders that have sessions',
+    scope: 'observe',
+    response: Type.Object({ senders: Type.Array(SENDER_INFO) }),
+  }),
+
+  defineRoute('POST /api/senders/move', {
+    summary:
+      'gives the sessions of the sender `from` to the token `to`, or to `owner`. ' +
+      'With `sessions`, only those with this `session`',
+    scope: 'owner',
+    body: Type.Object({
+      from: Type.String({ maxLength: 100 }),
+      to: Type.String({ maxLength: 100 }),
+      sessions: Type.Optional(Type.Array(Type.String(), { minItems: 1, maxItems: 100 })),
+    }),
+    response: Type.Object({ sessions: NUMBER }),
+  }),
+);

@@ -1,0 +1,62 @@
+import { mayAccessSender, OWNER, toKeylessSender } from '@aepkit/access';
+import { ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import type { History, HistoryReader } from '@aepkit/history';
+import { RouteError } from '@aepkit/utils/http';
+
+import type { People } from './limited-history.js';
+
+const NO_SESSIONS = { sessions: 0, bytes: 0, arrivedAt: null };
+
+/** Adds `GET /api/senders`. */
+export function sendersRoute(
+  api: AddRoute,
+  history: HistoryReader,
+  readPeople: () => People,
+): void {
+  api(
+    ROUTES['GET /api/senders'],
+    async (_input, caller) => {
+      const people = readPeople();
+      const stored = new Map((await history.senders()).map((each) => [each.sender, each]));
+      const names = [...new Set([...stored.keys(), ...people.keys()])].sort();
+      const senders = names
+        .filter((sender) => mayAccessSender(caller, sender))
+        .map((sender) => ({
+          ...NO_SESSIONS,
+          ...stored.get(sender),
+          sender,
+          person: people.get(sender) ?? null,
+        }));
+      return { senders };
+    },
+    { obeysSenders: true },
+  );
+}
+
+/** Adds `POST /api/senders/move`. */
+export function moveRoute(api: AddRoute, history: History, readPeople: () => People): void {
+  api(ROUTES['POST /api/senders/move'], async ({ body }) => {
+    const { from, to, sessions } = body;
+    if (to !== OWNER && !readPeople().has(to)) {
+      throw new RouteError(
+        404,
+        'unknown-sender',
+        'no token has the new name. Create it first with: aep token create',
+      );
+    }
+    if (from === to) {
+      throw new RouteError(400, 'invalid-body', 'from and to are the same. Name another token');
+    }
+
+    const keyless = { from: toKeylessSender(from), to: toKeylessSender(to), sessions };
+    // What an uplink has passed on without a key follows the token of that uplink.
+    const moved = (await history.move(keyless)) + (await history.move(body));
+    if (moved > 0) return { sessions: moved };
+    throw new RouteError(
+      404,
+      'unknown-session',
+      'the old sender has no such sessions. List senders with: aep token senders',
+    );
+  });
+}
