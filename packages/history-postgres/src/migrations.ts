@@ -7,7 +7,7 @@ import { COMMIT, MOVE, SCHEMA } from './schema.js';
 
 /**
  * Adds senders and times of arrival. An old session counts as arrived at the time of its last
- * Event, unless that is in the future. Only the requests in an activity have the member `event`.
+ * Event, unless that is in the future. Activities, facts and the search are derived again.
  */
 const VERSION_4_TO_5 = `
   ALTER TABLE events ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
@@ -16,8 +16,8 @@ const VERSION_4_TO_5 = `
   ALTER TABLE sessions ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
   CREATE INDEX sessions_by_sender ON sessions (sender);
   UPDATE sessions SET arrived_at = least(last_time, extract(epoch FROM now()) * 1000) WHERE last_time IS NOT NULL;
-  UPDATE facts SET data = data || '{"call":null,"approver":null}' WHERE kind = 'requests';
-  UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
+  TRUNCATE activities, facts, search;
+  UPDATE state SET derived = 0, revision = aep_after(revision);
   DROP FUNCTION aep_commit;
   ${COMMIT}
   ${MOVE}

@@ -202,7 +202,7 @@ it('a command reaches the target of another process unchanged, and only after it
   const session = 'a\0b';
   owner.commands.hello(peer);
   owner.commands.seen(peer, at(0, { session }));
-  await owner.log.append([at(0, { session })]);
+  await owner.log.append([at(0, { session })], sender('p'));
   const command = parseEvent(
     JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2),
   );

@@ -1,7 +1,7 @@
 import { UNKNOWN } from '@aepkit/access/principal';
 
 import { type Database, PAGE_BYTES } from './database.js';
-import { APPLICATION_ID, LOOSE, SEQUENCED, TABLES } from './schema.js';
+import { APPLICATION_ID, LOOSE, ROW_TABLES, SEQUENCED, TABLES } from './schema.js';
 
 /**
  * Renames `notes`, `calls.helper`, and `session` in rows. An activity contains its open calls. JSON
@@ -19,7 +19,7 @@ const VERSION_4_TO_5 = `
 
 /**
  * Adds senders and times of arrival. An old session counts as arrived at the time of its last
- * Event, unless that is in the future. Only the requests in an activity have the member `event`.
+ * Event, unless that is in the future. Activities and their rows are derived again.
  */
 const VERSION_5_TO_6 = `
   ALTER TABLE events ADD COLUMN sender TEXT NOT NULL DEFAULT '${UNKNOWN}';
@@ -33,7 +33,8 @@ const VERSION_5_TO_6 = `
     bytes = (SELECT ifnull(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED});
   ALTER TABLE requests ADD COLUMN approver TEXT;
   ALTER TABLE requests ADD COLUMN call INTEGER;
-  UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
+  ${['activities', ...ROW_TABLES].map((table) => `DELETE FROM ${table};`).join(' ')}
+  UPDATE state SET activities = 0;
 `;
 
 /** Changes a schema from one version to a later one. */

@@ -31,8 +31,10 @@ function inFile(path: string, sql: string): Record<string, unknown>[] {
 }
 
 async function readContent(history: History): Promise<unknown> {
+  await history.caughtUp();
+  const sessions = await history.sessions();
   return {
-    sessions: await history.sessions(),
+    sessions: sessions.map((summary) => ({ ...summary, activity: undefined, revision: undefined })),
     turns: await history.rows('turns'),
     calls: await history.rows('calls'),
     requests: await history.rows('requests'),
@@ -61,6 +63,7 @@ it('a call of a subagent that was open before an upgrade can end after it', asyn
   const history = await openHistory({ path });
   const source = 'aep://box/agent/claude-code/session/s1';
   await history.append([at(6, { source, id: 'end', type: 'tool.completed', cause: 'e5' })]);
+  await history.caughtUp();
   expect(await history.rows('calls', { outcomes: ['completed'] })).toMatchObject([
     { callId: 'c1', subagent: 'a1' },
     { callId: 'c2', subagent: 'a1' },
