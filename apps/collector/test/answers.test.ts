@@ -39,7 +39,7 @@ const HOOKS = {
     'AEP-Hold: 1000',
   ),
   'records of hook calls': lines('/hooks/claude-code', `${records.join('\n')}\n{"v":1,\n`),
-  'a record that may be held, and asks nothing': lines(
+  'a record without a key that asks to wait': lines(
     '/hooks/claude-code',
     records[0] ?? '',
     'AEP-Hold: 1000',

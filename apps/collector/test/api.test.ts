@@ -373,6 +373,7 @@ describe('/api/requests', () => {
         time: new Date().toISOString(),
         data,
       }).json,
+      { authorization: `Bearer ${token}` },
     );
     const copy = await vi.waitUntil(
       async () =>

@@ -25,7 +25,7 @@ it.skipIf(!hasChromium)(
       return { page, texts };
     };
     const working = (session: string, prompt: string) =>
-      happen(session, 0, { type: 'run.started', agent: 'codex', run: 'r', data: { prompt } });
+      happen(session, 0, { type: 'run.started', run: 'r', data: { prompt } });
     await team.send('bob-laptop', working('billing', 'Round the invoices'));
     const agent = team.connectAgent('ann-laptop', ({ id: cause, subject }) => {
       const data = { answer: { option: 'allow' }, via: 'control' };

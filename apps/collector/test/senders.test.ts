@@ -113,12 +113,10 @@ describe('a laptop of a team', () => {
       data: { via: 'chat' },
     });
     expect((await team.send('bob-laptop', routed)).status).toBe(202);
-    const response = await team
-      .api('lead')
-      .send('GET /api/sessions/{sessionId}/events/{id}', {
-        sessionId: await team.idOf('routed'),
-        id: 'r',
-      });
+    const response = await team.api('lead').send('GET /api/sessions/{sessionId}/events/{id}', {
+      sessionId: await team.idOf('routed'),
+      id: 'r',
+    });
     expect([response.headers.get('aep-sender'), await response.text()]).toEqual([
       'bob-laptop',
       routed.json,
@@ -127,14 +125,17 @@ describe('a laptop of a team', () => {
 
   it('a token that claims the session of another neither gets nor blocks its answer', async () => {
     await team.send('ann-laptop', question('claimed', 0));
-    const stolen = await askOnSocket('bob-laptop', 'claimed');
+    const steal = vi.fn();
+    const claim = team.connectAgent('bob-laptop', steal).send([question('claimed', 0)]);
+    await expect(claim).rejects.toThrow('another sender');
     await expect(allow('lead', 'claimed')).rejects.toMatchObject({ code: 'not-accepted' });
 
     const commands = await askOnSocket('ann-laptop', 'claimed');
     await expect
       .poll(() => allow('lead', 'claimed'), PATIENT)
       .toMatchObject({ outcome: { type: 'accepted' } });
-    expect([commands.length, stolen.length]).toEqual([1, 0]);
+    expect(commands).toHaveLength(1);
+    expect(steal).not.toHaveBeenCalled();
   });
 
   it('an Event in a session of its own does not end the wait of another hook call', async () => {
@@ -282,9 +283,8 @@ describe('a token that is limited to its own sessions', () => {
     expect(await sendersOf('ann')).toEqual(new Set(['ann-laptop', 'ann-new']));
     expect(await sendersOf('ann-new')).toEqual(new Set(['ann-new']));
     expect(await sendersOf('nobody')).toEqual(new Set());
-    expect(await team.api('lead').call('GET /api/tools', { person: 'bob' })).toMatchObject({
-      rows: [],
-    });
+    const tools = await team.api('lead').call('GET /api/tools', { person: 'bob' });
+    expect(JSON.stringify(tools)).not.toMatch(SECRET);
   });
 });
 

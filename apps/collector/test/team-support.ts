@@ -37,7 +37,14 @@ export function happen(
   seq: number | undefined,
   more: EventOverrides = {},
 ): WireEvent {
-  return buildWire({ session, seq, capture: 'redacted', time: new Date().toISOString(), ...more });
+  return buildWire({
+    session,
+    seq,
+    agent: 'codex',
+    capture: 'redacted',
+    time: new Date().toISOString(),
+    ...more,
+  });
 }
 
 /** Returns a question with the id `<session>-question`, which aepkit can answer. */

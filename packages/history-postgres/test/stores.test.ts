@@ -228,7 +228,9 @@ it('retention drops the partitions that it has emptied', async () => {
   expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([
     { tablename: 'events_3' },
   ]);
-  await db.exec('DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0');
+  await db.exec(
+    'DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 1000',
+  );
 });
 
 it('an upgrade of schema version 4 leaves old sessions to the next sender with a key', async () => {

@@ -10,7 +10,7 @@ import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { httpBinding } from '@aepkit/binding-http/server';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { type Hub, HubError } from '@aepkit/hub';
+import { type Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
@@ -27,12 +27,21 @@ export const UPLINK_HEADER = 'aep-uplink';
  */
 export const KEYLESS_HEADER = 'aep-keyless';
 
+/**
+ * Response header for an uplink: the indexes of the Events that were not stored, with commas
+ * between them. Their sessions belong to other senders, and must not block all that follows. A move
+ * of sessions resets the offset of the uplink, which then sends them again.
+ */
+export const LEFT_OUT_HEADER = 'aep-left-out';
+
 /** What passes between an HTTP request and the ingest of its Events. */
 interface ImportRequest {
   /** The uplink header. */
   readonly uplink: string | undefined;
   readonly isKeyless: boolean;
   duplicates: number;
+  /** See {@link LEFT_OUT_HEADER}. */
+  readonly leftOut: number[];
 }
 
 /**
@@ -57,7 +66,8 @@ export function importRoutes(
       if (range !== undefined) await checkNoneMissing(history, range);
 
       const from = request?.isKeyless === true ? toKeyless(principal) : principal;
-      const receipt = await host.hub.ingest(events, { principal: from, via: 'link' });
+      const leftOut = range === undefined ? undefined : request?.leftOut;
+      const receipt = await ingestOwn(host.hub, events, { principal: from, via: 'link' }, leftOut);
       // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
 
@@ -70,9 +80,12 @@ export function importRoutes(
   const app = new Hono();
   app.use('/events', async (c, next) => {
     const isKeyless = c.req.header(KEYLESS_HEADER) !== undefined;
-    const request = { uplink: c.req.header(UPLINK_HEADER), isKeyless, duplicates: 0 };
+    const uplink = c.req.header(UPLINK_HEADER);
+    const request: ImportRequest = { uplink, isKeyless, duplicates: 0, leftOut: [] };
     await requests.run(request, next);
-    if (c.res.status === 202) c.res.headers.set('aep-duplicates', String(request.duplicates));
+    if (c.res.status !== 202) return;
+    c.res.headers.set('aep-duplicates', String(request.duplicates));
+    if (request.leftOut.length > 0) c.res.headers.set(LEFT_OUT_HEADER, request.leftOut.join());
   });
   const binding = httpBinding({
     ...limits,
@@ -91,6 +104,32 @@ export function importRoutes(
     const offset = await history.checkpoint(checkpointName(id, caller));
     return { offset: offset ?? 0 };
   });
+}
+
+/**
+ * Stores a batch. With `leftOut`, it stores the Events of the sender's own sessions even if others
+ * are taken, and adds the indexes of those to that list.
+ */
+async function ingestOwn(
+  hub: Hub,
+  events: readonly WireEvent[],
+  from: Ingress,
+  leftOut: number[] | undefined,
+): Promise<IngestReceipt> {
+  try {
+    return await hub.ingest(events, from);
+  } catch (error) {
+    const isTaken = error instanceof HubError && error.code === 'session-taken';
+    if (!isTaken || leftOut === undefined) throw error;
+
+    const taken = new Set<string | undefined>(error.sessions);
+    const own: WireEvent[] = [];
+    for (const [index, wire] of events.entries()) {
+      if (taken.has(wire.event.session)) leftOut.push(index);
+      else own.push(wire);
+    }
+    return await hub.ingest(own, from);
+  }
 }
 
 function toKeyless(caller: Principal): Principal {

@@ -129,8 +129,10 @@ export class HookSpools {
     const { hookIngest, log, onLost } = this.#parts;
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
-    if (rejected.length > 0) {
-      onLost(rejected.length, 'a call that waited for the collector was unreadable');
+    const taken = rejected.filter(({ error }) => error.code === 'session-taken').length;
+    if (taken > 0) onLost(taken, 'its session belongs to another sender: see aep token senders');
+    if (rejected.length > taken) {
+      onLost(rejected.length - taken, 'a call that waited for the collector was unreadable');
     }
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason in `lost`.

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { KEYLESS_HEADER, UPLINK_HEADER } from '@aepkit/plugin-history-api';
+import { KEYLESS_HEADER, LEFT_OUT_HEADER, UPLINK_HEADER } from '@aepkit/plugin-history-api';
 import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
 import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
@@ -16,27 +16,19 @@ const MAX_DETAIL_CHARS = 200;
  * The central collector has not responded as expected.
  *
  * - `events-rejected`: because of their size or content.
- * - `session-taken`: the session of the Event at `index` belongs to another sender there.
  * - `request-rejected`: for another reason.
  * - `not-a-collector`: another program has this URL.
  */
 export class CentralError extends CodedError<
-  'events-rejected' | 'session-taken' | 'request-rejected' | 'not-a-collector'
+  'events-rejected' | 'request-rejected' | 'not-a-collector'
 > {
   override readonly name = 'CentralError';
   /** Delay that the central collector asks for, in milliseconds. */
   readonly retryAfterMs: number;
-  /** Place of the rejected Event in its request, from 0. */
-  readonly index: number | undefined;
 
-  constructor(
-    code: CentralError['code'],
-    message: string,
-    { retryAfterMs = 0, index }: { retryAfterMs?: number; index?: number } = {},
-  ) {
+  constructor(code: CentralError['code'], message: string, retryAfterMs = 0) {
     super(code, message);
     this.retryAfterMs = retryAfterMs;
-    this.index = index;
   }
 }
 
@@ -68,7 +60,7 @@ export function createCentralClient(
     path: string,
     expectedStatus: number,
     { headers, ...init }: RequestOptions = {},
-  ): Promise<ResponseBody> {
+  ): Promise<{ body: ResponseBody; headers: Headers }> {
     return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
       const response = await fetch(url + path, {
         ...init,
@@ -77,7 +69,7 @@ export function createCentralClient(
         signal,
       });
       const body = await responseObject(response);
-      if (response.status === expectedStatus) return body;
+      if (response.status === expectedStatus) return { body, headers: response.headers };
       throw toCentralError(response, body, token);
     });
   }
@@ -85,7 +77,7 @@ export function createCentralClient(
   return {
     /** Returns the offset in our log up to which the central collector has all Events. */
     async offset(): Promise<number> {
-      const { offset } = await request(`api/uplinks/${id}`, 200);
+      const { offset } = (await request(`api/uplinks/${id}`, 200)).body;
       if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
         throw new CentralError('not-a-collector', 'it is not a collector. Check the URL');
       }
@@ -93,12 +85,13 @@ export function createCentralClient(
     },
 
     /**
-     * Sends the Events between two offsets. Resolves when the central collector has stored them.
+     * Sends the Events between two offsets. Resolves with those that the central collector has
+     * stored. It leaves out the sessions of other senders.
      */
     async send(
       events: readonly WireEvent[],
       { after, through, isKeyless }: { after: number; through: number; isKeyless: boolean },
-    ): Promise<void> {
+    ): Promise<readonly WireEvent[]> {
       const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
       const headers = {
         'aep-version': '0.1',
@@ -107,7 +100,9 @@ export function createCentralClient(
         [UPLINK_HEADER]: `${id} ${after} ${through}`,
         ...(isKeyless ? { [KEYLESS_HEADER]: 'true' } : {}),
       };
-      await request('api/import/events', 202, { method: 'POST', body, headers });
+      const response = await request('api/import/events', 202, { method: 'POST', body, headers });
+      const leftOut = new Set(response.headers.get(LEFT_OUT_HEADER)?.split(','));
+      return events.filter((_, index) => !leftOut.has(String(index)));
     },
   };
 }
@@ -123,15 +118,12 @@ function toCentralError(
   const safeReason = token === undefined ? reason : reason.replaceAll(token, '[token]');
   const detail = safeReason.slice(0, MAX_DETAIL_CHARS);
 
-  if (body.error === 'session-taken' && typeof body.index === 'number') {
-    return new CentralError('session-taken', detail, { index: body.index });
-  }
   // The central collector names an invalid Event by its index. Any other 400 is about the request,
   // so the same Events are tried again.
   const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',
     `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
-    { retryAfterMs: parseRetryAfter(response.headers.get('retry-after')) ?? 0 },
+    parseRetryAfter(response.headers.get('retry-after')) ?? 0,
   );
 }

@@ -207,7 +207,7 @@ export class UplinkSender {
       chars += wire.json.length;
       if (batch.length === BATCH_EVENTS || chars >= BATCH_CHARS) end = stored.offset;
     }
-    if (batch.length > 0) await this.#send(batch, end);
+    await this.#send(batch, end);
     this.#read = end;
   }
 
@@ -217,42 +217,19 @@ export class UplinkSender {
    */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
-    const keyless = first?.isKeyless === true;
+    if (first === undefined) return;
     const events = batch.map(({ wire }) => wire);
     try {
-      await this.#central.send(events, { after: this.#sent, through, isKeyless: keyless });
+      const range = { after: this.#sent, through, isKeyless: first.isKeyless };
+      const stored = await this.#central.send(events, range);
+      if (stored.length < events.length) await this.#countLeftOut(events.length - stored.length);
       await this.#save(through);
-      if (!keyless) this.#parts.onSent?.(events);
+      if (!first.isKeyless) this.#parts.onSent?.(stored);
     } catch (error) {
-      if (!(error instanceof CentralError) || first === undefined) throw error;
-      if (error.code === 'session-taken') await this.#sendOthers(batch, through, error);
-      else if (error.code !== 'events-rejected') throw error;
-      else if (batch.length > 1) await this.#sendInHalves(batch, through);
+      if (!(error instanceof CentralError && error.code === 'events-rejected')) throw error;
+      if (batch.length > 1) await this.#sendInHalves(batch, through);
       else await this.#sendWithLessContent(first, through, error);
     }
-  }
-
-  /**
-   * Leaves out a session that belongs to another sender, so that it blocks no other. Even an empty
-   * rest is sent, to move the offset. If the owner of the central collector moves the session to
-   * our token, that offset is reset, and the uplink sends all again.
-   */
-  async #sendOthers(
-    batch: readonly Outgoing[],
-    through: number,
-    error: CentralError,
-  ): Promise<void> {
-    const session = batch[error.index ?? 0]?.wire.event.session;
-    if (session === undefined) throw error;
-    const others = batch.filter(({ wire }) => wire.event.session !== session);
-    if (this.#leftOut === 0) {
-      this.#parts.log.warn(
-        { session },
-        'the uplink leaves out sessions that belong to another token at the central collector. Its owner can move them with: aep token move',
-      );
-    }
-    await this.#saveLeftOut(this.#leftOut + batch.length - others.length);
-    await this.#send(others, through);
   }
 
   /** Halving continues until the rejected Event is alone. */
@@ -284,6 +261,16 @@ export class UplinkSender {
     await this.#parts.history.setCheckpoint(checkpointName(this.#parts.settings.url), offset);
     this.#sent = offset;
     this.#read = offset;
+  }
+
+  async #countLeftOut(events: number): Promise<void> {
+    if (this.#leftOut === 0) {
+      this.#parts.log.warn(
+        { uplink: this.#parts.settings.url },
+        'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep token move',
+      );
+    }
+    await this.#saveLeftOut(this.#leftOut + events);
   }
 
   async #saveLeftOut(events: number): Promise<void> {

@@ -67,10 +67,12 @@ export function createImports(folder: string, parts: TranscriptParts, log: Log) 
     try {
       return await importFile(file, parts, options);
     } catch (error) {
-      // Only errors of the file system have an `errno`.
-      if (!(error instanceof Error && 'errno' in error)) throw error;
+      // Only errors of the file system have an `errno`. A session of another sender must not stop
+      // the import either.
+      const isOfFile = error instanceof Error && 'errno' in error;
+      if (!isOfFile && errorCode(error) !== 'session-taken') throw error;
       options.totals.unreadable += 1;
-      log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
+      log.warn({ path: file.path, code: errorCode(error) }, 'cannot import a transcript');
       return undefined;
     }
   }
