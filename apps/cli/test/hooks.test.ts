@@ -24,7 +24,7 @@ describe('aep hooks', () => {
     expect(installed).toMatchObject({
       code: 0,
       stdout: '',
-      stderr: expect.stringContaining(`Claude Code has 20 hooks in ${file}\n`) as string,
+      stderr: expect.stringContaining(`Claude Code has 21 hooks in ${file}\n`) as string,
     });
     expect(
       await readFile(
@@ -174,7 +174,7 @@ describe('aep hooks', () => {
     server.close();
     expect(code).toBe(1);
     expect(await aep.run(['hooks', 'status'])).toMatchObject({ code: 0 });
-    expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 20 hooks$/m);
+    expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);
     expect(stdout).toMatch(/^ {2}PermissionRequest: test -s .* claude-code --hold 3600 .*$/m);
     expect(stdout).toContain('is a relay, which does not accept hook calls');
     await writeFile(
@@ -193,7 +193,7 @@ describe('aep hooks', () => {
     };
     expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual(
       [...AGENTS.keys()].flatMap((agent) => [
-        [agent, 'user', agent === 'claude-code' ? 20 : 0],
+        [agent, 'user', agent === 'claude-code' ? 21 : 0],
         [agent, 'project', 0],
       ]),
     );

@@ -257,6 +257,10 @@ it('the list of agents has the state of their hook calls', async () => {
     holdMs: 3_600_000,
     capture: 'default',
     categories: [],
+    signals: [
+      { signal: 'process', works: null },
+      { signal: 'transcript', works: null },
+    ],
   });
   await send('{"session_id":"state","hook_event_name":"SessionStart","source":"startup"}', 'json');
   expect(await state()).toHaveProperty('lastCallAt', expect.any(Number));

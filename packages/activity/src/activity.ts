@@ -28,7 +28,7 @@ export interface SessionActivity extends Tokens {
    * Git branch that the agent works on. Transcripts report it from the capture level `redacted` on.
    */
   branch: string | null;
-  /** Name for people that the agent gave to the session. */
+  /** Name that the person or the agent gave to the session. */
   label: string | null;
   model: string | null;
   /** Session of the agent that started this one. */

@@ -107,18 +107,20 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
  * prefix: `x.codex.run.usage` is `run.usage`.
  */
 const VENDOR =
-  /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
+  /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|run\.answer|session\.ended|session\.branch|session\.named)$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
   ['session.branch', setBranch],
+  ['session.named', setName],
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.finished', finishRun],
   ['run.failed', (step) => endTurn(step, 'failed')],
   ['run.cancelled', (step) => endTurn(step, 'cancelled')],
   ['run.error', correctEnd],
+  ['run.answer', correctAnswer],
   ['run.usage', addUsage],
   ['tool.requested', useTool],
   ['tool.completed', (step) => endCall(step, 'completed')],
@@ -135,6 +137,10 @@ const READERS = new Map<string, (step: Step) => void>([
 
 function setBranch({ activity, data }: Step): void {
   activity.branch = stringAt(data, 'branch') ?? activity.branch;
+}
+
+function setName({ activity, data }: Step): void {
+  activity.label = stringAt(data, 'name') ?? activity.label;
 }
 
 function endSession(step: Step): void {
@@ -190,6 +196,14 @@ function correctEnd(step: Step): void {
   // `endTurn` ignores a turn that already has an end.
   turn.endEvent = null;
   endTurn(step, 'failed');
+}
+
+/** A hook has made the agent continue after the end of its turn. The last answer counts. */
+function correctAnswer(step: Step): void {
+  const turn = findTurn(step);
+  if (turn?.outcome !== 'finished') return;
+  turn.endEvent = null;
+  endTurn(step, 'finished');
 }
 
 /** A session that has ended can be resumed under its old name. */

@@ -22,10 +22,10 @@ export interface EventText {
 const MAX_CHARS = 4000;
 
 /**
- * Vendor types with text: the error of a turn that only a transcript reports, and a prompt that was
- * typed during a turn. `MEMBERS` has them without the prefix.
+ * Vendor types with text: the error of a turn that only a transcript reports, and further answers
+ * and prompts of a turn. `MEMBERS` has them without the prefix.
  */
-const VENDOR = /^x\.[^.]+\.(run\.error|message\.submitted)$/;
+const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|message\.submitted)$/;
 
 /**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
@@ -37,6 +37,7 @@ const MEMBERS: Readonly<
   'run.started': ['prompt', ['prompt']],
   'message.submitted': ['prompt', ['text']],
   'run.finished': ['answer', ['summary']],
+  'run.answer': ['answer', ['summary']],
   'run.failed': ['error', ['error', 'message']],
   'run.error': ['error', ['error', 'message']],
   'tool.requested': ['command', ['args'], ['args_redacted']],

@@ -144,6 +144,12 @@ export type Subject =
   'turns' | 'calls' | 'outcomes' | 'subagents' | 'tokens' | 'permissions' | 'answers' | 'past';
 
 /**
+ * A source besides hooks that shows what an agent does: its `process`, its `status` file, its
+ * `transcript`, or the `commands` that it has started.
+ */
+export type Signal = 'process' | 'status' | 'transcript' | 'commands';
+
+/**
  * Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it
  * does not name are seen in full.
  */
@@ -154,6 +160,8 @@ export interface Coverage {
   readonly partly: Readonly<Partial<Record<Subject, string>>>;
   /** Subjects that are not seen, each with sentences for people. */
   readonly missing: Readonly<Partial<Record<Subject, string>>>;
+  /** What each signal shows, in a few words. The process of every agent shows its exit. */
+  readonly signals?: Readonly<Partial<Record<Exclude<Signal, 'process'>, string>>>;
 }
 
 /**

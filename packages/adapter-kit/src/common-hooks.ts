@@ -5,6 +5,7 @@ import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
 import { promptEvent } from './prompts.js';
+import { stopEvent } from './run-events.js';
 import { usageEvent } from './transcript.js';
 
 /**
@@ -54,11 +55,7 @@ export function commonSpec(agent: string): CommonSpec {
         data: { trigger: call.token('trigger') },
       }),
       UserPromptSubmit: (call) => promptEvent(call.text('prompt')),
-      Stop: (call) => ({
-        type: 'run.finished',
-        data: { summary: call.text('last_assistant_message') },
-        endsCalls: true,
-      }),
+      Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
       StopFailure: (call) => ({
         type: 'run.failed',
         data: {

@@ -1,9 +1,10 @@
 import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
 import type { Redactor } from '@aepkit/taxonomy';
-import type { CeilingOptions, RequestMemory } from '@aepkit/taxonomy/producer';
+import type { CeilingOptions, Ceilings, RequestMemory } from '@aepkit/taxonomy/producer';
 
 import type { HookEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
+import type { Observation } from './observation.js';
 
 /**
  * When an agent asks in its own terminal: while its hook waits for an answer, or after that. With
@@ -71,6 +72,15 @@ export interface ReadOptions {
   readonly events?: readonly HookEvent[] | undefined;
 }
 
+/** How the Events of a call are made. */
+export interface PlaceOptions {
+  /**
+   * Whether {@link HookAdapter.reconcile} will learn when the agent is idle. `run.finished` is
+   * terminal, so a hook then only proposes it. Default false.
+   */
+  readonly isObserved?: boolean | undefined;
+}
+
 /** An Event of a session that does not come from a hook. */
 export interface EventDraft {
   readonly type: string;
@@ -127,7 +137,15 @@ export interface HookAdapter {
    * Makes the Events of a record, with their positions. A duplicate may give no Event. If it
    * throws, the session is forgotten.
    */
-  place(record: HookRecord): readonly WireEvent[];
+  place(record: HookRecord, options?: PlaceOptions): readonly WireEvent[];
+  /**
+   * Makes the Events that hooks have not reported, but an observation shows: the end of a request,
+   * a run or the session, and its name. Restore the session first. `levels` can lower the capture
+   * levels of the adapter.
+   */
+  reconcile(session: string, observation: Observation, levels?: Ceilings): readonly WireEvent[];
+  /** Returns the start of the open run, in milliseconds since 1970. Undefined if none is open. */
+  runStartedAt(session: string): number | undefined;
   /** Returns the Events of a hook call. It calls {@link read}, and then {@link place}. */
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
   /**

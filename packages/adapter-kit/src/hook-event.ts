@@ -70,6 +70,10 @@ export interface HookEvent {
   readonly unless?: readonly string[];
   /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
   readonly endsCalls?: boolean;
+  /** For `run.finished`: whether a subagent still works, so that the run may continue. */
+  readonly hasBackgroundWork?: boolean;
+  /** For `run.finished`: whether a hook has made the agent continue after an earlier end. */
+  readonly isRepeated?: boolean;
   /** Whether the Event belongs to no run. */
   readonly outsideRun?: boolean;
 }
@@ -162,6 +166,8 @@ export function recordEvent(
     ...hints,
     unless: event.unless,
     endsCalls: onlyTrue(event.endsCalls),
+    hasBackgroundWork: onlyTrue(event.hasBackgroundWork),
+    isRepeated: onlyTrue(event.isRepeated),
     outsideRun: onlyTrue(event.outsideRun),
   });
 }

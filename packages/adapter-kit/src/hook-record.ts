@@ -52,6 +52,8 @@ export interface HookRecord extends Ceilings {
   readonly events: readonly RecordedEvent[];
   /** Ids of tool calls that have ended. */
   readonly endedCalls?: readonly string[];
+  /** The process of the agent, as `@aepkit/agents/process` names it. It is in no Event. */
+  readonly process?: string;
 }
 
 const RECORD_MEMBERS = [
@@ -66,6 +68,7 @@ const RECORD_MEMBERS = [
   'run',
   'events',
   'endedCalls',
+  'process',
 ];
 const EVENT_MEMBERS = [
   'type',
@@ -79,6 +82,8 @@ const EVENT_MEMBERS = [
   'marks',
   'unless',
   'endsCalls',
+  'hasBackgroundWork',
+  'isRepeated',
   'outsideRun',
 ];
 
@@ -119,6 +124,7 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
       parseEvent(event, `$.events[${index}]`, { ...options, ceilings }),
     ),
     endedCalls,
+    process: record.identifier('process'),
   });
 }
 
@@ -166,6 +172,8 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
     marks: event.object('marks'),
     unless: onlyStrings(event.value('unless')),
     endsCalls: onlyTrue(event.flag('endsCalls')),
+    hasBackgroundWork: onlyTrue(event.flag('hasBackgroundWork')),
+    isRepeated: onlyTrue(event.flag('isRepeated')),
     outsideRun: onlyTrue(event.flag('outsideRun')),
   });
 }

@@ -1,5 +1,6 @@
 import {
   type AepEvent,
+  captureOf,
   digest,
   type Position,
   sourceUri,
@@ -15,10 +16,13 @@ import {
   SessionState,
   startsUnit,
 } from '@aepkit/taxonomy/producer';
-import { defined, ownString } from '@aepkit/utils';
+import { BoundedMap, defined, ownString } from '@aepkit/utils';
 
-import type { RecordedEvent } from './hook-event.js';
+import type { Payload, RecordedEvent } from './hook-event.js';
 import { ADDED_PROMPT } from './prompts.js';
+import type { RequestFacts } from './request-end.js';
+import { BACKGROUND, COMPACTION, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { NAMED } from './transcript.js';
 
 /** Maximum number of open calls and ended runs that are remembered for each session. */
 const MAX_REMEMBERED = 1000;
@@ -35,6 +39,24 @@ type SessionNames = Readonly<Record<'host' | 'agent' | 'session', string>>;
 /** Attributes of an Event besides its payload. */
 type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; readonly time: number };
 
+/** A run without an end. */
+export interface OpenRun {
+  readonly id: string;
+  /** Id of its `run.started`. */
+  readonly event: string;
+  /** Its start, in milliseconds since 1970. */
+  readonly time: number;
+  readonly isCompaction: boolean;
+}
+
+/** A `run.finished` that a hook has reported, and that waits for its confirmation. */
+export interface ProposedEnd {
+  readonly payload: Payload;
+  /** Milliseconds since 1970. */
+  readonly time: number;
+  readonly hasBackgroundWork: boolean;
+}
+
 /**
  * One session of an agent with hooks. Numbers its Events, and finds the run or call that a hook is
  * about.
@@ -44,8 +66,16 @@ export class HookSession extends SessionState {
   source: string;
   /** Whether the session has continued after its `session.ended`, and has not ended again. */
   resumed = false;
-  /** The run that was started last, until it ends. `event` is the id of its `run.started`. */
-  run: { readonly id: string; readonly event: string; readonly time: number } | undefined;
+  /** The run that was started last, until it ends. */
+  run: OpenRun | undefined;
+  /** The end of the open run, unless the agent has continued since. */
+  proposedEnd: ProposedEnd | undefined;
+  /** The run that was open last, if it has finished. `answer` is a digest of its data. */
+  finishedRun: { readonly id: string; readonly answer: string } | undefined;
+  /** By the name that the agent gave to its work after a notice: the run that this continues. */
+  readonly continuedRuns: BoundedMap<string> = new BoundedMap<string>(MAX_REMEMBERED);
+  /** Time of the latest Event, in milliseconds since 1970. 0 without Events. */
+  lastAt = 0;
   /**
    * Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is
    * unknown.
@@ -56,6 +86,9 @@ export class HookSession extends SessionState {
   #start: { readonly time: number; readonly digest: string } | undefined;
   /** Digest of the latest prompt. */
   #prompt: string | undefined;
+  /** Digest of the name of the session. */
+  #name: string | undefined;
+  readonly #asked = new WeakMap<OpenRequest, RequestFacts>();
   #epoch = 0;
   #nextSeq = 0;
 
@@ -84,12 +117,53 @@ export class HookSession extends SessionState {
     this.apply(event);
 
     const time = Date.parse(event.time);
+    this.lastAt = Math.max(this.lastAt, time);
     this.#trackLifecycle(event, time);
+    this.#trackAnswer(event, time);
     this.#trackRun(event, time);
+    this.#trackRequest(event, time);
     this.#trackPrompt(event);
     if (event.type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
       this.permissionAnsweredAt = time;
     }
+  }
+
+  /** Whether the session has Events, and has not ended. */
+  get isLive(): boolean {
+    return this.lastAt > 0 && (!this.ended || this.resumed);
+  }
+
+  #trackAnswer(event: AepEvent, time: number): void {
+    const { type, run, subject, data } = event;
+    if (run === undefined) return;
+    if (type.endsWith(`.${CONTINUED}`) && subject !== undefined) {
+      this.continuedRuns.set(subject, run);
+    }
+    const isLateAnswer = type.endsWith(`.${OTHER_ANSWER}`) && run === this.finishedRun?.id;
+    if (isLateAnswer || (type === 'run.finished' && run === this.run?.id)) {
+      this.finishedRun = { id: run, answer: dataDigest(event) };
+    }
+    if (run !== this.run?.id) return;
+
+    if (type.endsWith(`.${PROPOSED_END}`)) {
+      const payload = defined({ capture: captureOf(event), data });
+      this.proposedEnd = { payload, time, hasBackgroundWork: subject === BACKGROUND };
+    } else if (type.endsWith(`.${OTHER_ANSWER}`) || RUN_ENDS.has(type)) {
+      this.proposedEnd = undefined;
+    }
+  }
+
+  #trackRequest({ id, data, cause = '' }: AepEvent, askedAt: number): void {
+    const request = this.openRequests.get(id);
+    if (request === undefined) return;
+    // Without data, nothing says that the terminal shows the request.
+    const isHeldBack = data === undefined || data.expires_at !== undefined;
+    this.#asked.set(request, { askedAt, isHeldBack, callId: this.calls.get(cause)?.callId });
+  }
+
+  /** Returns when and how an open request was asked. */
+  describeRequest(request: OpenRequest): RequestFacts {
+    return this.#asked.get(request) ?? { askedAt: this.lastAt, isHeldBack: true };
   }
 
   #trackPrompt({ type, data }: AepEvent): void {
@@ -106,15 +180,18 @@ export class HookSession extends SessionState {
     if (isActivity) this.resumed = this.ended;
     if (isEnd) this.resumed = false;
 
+    if (type.endsWith(`.${NAMED}`)) this.#name = dataDigest(event);
     if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
     if (isEnd || RUN_ENDS.has(type)) this.#start = undefined;
   }
 
-  #trackRun({ type, id, run }: AepEvent, time: number): void {
+  #trackRun({ type, id, run, subject }: AepEvent, time: number): void {
     // An import adds past runs after the present one, which stays open.
     const isPast = this.run !== undefined && time < this.run.time;
     if (type === 'run.started' && run !== undefined && !isPast) {
-      this.run = { id: run, event: id, time };
+      this.run = { id: run, event: id, time, isCompaction: subject === COMPACTION };
+      this.proposedEnd = undefined;
+      this.finishedRun = undefined;
     }
     if (RUN_ENDS.has(type) && this.run?.id === run) this.run = undefined;
   }
@@ -170,6 +247,10 @@ export class HookSession extends SessionState {
    * since 1970.
    */
   isDuplicate(event: EventInfo, time: number): boolean {
+    // Without its data, a name says nothing.
+    if (event.type.endsWith(`.${NAMED}`)) {
+      return event.data === undefined || this.#name === dataDigest(event);
+    }
     if (event.type === 'session.started') {
       return (
         this.#start?.digest === dataDigest(event) &&
@@ -224,6 +305,6 @@ export class HookSession extends SessionState {
 }
 
 /** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
-function dataDigest({ data }: EventInfo): string {
+export function dataDigest({ data }: Pick<EventInfo, 'data'>): string {
   return digest(JSON.stringify(data ?? null));
 }

@@ -14,7 +14,17 @@ export {
   questionReplies,
   schemaFields,
 } from './forms.js';
-export { branchEvent, errorEvent, transcriptStep, usageEvent } from './transcript.js';
+export { UNKNOWN } from './observation.js';
+export { findRequestEnd } from './request-end.js';
+export { compactionEvent, CONTINUED, OTHER_ANSWER, stopEvent } from './run-events.js';
+export {
+  branchEvent,
+  errorEvent,
+  nameEvent,
+  transcriptStep,
+  usageEvent,
+  withExit,
+} from './transcript.js';
 export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 export { ownCount, firstString, messageText, objects, ownTime } from './read-json.js';
 export {
@@ -46,10 +56,18 @@ export type {
   Decision,
   EventDraft,
   HookAdapter,
+  PlaceOptions,
   ReadOptions,
   TerminalPrompt,
 } from './hook-adapter.js';
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hook-event.js';
+export type {
+  Observation,
+  Observe,
+  RunningCommand,
+  Sources,
+  TranscriptTurn,
+} from './observation.js';
 export type { HookCall } from './hook-call.js';
 export type { HookRecord } from './hook-record.js';
 export type {
@@ -69,6 +87,7 @@ export type {
   HookSettings,
   HookSituation,
   InstalledHook,
+  Signal,
   StrictVersions,
   Subject,
 } from './agent-info.js';

@@ -17,11 +17,13 @@ import {
 import { defined, isObject, own, ownString } from '@aepkit/utils';
 
 import { answersByField } from './forms.js';
-import type { RecordedEvent } from './hook-event.js';
+import type { PlaceOptions } from './hook-adapter.js';
+import type { Payload, RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
-import type { HookSession } from './hook-session.js';
+import { dataDigest, type HookSession } from './hook-session.js';
 import { idAfter } from './idempotency-key.js';
 import { ADDED_PROMPT } from './prompts.js';
+import { BACKGROUND, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
 
 /**
  * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later
@@ -30,7 +32,7 @@ import { ADDED_PROMPT } from './prompts.js';
 const LATE_REMINDER_MS = 2000;
 
 /** How the Events of a hook call are made. */
-interface LinkOptions {
+export interface LinkOptions extends PlaceOptions {
   readonly session: HookSession;
   readonly createId: () => string;
   /** Whether a call belongs to the run that it names and to no other. */
@@ -57,7 +59,7 @@ interface InferredAttributes extends Link {
 }
 
 /** Collects the Events of one hook call. */
-class Linker {
+export class Linker {
   readonly events: WireEvent[] = [];
   readonly #record: HookRecord;
   readonly #options: LinkOptions;
@@ -84,6 +86,7 @@ class Linker {
     else if (type === 'session.ended') this.#endSession(event);
     else if (this.#isDuplicate(event)) return;
     else this.#addOther(event);
+    if (type === 'session.compacted') this.#endCompaction();
 
     // If too many calls are open, give up the oldest one.
     const overdue = this.#session.overdueCall();
@@ -102,6 +105,21 @@ class Linker {
       for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
       if (!call.unfinished) this.#markUnfinished(call);
     }
+  }
+
+  /** Closes a request that a person has answered or left in the terminal. How is not known. */
+  close(request: OpenRequest, how: 'answered' | 'dismissed'): void {
+    if (how === 'answered') this.#settle(request, {});
+    else this.#dismiss(request);
+  }
+
+  /** Finishes the open run as its last `Stop` has proposed, if there is such a proposal. */
+  confirmEnd(): void {
+    const { run, proposedEnd } = this.#session;
+    if (run === undefined || proposedEnd === undefined) return;
+    const end = { type: 'run.finished', ...proposedEnd.payload, endsCalls: true };
+    this.#closeWithRun(end);
+    this.#emit(end, { run: run.id, cause: run.event }, proposedEnd.time);
   }
 
   /**
@@ -133,8 +151,16 @@ class Linker {
     } else if (type === 'delegation.subagent.stopped') {
       this.#emit(event, { run: this.#findRun(event), cause: this.#session.findCause(event) });
     } else {
+      if (type === 'tool.requested' && event.data?.subagent === undefined) this.#withdrawEnd();
       this.#emit(event, { run: this.#findRun(event) });
     }
+  }
+
+  /** A compaction that a person has asked for is a run of its own. */
+  #endCompaction(): void {
+    const { run } = this.#session;
+    if (run?.isCompaction !== true) return;
+    this.#emitInferred('run.finished', {}, { run: run.id, cause: run.event });
   }
 
   #startRun(event: RecordedEvent): void {
@@ -148,7 +174,9 @@ class Linker {
       }
       if (this.#options.namedRuns && this.#session.hasEnded(run)) return;
     }
+    if (this.#continueRun(event)) return;
 
+    this.confirmEnd();
     for (const request of this.#session.requests()) {
       // The user's prompt answers a request for input. The user has left any other request without
       // an answer.
@@ -165,6 +193,15 @@ class Linker {
     });
   }
 
+  /** Continues the open run if the prompt is the notice of a background task. */
+  #continueRun({ data }: RecordedEvent): boolean {
+    const { run } = this.#session;
+    if (run === undefined || data?.trigger !== 'agent' || this.#options.namedRuns) return false;
+    this.#withdrawEnd();
+    this.#emitInferred(this.#vendorType(CONTINUED), {}, { subject: this.#record.run, run: run.id });
+    return true;
+  }
+
   /** Stores a prompt that a person has typed during a run. It is content as a whole. */
   #addPrompt({ data, capture }: RecordedEvent, run: string): void {
     const text = ownString(data, 'prompt');
@@ -172,7 +209,7 @@ class Linker {
     // Hooks that are installed twice report each prompt twice.
     if (this.#session.isLatestPrompt(text)) return;
 
-    const type = `x.${this.#record.agent}.${ADDED_PROMPT}`;
+    const type = this.#vendorType(ADDED_PROMPT);
     if (captureRank(ceilingOf(this.#record, type)) < captureRank(capture)) return;
     this.#emit({ type, capture, data: { text } }, { run });
   }
@@ -180,10 +217,53 @@ class Linker {
   #endRun(event: RecordedEvent): void {
     const open = this.#session.run;
     const run = this.#exactRun() ?? open?.id ?? this.#namedRunUnlessEnded();
-    if (run === undefined || this.#session.hasEnded(run)) return;
+    if (run === undefined || this.#session.hasEnded(run)) {
+      this.#addLateAnswer(event);
+      return;
+    }
+    if (open?.id === run && this.#proposeEnd(event, run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || open.id === run) this.#closeWithRun(event);
     this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
+  }
+
+  /** Returns whether the end of the open run has to wait for its confirmation. */
+  #proposeEnd(end: RecordedEvent, run: string): boolean {
+    const { proposedEnd } = this.#session;
+    const isFinished = end.type === 'run.finished';
+    const isSame = isFinished && dataDigest(end) === dataDigest(proposedEnd?.payload ?? {});
+    if (!isSame) this.#withdrawEnd();
+
+    const hasBackgroundWork = end.hasBackgroundWork === true;
+    if (!isFinished || !(hasBackgroundWork || this.#options.isObserved === true)) return false;
+    const subject = hasBackgroundWork ? BACKGROUND : undefined;
+    this.#emitAnswer(PROPOSED_END, end, { subject, run });
+    return true;
+  }
+
+  /** The agent has continued after `Stop`. What it said there is not its last answer. */
+  #withdrawEnd(): void {
+    const { run, proposedEnd } = this.#session;
+    if (run === undefined || proposedEnd === undefined) return;
+    this.#emitAnswer(OTHER_ANSWER, proposedEnd.payload, { run: run.id });
+  }
+
+  /** A hook has made the agent continue, but nothing showed that before the run had finished. */
+  #addLateAnswer(end: RecordedEvent): void {
+    const { finishedRun } = this.#session;
+    if (end.isRepeated !== true || finishedRun === undefined) return;
+    // Hooks that are installed twice report each answer twice.
+    if (finishedRun.answer === dataDigest(end)) return;
+    this.#emitAnswer(OTHER_ANSWER, end, { run: finishedRun.id });
+  }
+
+  /** Makes a vendor Event with the payload of a `run.finished`, which has the same category. */
+  #emitAnswer(
+    name: string,
+    { capture, data }: Payload,
+    { subject, run }: InferredAttributes,
+  ): void {
+    this.#emit(defined({ type: this.#vendorType(name), subject, capture, data }), { run });
   }
 
   /**
@@ -204,12 +284,13 @@ class Linker {
    * its own.
    */
   #endSession(event: RecordedEvent): void {
+    this.confirmEnd();
     for (const request of this.#session.requests()) this.#dismiss(request);
     this.#markAllUnfinished();
     this.#cancelRun();
     if (!this.#session.ended) this.#emit(event);
     else if (this.#session.resumed) {
-      this.#emit({ ...event, type: `x.${this.#record.agent}.session.ended` });
+      this.#emit({ ...event, type: this.#vendorType('session.ended') });
     }
   }
 
@@ -388,7 +469,7 @@ class Linker {
 
   #markUnfinished(call: OpenCall): void {
     const { data, ...link } = unfinishedCall(call);
-    this.#emitInferred(`x.${this.#record.agent}.${UNFINISHED}`, data, link);
+    this.#emitInferred(this.#vendorType(UNFINISHED), data, link);
   }
 
   #cancelRun(): void {
@@ -409,8 +490,12 @@ class Linker {
     return this.#emit(defined({ type, subject, ...payload }), link);
   }
 
-  #emit(event: RecordedEvent, link: Link = {}): string {
-    const { key: idempotencyKey, time } = this.#record;
+  #vendorType(name: string): string {
+    return `x.${this.#record.agent}.${name}`;
+  }
+
+  #emit(event: RecordedEvent, link: Link = {}, time = this.#record.time): string {
+    const { key: idempotencyKey } = this.#record;
     const id =
       idempotencyKey === undefined
         ? this.#options.createId()

@@ -11,6 +11,8 @@ import {
 import { createRedactor } from '@aepkit/redaction';
 import {
   ceilingOf,
+  type Ceilings,
+  lowerCeilings,
   lowerLevel,
   REQUEST_ENDS,
   type RequestMemory,
@@ -27,15 +29,20 @@ import type {
   Decision,
   EventDraft,
   HookAdapter,
+  PlaceOptions,
   ReadOptions,
   TerminalPrompt,
 } from './hook-adapter.js';
 import { DEFAULT_SEVERITIES, lowerPayload } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
-import { linkEvents } from './link-events.js';
+import { linkEvents, type LinkOptions } from './link-events.js';
+import type { Observation } from './observation.js';
 import { createReply, findTerminalPrompt } from './questions.js';
 import { type CallReader, readCall } from './read-call.js';
+import { reconcile } from './reconcile.js';
+import { CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { NAMED } from './transcript.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;
 const DEFAULT_MAX_SESSIONS = 1000;
@@ -71,8 +78,9 @@ export class TableAdapter implements HookAdapter {
       'attention.requested',
       'session.started',
       'session.ended',
-      `x.${agent}.${UNFINISHED}`,
-      `x.${agent}.session.ended`,
+      ...[UNFINISHED, PROPOSED_END, OTHER_ANSWER, CONTINUED, NAMED, 'session.ended'].map(
+        (type) => `x.${agent}.${type}`,
+      ),
     ];
     this.#host = options.host;
     this.#reader = { spec, lowering, now: options.now ?? Date.now };
@@ -109,10 +117,27 @@ export class TableAdapter implements HookAdapter {
     return parseRecord(record, this.#reader.lowering);
   }
 
-  place(record: HookRecord): readonly WireEvent[] {
+  place(record: HookRecord, { isObserved }: PlaceOptions = {}): readonly WireEvent[] {
     return this.#update(record.session, (session) =>
-      linkEvents(record, { session, createId: this.#createId, namedRuns: this.#namedRuns }),
+      linkEvents(record, { ...this.#linkOptions(session), isObserved }),
     );
+  }
+
+  reconcile(name: string, observation: Observation, levels?: Ceilings): readonly WireEvent[] {
+    const { lowering, now } = this.#reader;
+    const ceilings = lowerCeilings(lowering.ceilings, levels ?? lowering.ceilings);
+    return this.#update(name, (session) =>
+      reconcile(observation, {
+        ...this.#linkOptions(session),
+        name,
+        lowering: { ...lowering, ceilings },
+        now: now(),
+      }),
+    );
+  }
+
+  runStartedAt(session: string): number | undefined {
+    return this.#sessions.get(session)?.run?.time;
   }
 
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[] {
@@ -131,7 +156,8 @@ export class TableAdapter implements HookAdapter {
   append(name: string, events: readonly AepEvent[]): readonly WireEvent[] {
     return this.#update(name, (session) =>
       events.map((event) => {
-        const { id, time, run, cause } = event;
+        const { id, time, cause } = event;
+        const run = session.continuedRuns.get(event.run ?? '') ?? event.run;
         const placement = { id, time: timeMs(time), run, cause };
         return session.place({ ...event, capture: captureOf(event) }, placement);
       }),
@@ -173,6 +199,10 @@ export class TableAdapter implements HookAdapter {
 
   reply(payload: unknown, decision: Decision): string {
     return createReply(this.#reader.spec, payload, decision);
+  }
+
+  #linkOptions(session: HookSession): LinkOptions {
+    return { session, createId: this.#createId, namedRuns: this.#namedRuns };
   }
 
   #update(

@@ -3,6 +3,7 @@ import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';
+import type { TranscriptTurn } from './observation.js';
 
 /**
  * How to find and read the transcripts of an agent: the files in which it keeps its sessions. The
@@ -29,10 +30,15 @@ export interface TranscriptFormat {
    */
   readonly documentsToLines?: (documents: readonly unknown[]) => readonly unknown[];
   /**
-   * For agents whose hooks leave out interruptions, errors or answers: returns the path of a
-   * session's transcript below the first folder. The collector reads it during each turn.
+   * For agents whose hooks do not name the transcript of a session: returns its path below the
+   * first folder.
    */
   readonly followedFile?: (session: string) => string;
+  /**
+   * Hooks that the agent does not always call, such as `Interrupt`. During a turn, the steps with
+   * these hooks count as hook calls. Default: none.
+   */
+  readonly missedHooks?: readonly string[];
   /**
    * For transcripts that may not name their working folder: a file that contains its path, relative
    * to the folder of the transcript.
@@ -67,6 +73,8 @@ export interface TranscriptReader {
    * there are none.
    */
   subagents?(): SubagentFiles | undefined;
+  /** The latest turn, if the agent marks the start and the end of each one. */
+  readonly turn?: TranscriptTurn | undefined;
   /** Version of the agent that wrote the latest line, if it says so. */
   readonly version: string | undefined;
 }
@@ -121,6 +129,19 @@ export function transcriptStep(
   const payload = { ...common, ...members };
   const events = event === undefined ? undefined : [event];
   return defined({ id, time, payload: defined(payload) as JsonObject, events });
+}
+
+const TURN_ENDS: readonly unknown[] = ['Stop', 'StopFailure', 'Interrupt'];
+
+/**
+ * Returns the steps of a line, and the end of the session if they end a turn. It is for a program
+ * that exits after its turn, such as `claude -p`. A later turn resumes the session.
+ */
+export function withExit(steps: readonly TranscriptStep[]): readonly TranscriptStep[] {
+  const end = steps.findLast(({ payload }) => TURN_ENDS.includes(payload.hook_event_name));
+  if (end === undefined) return steps;
+  const payload = { ...end.payload, hook_event_name: 'SessionEnd' };
+  return [...steps, { id: `exit ${end.id}`, time: end.time, payload }];
 }
 
 /** Tokens of one response of a model. */
@@ -181,5 +202,18 @@ export function branchEvent(agent: string, branch: string): HookEvent {
     type: `x.${agent}.session.branch`,
     data: { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) },
     isContent: true,
+  };
+}
+
+/** End of the type `x.{agent}.session.named`. */
+export const NAMED = 'session.named';
+
+/** Returns the Event for the name that a person or the agent has given to a session. */
+export function nameEvent(agent: string, name: string): HookEvent {
+  return {
+    type: `x.${agent}.${NAMED}`,
+    data: { name: name.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() },
+    isContent: true,
+    outsideRun: true,
   };
 }

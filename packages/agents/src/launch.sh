@@ -44,13 +44,17 @@ exec "$perl" -e '
   for (1 .. 10) { $key = $digits[$time % 32] . $key; $time = int $time / 32 }
   $key .= $digits[rand 32] for 1 .. 16;
 
+  # The collector finds the process of the agent from our parent. Its id counts only in this boot and namespace.
+  my $parent = getppid() . "@";
+  if (open my $boot, "<", "/proc/sys/kernel/random/boot_id") { chomp($parent .= <$boot>); $parent .= "/" . readlink "/proc/self/ns/pid" }
+
   eval {
     alarm 1 + length($call) / 8e6; # the collector has to read a large call first
     # AF_UNIX and SOCK_STREAM are both 1. The address is a sockaddr_un of Linux, or of macOS and BSD. So no module has to load.
     socket my $socket, 1, 1, 0 or die;
     connect $socket, $^O eq "linux" ? pack "S a108", 1, "$folder/socket" : pack "C2 a104", 106, 1, "$folder/socket" or die;
     my $request = join "\r\n", "POST /hooks/$agent HTTP/1.1", "Host: localhost", "Connection: close", "Content-Type: application/json",
-      "Content-Length: " . length $call, "Idempotency-Key: $key", $ENV{AEP_CAPTURE} ? "AEP-Capture: $ENV{AEP_CAPTURE}" : (), "", $call;
+      "Content-Length: " . length $call, "Idempotency-Key: $key", "AEP-Parent: $parent", $ENV{AEP_CAPTURE} ? "AEP-Capture: $ENV{AEP_CAPTURE}" : (), "", $call;
     for (my $sent = 0; $sent < length $request;) { $sent += syswrite($socket, $request, 65536, $sent) || last }
     sysread $socket, my $answer, 99;
     exit if $answer =~ m{^HTTP/1.1 (2|400)}; # 400: the call cannot be read, and the collector has counted it as lost

@@ -2,6 +2,7 @@ import type {
   AdapterDefinition,
   Coverage,
   HookSettings,
+  Observe,
   TranscriptFormat,
 } from '@aepkit/adapter-kit';
 
@@ -15,6 +16,8 @@ export interface Agent {
   readonly hookSettings: HookSettings;
   /** Limits of what aepkit sees of the agent. */
   readonly coverage: Coverage;
+  /** Says what the agent does. Without it, only its process is watched. */
+  readonly observe?: Observe;
 }
 
 /** An agent, and how to load the entries of its package. */

@@ -112,8 +112,8 @@ function throwUnreadable(path: string, cause: unknown): never {
 }
 
 /**
- * Returns the transcript of a session, for agents whose transcripts the collector reads during a
- * turn. Undefined for others, or if it is missing.
+ * Returns the transcript of a session, for agents whose hooks do not name it. Undefined for others,
+ * or if it is missing.
  */
 export async function followedTranscript(
   agent: string,
@@ -149,7 +149,7 @@ export async function transcriptAt(agent: string, path: string): Promise<Transcr
  * `TranscriptReader.subagents`. Looks only inside the agent's own folder.
  */
 export async function findSubagentTranscripts(
-  { agent, path }: Transcript,
+  { agent, path }: Pick<Transcript, 'agent' | 'path'>,
   { folder, ids = [''] }: SubagentFiles,
 ): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);

@@ -16,6 +16,7 @@ const COLUMNS: Readonly<Record<Subject, string>> = {
   answers: 'Answers',
   past: 'Past',
 };
+const SIGNALS = { status: 'Status file', transcript: 'Transcript', commands: 'Commands' } as const;
 const SUBJECTS = Object.keys(COLUMNS) as Subject[];
 
 it.for(agents)(
@@ -67,6 +68,20 @@ ${agents.map(summary).join('\n')}
 
 Is your agent missing? [Let your own program report](own-agent.md), or [write an adapter](../CONTRIBUTING.md#a-new-adapter).
 
+## How the state stays true
+
+Agents call no hook for a crash, and some call none for Esc or for an answer in the terminal. So twice a second, the collector also looks at these signals:
+
+${row(['Agent', 'Process', ...Object.values(SIGNALS)])}
+${row(['---', '---', ...Object.values(SIGNALS).map(() => '---')])}
+${agents.map(signals).join('\n')}
+
+- Only hooks are a promised interface. If a signal is missing or strange, aepkit believes the hooks. A turn that you interrupt may then seem to work until the next prompt.
+- Signals need a collector on the same machine, and outside of the agent's container. Give both the same settings folder, such as \`CLAUDE_CONFIG_DIR\`.
+- The status file and the commands need the process. On Linux, \`/proc\` shows it. On macOS, \`ps\` shows the process but not its commands. We have not tried that on a Mac. On Windows, only transcripts are read.
+- The process was tried with the real Claude Code and Codex. For the other agents, it was tried with a stand-in.
+- \`aep doctor\` says which signals have worked in the latest session.
+
 ${agents.map(section).join('\n')}`;
   await expect(await formatMarkdown(page)).toMatchFileSnapshot('../../../docs/agents.md');
 });
@@ -87,6 +102,11 @@ function summary({
       return subject in partly ? 'partly' : 'yes';
     }),
   ]);
+}
+
+function signals({ hookSettings: { title }, coverage }: RecordedAgent): string {
+  const names = Object.keys(SIGNALS) as (keyof typeof SIGNALS)[];
+  return row([title, 'its exit', ...names.map((name) => coverage.signals?.[name] ?? '')]);
 }
 
 function section({ name, hookSettings, coverage }: RecordedAgent): string {

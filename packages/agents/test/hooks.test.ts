@@ -106,7 +106,7 @@ describe('installHooks and uninstallHooks', () => {
         await read(file),
         backup === undefined ? undefined : await read(backup),
       ]).toEqual([text, after, text]);
-      expect((await hookStatus('claude-code')).hooks).toHaveLength(20);
+      expect((await hookStatus('claude-code')).hooks).toHaveLength(21);
       expect(await installHooks('claude-code', { program })).toEqual({
         file,
         before: after,
@@ -164,7 +164,7 @@ describe('installHooks and uninstallHooks', () => {
         hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '',
       );
       expect(await hookStatus('claude-code')).toMatchObject({
-        hooks: { length: 20 },
+        hooks: { length: 21 },
         notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()],
       });
       await installHooks('claude-code', { program });
@@ -305,6 +305,7 @@ describe('installHooks', () => {
         'Notification',
         'PermissionRequest',
         'PostToolUse',
+        'PreCompact',
         'PreToolUse',
         'SessionEnd',
         'SessionStart',

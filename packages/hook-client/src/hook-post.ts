@@ -1,6 +1,8 @@
 // The HTTP client of `aep hook`.
 import { connect, isIP, type Socket } from 'node:net';
 
+import { describeParent } from '@aepkit/agents/process';
+
 import { exitWithParent } from './exit-with-parent.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
@@ -200,6 +202,7 @@ function formatRequestHead(target: HookTarget, request: HookRequest): string {
     // the hook command reduces the call itself: see `mustReduce`.
     'aep-capture': capture.capture === 'redacted' ? 'redacted' : undefined,
     'aep-hold': approvalWaitMs === 0 ? undefined : approvalWaitMs,
+    'aep-parent': target.isOwn ? describeParent() : undefined,
     authorization: formatAuthorization(target),
     connection: 'close',
   };

@@ -12,7 +12,9 @@ import {
   isExpendable,
 } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
+import { describeParent, findAgentProcess } from '@aepkit/agents/process';
 import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
+import { defined } from '@aepkit/utils';
 
 import { type HookRequest, postHook, sendCall } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
@@ -43,7 +45,10 @@ export async function passRecord(
   // Events.
   const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target) });
   const deadline = Date.now() + target.timeoutMs;
-  const record = await readRecord(call, adapter);
+  // Only a collector on this machine can watch the process of the agent.
+  const isLocal = target.isOwn || target.folder !== undefined;
+  const agentProcess = isLocal ? await findAgentProcess(describeParent()) : undefined;
+  const record = defined({ ...(await readRecord(call, adapter)), process: agentProcess });
 
   // Calls in the spool have to arrive first. The user's own collector reads them itself. Any other
   // one gets them from this process.
@@ -103,7 +108,7 @@ async function sendRecord(
     const expiresAt = Date.now() + approvalWaitMs;
     const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
     const result = await sendCall(call, {
-      ...toRequest([JSON.stringify(waiting)]),
+      ...toRequest([JSON.stringify({ ...waiting, process: record.process })]),
       approvalWaitMs,
     });
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary

@@ -2,6 +2,7 @@ import {
   type AdapterDefinition,
   commonHooks,
   commonTool,
+  compactionEvent,
   type Coverage,
   type Decision,
   defineAdapter,
@@ -19,6 +20,7 @@ import {
   questionFields,
   questionReplies,
   schemaFields,
+  stopEvent,
 } from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
@@ -27,11 +29,12 @@ export const AGENT = 'claude-code';
 /** Limits of what aepkit sees of Claude Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
-  partly: {
-    turns:
-      'Claude Code does not report that you interrupt it. The turn ends when it next waits for a prompt or gets one.',
-  },
+  partly: {},
   missing: {},
+  signals: {
+    status: 'Esc, answers in the terminal, the real end of a turn',
+    transcript: 'tokens, the name, Esc during a call',
+  },
 };
 
 /** Folders with the settings of an organization, on platforms other than Linux. */
@@ -50,8 +53,6 @@ export const hookSettings: HookSettings = {
     CLAUDE_CODE_ENTRYPOINT === 'cli' &&
     CLAUDE_CODE_SESSION_ATTENDED !== '0' &&
     ['', '0', 'false'].includes(CI),
-  // `PreCompact` adds nothing: `PostCompact` reports the same compaction.
-  optionalHooks: ['PreCompact'],
   // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is
   // listed under the first version that knows it.
   versions: { program: 'claude', oldest: '1.0.85' },
@@ -141,10 +142,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       'SubagentStop',
     ),
     // Unlike the common rows, these two do not set `endsCalls`: tool calls can outlast their turn.
-    Stop: (call) => ({
-      type: 'run.finished',
-      data: { summary: call.text('last_assistant_message') },
-    }),
+    Stop: (call) => ({ ...stopEvent(call), hasBackgroundWork: hasRunningSubagent(call) }),
     StopFailure(call) {
       const message =
         call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error');
@@ -198,8 +196,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { task: readTask(call), status: 'completed' },
     }),
     TeammateIdle: () => ({ type: 'agent.idle', data: { reason: 'awaiting_input' } }),
-    // Compaction is reported once, when it is done.
-    PreCompact: () => undefined,
+    PreCompact: compactionEvent,
     PostCompact: (call) => ({
       type: 'session.compacted',
       data: { trigger: call.token('trigger') ?? call.token('compact_trigger') },
@@ -243,6 +240,13 @@ function replyToPermission(call: HookCall, decision: Decision): string | undefin
   const input = call.object('tool_input');
   const updatedInput = { ...input, answers: questionReplies(input, values) };
   return hookOutput(call, { decision: { behavior, updatedInput } });
+}
+
+/** A command in the background does not count: it may be a server that never ends. */
+function hasRunningSubagent(call: HookCall): boolean {
+  return objects(call.value('background_tasks')).some(
+    ({ type, status }) => type === 'subagent' && status === 'running',
+  );
 }
 
 function readTask(call: HookCall): {

@@ -9,6 +9,11 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+/** Returns whether a line has the name that the person or the agent gave to the session. */
+export function isTitle({ type }: JsonObject): boolean {
+  return type === 'custom-title' || type === 'ai-title';
+}
+
 /** Returns the subagent that wrote a line. Older versions do not name it. */
 export function findSubagentId(line: JsonObject): string | undefined {
   return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'subagent') : undefined;

@@ -2,12 +2,14 @@ import {
   branchEvent,
   firstString,
   messageText,
+  nameEvent,
   objects,
   ownString,
   type StepParts,
   type TranscriptStep,
   transcriptStep,
   usageEvent,
+  withExit,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
@@ -72,6 +74,13 @@ export class TranscriptSession {
   );
   /** Id of the last answer whose tokens were reported. */
   #counted: string | undefined;
+  /** Time of the latest line. */
+  #time = 0;
+  /** `number` counts the changes of the name. */
+  #title:
+    { readonly name: string; readonly isCustom: boolean; readonly number: number } | undefined;
+  /** Whether the latest turn has finished, so that only a hook can make the agent continue. */
+  #hasStopped = false;
 
   constructor(session: string) {
     this.#session = session;
@@ -79,6 +88,13 @@ export class TranscriptSession {
 
   /** Returns undefined for a line of an unknown form. */
   read(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
+    this.#time = time;
+    const steps = this.#readLine(line, time);
+    // This is the entry point of `claude -p`.
+    return steps !== undefined && line.entrypoint === 'sdk-cli' ? withExit(steps) : steps;
+  }
+
+  #readLine(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     const { type, uuid, message } = line;
     if (type === 'system') return this.#readSystem(line, time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
@@ -95,6 +111,24 @@ export class TranscriptSession {
       return results.flatMap((result) => this.#readResult(result, { line, response, time }));
     }
     return line.isSidechain === true ? [] : this.#readUser(line, uuid, time);
+  }
+
+  /** Reports a new name. The agent repeats its titles, and that of the person comes first. */
+  readTitle(line: JsonObject): readonly TranscriptStep[] {
+    const name = firstString(line, 'customTitle', 'aiTitle');
+    const isCustom = line.type === 'custom-title';
+    const before = this.#title;
+    if (name === undefined || (before?.isCustom === true && !isCustom)) return [];
+    const isNew = name !== before?.name;
+    this.#title = { name, isCustom, number: (before?.number ?? 0) + Number(isNew) };
+    return isNew && this.#isStarted ? this.#reportTitle() : [];
+  }
+
+  #reportTitle(): readonly TranscriptStep[] {
+    if (this.#title === undefined) return [];
+    const id = `title ${this.#session} ${this.#title.number}`;
+    const event = nameEvent(AGENT, this.#title.name);
+    return [this.#step('Title', { id, time: this.#time, event })];
   }
 
   /** Ends what is open, because the next prompt or the end of the file has come. */
@@ -154,8 +188,10 @@ export class TranscriptSession {
     if (!this.#isStarted) {
       const members = { cwd, model: response?.model };
       steps.push(this.#step('SessionStart', { id: `session ${this.#session}`, time, members }));
+      steps.push(...this.#reportTitle());
     }
     this.#isStarted = true;
+    this.#hasStopped = false;
     this.#run = run;
     this.#isTurnOpen = true;
     this.#lastMessage = undefined;
@@ -319,18 +355,15 @@ export class TranscriptSession {
   #endTurn(): readonly TranscriptStep[] {
     const steps = this.#countResponses();
     const last = this.#lastMessage;
-    if (!this.#isTurnOpen || last === undefined) return steps;
+    const isRepeated = this.#hasStopped;
+    if (!(this.#isTurnOpen || isRepeated) || last === undefined) return steps;
     this.#isTurnOpen = false;
-    return [
-      ...steps,
-      this.#step('Stop', {
-        id: `end ${String(this.#run)}`,
-        time: last.time,
-        members: {
-          last_assistant_message: last.text,
-        },
-      }),
-    ];
+    this.#hasStopped = true;
+    this.#lastMessage = undefined;
+
+    const id = `end ${String(this.#run)}${isRepeated ? ` ${last.time}` : ''}`;
+    const members = { last_assistant_message: last.text, stop_hook_active: isRepeated };
+    return [...steps, this.#step('Stop', { id, time: last.time, members })];
   }
 
   #step(hook: string, parts: StepParts): TranscriptStep {

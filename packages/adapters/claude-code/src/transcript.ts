@@ -10,6 +10,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
+import { isTitle } from './transcript-line.js';
 import { TranscriptSession } from './transcript-session.js';
 
 /** Maximum number of sessions that the reader of a file remembers. Nearly always there is one. */
@@ -22,7 +23,6 @@ const MAX_SESSIONS = 20;
 const IGNORED = new Set([
   'agent-name',
   'agent-setting',
-  'ai-title',
   'api-request',
   'api-request-blob',
   'api-request-shape',
@@ -30,7 +30,6 @@ const IGNORED = new Set([
   'attachment',
   'content-replacement',
   'cost-state',
-  'custom-title',
   'file-history-snapshot',
   'last-prompt',
   'mode',
@@ -61,6 +60,7 @@ export const transcript: TranscriptFormat = {
   folders: ['projects'],
   // `{project}/{session}.jsonl`, and the files below `{project}/{session}/subagents/`.
   files: /^[^/]+\/(?:[^/]+\/subagents\/(?:.+\/)?)?[^/]+\.jsonl$/,
+  missedHooks: ['Interrupt'],
   createReader: () => new Reader(),
 };
 
@@ -76,11 +76,18 @@ class Reader implements TranscriptReader {
     if (IGNORED.has(ownString(line, 'type') ?? '')) return [];
     const id = firstString(line, 'sessionId');
     const time = ownTime(line);
-    if (!isObject(line) || id === undefined || Number.isNaN(time) || time < 0) return undefined;
+    if (!isObject(line) || id === undefined) return undefined;
+    // Only a title has no time.
+    if (isTitle(line)) return this.#findSession(id).readTitle(line);
+    if (Number.isNaN(time) || time < 0) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
+    return this.#findSession(id).read(line, time);
+  }
+
+  #findSession(id: string): TranscriptSession {
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);
     this.#sessions.set(id, session);
-    return session.read(line, time);
+    return session;
   }
 
   /** The files of subagents are in a folder that is named after the session. */

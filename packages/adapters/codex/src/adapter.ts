@@ -2,6 +2,7 @@ import {
   type AdapterDefinition,
   commonHooks,
   commonTool,
+  compactionEvent,
   type Coverage,
   defineAdapter,
   firstString,
@@ -13,6 +14,7 @@ import {
   own,
   permissionOutput,
   permissionRequest,
+  stopEvent,
 } from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
@@ -22,10 +24,14 @@ export const AGENT = 'codex';
 export const coverage: Coverage = {
   recordedVersion: '0.171.0',
   partly: {
-    outcomes: 'A command that has failed is marked only when its turn ends.',
+    outcomes: 'Only the transcript shows that a command has failed.',
     answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
   },
   missing: {},
+  signals: {
+    transcript: 'tokens, errors, the real end of a turn',
+    commands: 'that you have allowed a command in the terminal',
+  },
 };
 
 /** How Codex runs hooks. Read by `@aepkit/agents`. */
@@ -36,8 +42,6 @@ export const hookSettings: HookSettings = {
   // Before, hooks were an experiment that is off by default.
   versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
-  // `PostCompact` reports the same compaction.
-  optionalHooks: ['PreCompact'],
   // In the settings file, a member with the value `null` counts as missing.
   acceptsNull: true,
   // Files that can turn hooks off, in rising order of precedence.
@@ -141,11 +145,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       'PostCompact',
     ),
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
-    Stop: (call) => ({
-      type: 'run.finished',
-      data: { summary: call.text('last_assistant_message') },
-      endsCalls: true,
-    }),
+    Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PostToolUse: (call) => ({
       type: 'tool.completed',
@@ -153,8 +153,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { result: call.value('tool_response'), status: readStatus(call) },
     }),
     PermissionRequest: permission,
-    // Compaction is reported once, when it is done.
-    PreCompact: () => undefined,
+    PreCompact: compactionEvent,
   },
   // The calls of a subagent belong to the turn that waits for the subagent. Only the calls that
   // `transcript.ts` creates name that turn, in `root_turn_id`.

@@ -14,7 +14,9 @@ import {
   type TranscriptReader,
   type TranscriptStep,
   transcriptStep,
+  type TranscriptTurn,
   usageEvent,
+  withExit,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
@@ -66,11 +68,16 @@ const IGNORED = new Set([
 export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
+  // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
+  missedHooks: ['Stop', 'Interrupt'],
   createReader: () => new Reader(),
 };
 
 class Reader implements TranscriptReader {
   version: string | undefined;
+  turn: TranscriptTurn | undefined;
+  /** Whether `codex exec` has started the session. */
+  #isOneShot = false;
   #session = '';
   /** Id of the subagent that wrote the file. */
   #subagent: string | undefined;
@@ -108,7 +115,9 @@ class Reader implements TranscriptReader {
       (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
     // Copies are read too, because they update the token totals.
     const steps = this.#steps(type, payload, time);
-    return isCopy && steps !== undefined ? this.#skipCopy() : steps;
+    if (steps === undefined) return undefined;
+    if (isCopy) return this.#skipCopy();
+    return this.#isOneShot ? withExit(steps) : steps;
   }
 
   /**
@@ -161,6 +170,7 @@ class Reader implements TranscriptReader {
     this.#cwd = ownString(meta, 'cwd');
     this.#branch = ownString(own(meta, 'git'), 'branch');
     this.#startedAt = time;
+    this.#isOneShot = ownString(meta, 'source') === 'exec';
     const ordinal = own(meta, 'subagent_history_start_ordinal');
     if (typeof ordinal === 'number') this.#endOfCopy = { ordinal, time: 0 };
     return [];
@@ -197,6 +207,7 @@ class Reader implements TranscriptReader {
           : [];
       case 'task_started':
       case 'turn_started':
+        this.turn = { isOpen: true, since: time };
         return this.#startTurn(payload);
       case 'user_message':
         return this.#readPrompt(ownString(payload, 'message'), time);
@@ -207,9 +218,11 @@ class Reader implements TranscriptReader {
       case 'token_count':
         return this.#readTotals(own(payload, 'info'), time);
       case 'turn_aborted':
+        this.turn = { isOpen: false, since: time };
         return this.#endTurn(time, 'Interrupt');
       case 'task_complete':
       case 'turn_complete':
+        this.turn = { isOpen: false, since: time };
         return this.#finishTurn(payload, time);
       default:
         return type === 'event_msg' || IGNORED.has(type) ? [] : undefined;

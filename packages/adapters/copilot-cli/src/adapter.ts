@@ -25,6 +25,7 @@ export const coverage: Coverage = {
     answers:
       'Answer permission prompts in the terminal. Copilot CLI calls its hook before it knows whether it has to ask.',
   },
+  signals: { transcript: 'tokens, errors, Esc, answers in the terminal' },
 };
 
 /** How Copilot CLI runs hooks. Read by `@aepkit/agents`. */

@@ -34,9 +34,8 @@ const TOOL_NAMES = {
 export const transcript: TranscriptFormat = {
   folders: ['session-state'],
   files: /^[^/]+\/events\.jsonl$/,
-  // No hook reports an interruption, an error or your answer to a prompt. So the collector reads
-  // this file during each turn.
   followedFile: (session) => `${session}/events.jsonl`,
+  missedHooks: ['Interrupt', 'StopFailure', 'PermissionReply'],
   createReader: () => sessionReader(AGENT, parseHeader, readLine),
 };
 

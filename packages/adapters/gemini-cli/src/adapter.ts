@@ -28,6 +28,7 @@ export const coverage: Coverage = {
     answers: 'Answer permission prompts in the terminal. No hook of Gemini CLI can do that.',
     subagents: 'Calls of subagents are not marked as theirs. Their tokens count.',
   },
+  signals: { transcript: 'tokens, errors' },
 };
 
 /** Folders with the settings of the system, on platforms other than Linux. */

@@ -31,6 +31,7 @@ export const coverage: Coverage = {
     past: 'Imported turns have the tokens of subagents, but not their calls.',
   },
   missing: {},
+  signals: { transcript: 'tokens' },
 };
 
 /** How Qwen Code runs hooks. Read by `@aepkit/agents`. */

@@ -14,11 +14,16 @@ export const HOOK_STATE = Type.Object({
   holdMs: NUMBER,
   capture: METADATA,
   categories: Type.Array(METADATA),
+  signals: Type.Array(
+    Type.Object({ signal: METADATA, works: Type.Union([Type.Boolean(), Type.Null()]) }),
+  ),
 });
 /**
  * Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how
  * long a permission prompt waits for a decision. `categories` is the setting `capture-category`,
  * with entries such as `tool=redacted`. `lastProbe` names the latest test call of `aep doctor`.
+ * `signals` are the sources besides hooks: `process`, `status` and `transcript`. `works` is about
+ * the latest session with a turn, and null without one.
  */
 export type HookState = Data<typeof HOOK_STATE>;
 

@@ -46,6 +46,10 @@ export interface ApprovalsParts {
   readonly times: ReadonlyMap<string, number>;
   /** Identity of this collector, for the list of programs that accept commands. */
   readonly instance: string;
+  /**
+   * Looks at the agent just before an answer is accepted. Default: it waits as long as its hook.
+   */
+  readonly mayStillWait?: (request: AepEvent) => boolean;
   readonly log: Log;
 }
 
@@ -110,7 +114,14 @@ export interface StoredCall {
 }
 
 /** Creates {@link Approvals}. */
-export function createApprovals({ hub, hookIngest, times, instance, log }: ApprovalsParts) {
+export function createApprovals({
+  hub,
+  hookIngest,
+  times,
+  instance,
+  mayStillWait,
+  log,
+}: ApprovalsParts) {
   /** By id of the request. */
   const open = new Map<string, Pending>();
   /** The Event that has accepted or rejected a command, by its dedupe key. */
@@ -158,6 +169,10 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     const pending = open.get(subject ?? '');
     if (pending?.agent !== agent || pending.request.session !== session || pending.isDecided) {
       return reject('the agent does not wait for this answer. Answer in its terminal');
+    }
+    // A hook can outlive its dialog, and even its agent.
+    if (mayStillWait?.(pending.request) === false) {
+      return reject('the agent no longer asks this. Look at its terminal');
     }
     return checkDecision(pending, data?.answer);
   };

@@ -3,8 +3,9 @@ import type { IncomingMessage } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-import { OWNER } from '@aepkit/access';
-import type { AdapterDefinition, AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
+import { OWNER, senderOf } from '@aepkit/access';
+import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
+import type { Agent } from '@aepkit/agents';
 import { countLostCalls } from '@aepkit/agents/hooks';
 import type { HookState } from '@aepkit/api';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
@@ -24,14 +25,13 @@ import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
 import { LastCalls } from './last-calls.js';
+import { Reconciler } from './reconciler/reconciler.js';
 import { hookRoute } from './route.js';
 import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
-import { followTurns } from './transcripts/follow-turns.js';
 import { createImports, type Imports } from './transcripts/import-job.js';
-import { createLiveTokens, type LiveTokens } from './transcripts/live-tokens.js';
 
 /** What a {@link HookServer} needs. */
 export interface HookServerParts {
@@ -39,7 +39,7 @@ export interface HookServerParts {
   readonly history: History;
   readonly data: string;
   readonly limits: HttpLimits;
-  readonly definitions: readonly AdapterDefinition[];
+  readonly agents: readonly Agent[];
   readonly startCommand: CommandSettings['start'];
 }
 
@@ -60,7 +60,7 @@ export class HookServer {
   readonly #rejectedCalls = new Map<string, number>();
   readonly #spools: HookSpools;
   readonly #approvals: Approvals;
-  readonly #liveTokens: LiveTokens;
+  readonly #reconciler: Reconciler;
   readonly #largeCalls = new LargeCalls();
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
@@ -68,7 +68,7 @@ export class HookServer {
   #socketClosers: readonly (() => Promise<void>)[] = [];
 
   constructor(parts: HookServerParts, values: HookValues) {
-    const { history, data, limits, definitions } = parts;
+    const { history, data, limits, agents } = parts;
     const { id, hub, access, log } = parts.host;
     const adapters = this.#adapters;
     this.#parts = parts;
@@ -82,7 +82,12 @@ export class HookServer {
       history,
       hub,
       onRejected: (agent) => this.#countRejected(agent),
-      onStored: ({ agent }) => this.#lastCalls.add(agent),
+      canConfirm: (record) => this.#reconciler.canConfirm(record),
+      onStored: (record, { principal }) => {
+        this.#lastCalls.add(record.agent);
+        // Files and processes are read with the rights of the owner, so nobody else may name them.
+        if (senderOf(principal) === OWNER) this.#reconciler.hookCalled(record);
+      },
       onProbe: ({ agent, session }) => {
         this.#lastProbes.set(agent, session);
       },
@@ -100,17 +105,15 @@ export class HookServer {
       flushSpools: () => this.#spools.flush(),
     };
     this.imports = createImports(data, transcripts, log);
-    this.#liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
+    this.#reconciler = new Reconciler({ ...transcripts, agents, adapters, data, log });
 
-    this.#approvalTimes = approvalTimes(
-      values.hold,
-      definitions.map(({ agent }) => agent),
-    );
+    this.#approvalTimes = approvalTimes(values.hold, [...adapters.keys()]);
     this.#approvals = createApprovals({
       hub,
       hookIngest,
       times: this.#approvalTimes,
       instance: id,
+      mayStillWait: (request) => this.#reconciler.mayStillWait(request),
       log,
     });
     this.#proofs = createHookProofs(() => access.tokenHashes(), values['public-url']);
@@ -122,7 +125,7 @@ export class HookServer {
       spools: this.#spools,
       approvals: this.#approvals,
       largeCalls: this.#largeCalls,
-      liveTokens: this.#liveTokens,
+      reconciler: this.#reconciler,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
     // The owner's calls come by socket, port and spool in turn, and must have one sender.
@@ -163,8 +166,14 @@ export class HookServer {
       holdMs: this.#approvalTimes.get(agent) ?? 0,
       capture,
       categories,
+      signals: this.#reconciler.describeSignals(agent),
       waiting: spooled === undefined ? undefined : (spooled.get(agent) ?? 0),
     });
+  }
+
+  /** Takes over the live sessions of the previous collector. Call it before the first hook call. */
+  load(): Promise<void> {
+    return this.#reconciler.load();
   }
 
   /** Opens the ways by which hook commands find the collector at `url`. */
@@ -184,6 +193,7 @@ export class HookServer {
       const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
       void this.#spools.watch([...ownSpools, ...spoolFolders(url, values)]);
     }
+    void this.#reconciler.watch();
     // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
     // wait in a spool.
     const closers = await Promise.all(
@@ -223,7 +233,7 @@ export class HookServer {
     const closed = Promise.all(this.#socketClosers.map((close) => close()));
     // An agent with a pending approval then asks in its own terminal.
     this.#approvals.close();
-    await Promise.all([this.imports.stop(), this.#liveTokens.close()]);
+    await Promise.all([this.imports.stop(), this.#reconciler.close()]);
     await closed;
     await this.#proofs.removeHookKey();
     await Promise.all([this.#spools.close(), this.#largeCalls.close()]);
@@ -231,15 +241,15 @@ export class HookServer {
   }
 
   #createAdapters(): void {
-    for (const definition of this.#parts.definitions) {
-      this.#adapters.set(definition.agent, definition.create(this.#adapterOptions));
+    for (const { adapter } of this.#parts.agents) {
+      this.#adapters.set(adapter.agent, adapter.create(this.#adapterOptions));
     }
   }
 
   /** In a transcript, a call belongs to the turn that it names, even if another one is open. */
   #createTranscriptAdapter(agent: string): HookAdapter | undefined {
-    const definition = this.#parts.definitions.find((each) => each.agent === agent);
-    return definition?.create({ ...this.#adapterOptions, namedRuns: true });
+    const found = this.#parts.agents.find(({ adapter }) => adapter.agent === agent);
+    return found?.adapter.create({ ...this.#adapterOptions, namedRuns: true });
   }
 
   /** Writes the settings that hook commands obey while no collector runs. */

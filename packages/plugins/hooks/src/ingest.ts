@@ -55,8 +55,10 @@ export interface HookIngestParts {
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
+  /** Returns whether the end of a run in a call waits for its confirmation. Default: never. */
+  readonly canConfirm?: (record: HookRecord) => boolean;
   /** Called for each call that was stored. */
-  readonly onStored?: (record: HookRecord) => void;
+  readonly onStored?: (record: HookRecord, from: Ingress) => void;
   /** Called for each probe of `aep doctor`. It is not stored. */
   readonly onProbe?: (record: HookRecord) => void;
   /** Called for each record that `takeAll` rejects. The agent can be any string. */
@@ -76,6 +78,7 @@ export function createHookIngest({
   adapters,
   history,
   hub,
+  canConfirm,
   onStored,
   onProbe,
   onRejected,
@@ -211,11 +214,12 @@ export function createHookIngest({
     if (first === undefined) return;
     const { session } = first.record;
     try {
-      const create = (): WireEvent[] => calls.flatMap(({ record }) => adapter.place(record));
+      const create = (): WireEvent[] =>
+        calls.flatMap(({ record }) => adapter.place(record, { isObserved: canConfirm?.(record) }));
       const events = await store(adapter, create, { session, from });
       for (const { record } of calls) {
         if (record.key !== undefined) knownCalls.set(withSession(record.key, session), true);
-        onStored?.(record);
+        onStored?.(record, from);
       }
       for (const event of events) taken.events.push(event);
     } catch (error) {

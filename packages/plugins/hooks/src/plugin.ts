@@ -51,12 +51,9 @@ export const hooksPlugin = definePlugin({
     }
 
     const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
-    const definitions = agents.map(({ adapter }) => adapter);
     const startCommand = installation?.startCommand;
-    const server = new HookServer(
-      { host, history, data, limits, definitions, startCommand },
-      values,
-    );
+    const server = new HookServer({ host, history, data, limits, agents, startCommand }, values);
+    await server.load();
 
     const settings = (): HookValues => server.values;
     setupRoutes({ host, api, data, settings, hookCommand: installation?.hookCommand });

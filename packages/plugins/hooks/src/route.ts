@@ -2,20 +2,21 @@ import { addAbortListener } from 'node:events';
 import type { ServerResponse } from 'node:http';
 
 import { OWNER, type Principal, senderOf } from '@aepkit/access';
-import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/adapter-kit';
+import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
+import { findAgentProcess } from '@aepkit/agents/process';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { bodyReader } from '@aepkit/binding-http/server';
 import { isCapture } from '@aepkit/envelope';
 import { type CaptureSettings } from '@aepkit/hook-client/protocol';
 import { json, RouteError, type RouteHandler } from '@aepkit/plugin';
-import { ignoreErrors, own } from '@aepkit/utils';
+import { defined, ignoreErrors, own } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import type { Reconciler } from './reconciler/reconciler.js';
 import { type HookSpools, parseLine } from './spools.js';
-import type { LiveTokens } from './transcripts/live-tokens.js';
 
 /**
  * Media type of records, one per line: calls that a hook command has reduced to their capture
@@ -26,6 +27,8 @@ const RECORDS_TYPE = 'application/x-ndjson';
 const WAIT_HEADER = 'aep-hold';
 /** Header with the idempotency key of a new call. Deliveries from a spool do not have it. */
 const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
+/** Header with the parent process of the hook, if that runs on this machine. */
+const PARENT_HEADER = 'aep-parent';
 
 /** Parts of {@link hookRoute}. */
 export interface HookRouteParts {
@@ -37,7 +40,7 @@ export interface HookRouteParts {
   readonly spools: HookSpools;
   readonly approvals: Approvals;
   readonly largeCalls: LargeCalls;
-  readonly liveTokens: LiveTokens;
+  readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setTranscript'>;
   /** Called for a call that is lost, because it cannot be read. */
   readonly onUnreadable: (agent: string, reason: string) => void;
 }
@@ -60,7 +63,7 @@ export function hookRoute({
   spools,
   approvals,
   largeCalls,
-  liveTokens,
+  reconciler,
   onUnreadable,
 }: HookRouteParts): RouteHandler {
   const { maxBodyBytes, maxLines: maxRecords } = limits;
@@ -70,7 +73,16 @@ export function hookRoute({
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
     caller.authenticated ? approvals.deadline(agent, waitMs) : undefined;
 
-  const takePayload: TakeBody = async ({ c, adapter, principal }, bytes) => {
+  /** Adds the process of the agent. It is found from the hook, which ends with the response. */
+  const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
+    const parent = request.c.req.header(PARENT_HEADER);
+    const isOwner = senderOf(request.principal) === OWNER;
+    if (parent === undefined || !isOwner || !reconciler.needsProcess(record)) return record;
+    return defined({ ...record, process: await findAgentProcess(parent) });
+  };
+
+  const takePayload: TakeBody = async (request, bytes) => {
+    const { c, adapter, principal } = request;
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decodeOrReject(() => parsePayload(bytes));
     // Calls that wait on disk are older, so they are stored first.
@@ -90,7 +102,7 @@ export function hookRoute({
       isWaiting: deadline !== undefined,
       expiresAt: deadline,
     };
-    const { record, transcript } = isLarge
+    const read = isLarge
       ? await largeCalls.read({
           agent: adapter.agent,
           bytes,
@@ -98,13 +110,14 @@ export function hookRoute({
           settings: settings(),
         })
       : { record: adapter.read(payload, options), transcript: own(payload, 'transcript_path') };
+    const record = await withProcess(read.record, request);
 
     const taken =
       deadline === undefined
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await approvals.take(record, deadline, principal);
     // The path is read with the rights of the owner, so no other sender may choose it.
-    if (senderOf(principal) === OWNER) liveTokens.hookCalled(record, transcript, taken.events);
+    if (senderOf(principal) === OWNER) reconciler.setTranscript(record, read.transcript);
     return taken;
   };
 

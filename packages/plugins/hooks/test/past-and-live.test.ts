@@ -7,7 +7,7 @@ import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createHookIngest } from '../src/ingest.js';
-import { followTurns } from '../src/transcripts/follow-turns.js';
+import { Reconciler } from '../src/reconciler/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../src/transcripts/import-file.js';
 import { createImports } from '../src/transcripts/import-job.js';
 
@@ -20,48 +20,43 @@ async function machine(agent: string, variable: string, folder: string) {
   const recordings = new URL(`../../../adapters/${agent}/recordings/`, import.meta.url);
   vi.stubEnv(variable, dir.path);
   copyTranscripts(new URL('transcripts', recordings), dir.file(folder));
-  const { adapter } = await AGENTS.get(agent)!();
+  const loaded = await AGENTS.get(agent)!();
+  const { adapter } = loaded;
   const history = await openHistory({ path: dir.file('history.sqlite') });
   const live = adapter.create({ host: 'box' });
   const ingest = async (events: readonly WireEvent[]) => ({
     admissions: await history.append(events),
   });
-  const hookIngest = createHookIngest({
-    adapters: new Map([[agent, live]]),
-    history,
-    hub: { ingest },
-  });
+  const adapters = new Map([[agent, live]]);
+  const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
   const parts = {
     createAdapter: () => adapter.create({ host: 'box', namedRuns: true }),
     hookIngest,
     history,
     flushSpools: () => Promise.resolve(),
   };
-  const followed = followTurns(
-    { hookCalled: () => undefined, close: () => Promise.resolve() },
-    parts,
-    SILENT_LOG,
-  );
+  const place = { data: dir.path, log: SILENT_LOG };
+  const reconciler = new Reconciler({ ...parts, ...place, agents: [loaded], adapters });
+  await reconciler.load();
   onTestFinished(async () => {
-    await followed.close();
+    await reconciler.close();
     await history.close();
     await dir.remove();
     vi.unstubAllEnvs();
   });
   return {
     history,
-    followed,
+    reconciler,
     imports: createImports(dir.path, parts, SILENT_LOG),
     /** Stores the hook calls of a scenario, or of all. */
     async play(only?: string) {
       const lines = readRecording(new URL('sessions.jsonl', recordings)).filter(
         ({ scenario }) => scenario === (only ?? scenario),
       );
-      const taken = [];
       for (const record of lines.map(({ payload }) => live.read(payload))) {
-        taken.push({ record, events: await hookIngest.take(record, FROM_TRANSCRIPTS) });
+        await hookIngest.take(record, FROM_TRANSCRIPTS);
+        reconciler.hookCalled(record);
       }
-      return taken;
     },
   };
 }
@@ -100,19 +95,18 @@ it.each([
 ])(
   'the transcript ends a turn of Copilot CLI with a %s, which no hook reports',
   async (scenario, ending) => {
-    const { play, followed, history } = await machine(
+    const { play, reconciler, history } = await machine(
       'copilot-cli',
       'COPILOT_HOME',
       'session-state',
     );
-    for (const { record, events } of await play(scenario)) {
-      followed.hookCalled(record, undefined, events);
-    }
+    await play(scenario);
+    await reconciler.lookAtAll();
     const types = async () =>
       (await Array.fromAsync(history.events()))
         .map(({ event }) => event.type)
-        .filter((type) => !type.includes('.session.'));
-    await expect.poll(async () => (await types()).slice(-ending.length), PATIENT).toEqual(ending);
+        .filter((type) => !type.includes('.session.') && !type.endsWith('.usage'));
+    expect((await types()).slice(-ending.length)).toEqual(ending);
   },
 );
 

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { adapter } from '@aepkit/adapter-claude-code';
 import { adapter as codex } from '@aepkit/adapter-codex';
 import { adapter as gemini } from '@aepkit/adapter-gemini-cli';
+import { loadAgent } from '@aepkit/agents';
 import type { ImportProgress } from '@aepkit/api';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
@@ -14,9 +15,9 @@ import { tempDir } from '@aepkit/testkit';
 import { expect, vi } from 'vitest';
 
 import { createHookIngest } from '../src/ingest.js';
+import { Reconciler } from '../src/reconciler/reconciler.js';
 import type { TranscriptParts } from '../src/transcripts/import-file.js';
 import { createImports, type Imports } from '../src/transcripts/import-job.js';
-import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'owner', scopes: new Set(['emit']), authenticated: true },
@@ -41,7 +42,7 @@ interface Machine {
     time: number,
     ceiling?: Capture,
   ) => Promise<readonly WireEvent[]>;
-  readonly liveTokens: LiveTokens;
+  readonly reconciler: Reconciler;
   readonly imports: Imports;
   /** @param isWriting whether the agent still writes the transcripts */
   readonly runImport: (isWriting?: boolean, project?: string) => Promise<ImportProgress>;
@@ -49,7 +50,6 @@ interface Machine {
 }
 
 interface MachineOptions {
-  readonly watchMs?: number;
   readonly ceiling?: Capture;
 }
 
@@ -61,7 +61,7 @@ export const GEMINI = { adapter: gemini, variable: 'HOME', folder: '.gemini/tmp'
 export async function withMachine<T>(
   use: (machine: Machine) => Promise<T>,
   { adapter, variable, folder } = CLAUDE,
-  { watchMs = 600_000, ceiling = 'redacted' }: MachineOptions = {},
+  { ceiling = 'redacted' }: MachineOptions = {},
 ): Promise<T> {
   await using dir = await tempDir();
   vi.stubEnv(variable, dir.path);
@@ -72,11 +72,8 @@ export async function withMachine<T>(
   const ingest = async (events: readonly WireEvent[]) => ({
     admissions: await history.append(events),
   });
-  const hookIngest = createHookIngest({
-    adapters: new Map([[adapter.agent, adapter.create(options)]]),
-    history,
-    hub: { ingest },
-  });
+  const adapters = new Map([[adapter.agent, adapter.create(options)]]);
+  const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
   const parts = {
     createAdapter: () => adapter.create({ ...options, namedRuns: true }),
     hookIngest,
@@ -84,7 +81,15 @@ export async function withMachine<T>(
     flushSpools: () => Promise.resolve(),
   };
   const imports = createImports(dir.path, parts, SILENT_LOG);
-  const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
+  const agents = [await loadAgent(adapter.agent)];
+  const reconciler = new Reconciler({
+    ...parts,
+    agents,
+    adapters,
+    data: dir.path,
+    log: SILENT_LOG,
+  });
+  await reconciler.load();
   const reader = adapter.create(options);
   const hook = async (
     payload: object,
@@ -93,11 +98,8 @@ export async function withMachine<T>(
   ): Promise<readonly WireEvent[]> => {
     const record = reader.read(payload, { time, ceiling });
     const events = await hookIngest.take(record, ANYBODY);
-    liveTokens.hookCalled(
-      record,
-      'transcript_path' in payload ? payload.transcript_path : undefined,
-      events,
-    );
+    reconciler.hookCalled(record);
+    if ('transcript_path' in payload) reconciler.setTranscript(record, payload.transcript_path);
     return events;
   };
   try {
@@ -107,7 +109,7 @@ export async function withMachine<T>(
       past,
       folder: dir.file('projects', '-home-dev-shop'),
       hook,
-      liveTokens,
+      reconciler,
       imports,
       async runImport(isWriting = false, project?: string) {
         const time = isWriting ? Date.now() / 1000 : 1000;
@@ -127,7 +129,7 @@ export async function withMachine<T>(
       events: async () => (await Array.fromAsync(history.events())).map(({ event }) => event),
     });
   } finally {
-    await liveTokens.close();
+    await reconciler.close();
     await history.close();
     vi.unstubAllEnvs();
   }

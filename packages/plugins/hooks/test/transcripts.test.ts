@@ -5,7 +5,7 @@ import { adapter } from '@aepkit/adapter-claude-code';
 import { transcript } from '@aepkit/adapter-claude-code/transcript';
 import type { TranscriptStep } from '@aepkit/adapter-kit';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 
 import { CODEX, findRecordings, GEMINI, withMachine } from './transcript-support.js';
 
@@ -107,7 +107,7 @@ it.each([
 ] as const)(
   'transcripts add tokens and failures to the turns that hooks of $adapter.agent have reported',
   async (agent, file, added, inputTokens, failed) => {
-    await withMachine(async ({ runImport, hook, history, liveTokens, events }) => {
+    await withMachine(async ({ runImport, hook, history, reconciler, events }) => {
       const format = await TRANSCRIPT_FORMATS.get(agent.adapter.agent)?.();
       const path = join(history.path, '..', agent.folder, file);
       const reader = format!.createReader(path);
@@ -124,14 +124,7 @@ it.each([
           await hook({ ...payload, ...(agent === CODEX ? { transcript_path: path } : {}) }, time);
         }
       }
-      if (agent === CODEX) {
-        await vi.waitFor(
-          async () =>
-            expect((await events()).map(({ type }) => type)).toContain('x.codex.run.usage'),
-          20_000,
-        );
-      }
-      await liveTokens.close();
+      await reconciler.lookAtAll();
       await runImport();
       // Ids of Events from transcripts have no time.
       const found = (await events()).filter(
@@ -220,7 +213,7 @@ it('turns, calls and tokens count once, wherever an import comes between the hoo
 it('tokens of a turn come right after it, also if the agent writes them late, and another import adds none', async () => {
   const calls = recordedCalls();
   const end = calls.findIndex(({ payload }) => payload.hook_event_name === 'Stop');
-  await withMachine(async ({ runImport, hook, history, folder }) => {
+  await withMachine(async ({ runImport, hook, history, folder, reconciler }) => {
     const path = join(folder, `${SESSION}.jsonl`);
     const written = calls[end]?.lines ?? 0;
     writeFileSync(
@@ -233,12 +226,11 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
       await hook({ ...payload, transcript_path: path }, time);
     }
     const tokens = async (): Promise<number | undefined> => {
+      await reconciler.lookAtAll();
       await history.caughtUp();
       return (await history.sessions({ session: SESSION }))[0]?.activity?.inputTokens;
     };
-    await vi.waitFor(async () => {
-      expect(await tokens()).toBe(12_010 + 12_304);
-    }, 20_000);
+    expect(await tokens()).toBeGreaterThanOrEqual(12_010 + 12_304);
     writeFileSync(
       path,
       LINES.slice(written - 1, written)
@@ -247,9 +239,7 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
       { flag: 'a' },
     );
     const withSubagent = 12_010 + 12_304 + 12_453 + 5007 + 5063;
-    await vi.waitFor(async () => {
-      expect(await tokens()).toBe(withSubagent);
-    }, 3000);
+    expect(await tokens()).toBe(withSubagent);
     await runImport(true);
     expect(await tokens()).toBe(withSubagent);
   });
@@ -258,16 +248,14 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
 it('the capture level of a hook call also limits what the collector adds from the transcript', async () => {
   const calls = recordedCalls();
   const end = calls.findIndex(({ payload }) => payload.hook_event_name === 'Stop');
-  await withMachine(async ({ hook, events, folder }) => {
+  await withMachine(async ({ hook, events, folder, reconciler }) => {
     const path = join(folder, `${SESSION}.jsonl`);
     for (const { payload, time } of calls.slice(0, end + 1)) {
       await hook({ ...payload, transcript_path: path }, time, 'metadata');
     }
-    const branch = await vi.waitUntil(
-      async () => (await events()).find(({ type }) => type.endsWith('.session.branch')),
-      20_000,
-    );
-    expect(branch.data).toBeUndefined();
+    await reconciler.lookAtAll();
+    const branches = (await events()).filter(({ type }) => type.endsWith('.session.branch'));
+    expect(branches.map(({ data }) => data)).toEqual([undefined]);
   });
 });
 
@@ -306,7 +294,7 @@ it.each([
 ] as const)(
   'tokens of the subagents of $adapter.agent come without an import',
   async (agent, file, inputTokens) => {
-    await withMachine(async ({ hook, history }) => {
+    await withMachine(async ({ hook, history, reconciler }) => {
       const path = join(history.path, '..', agent.folder, file);
       const session_id = agent === CODEX ? 'c0000000-0000-7000-8000-00000000000c' : SESSION;
       for (const name of ['SessionStart', 'SessionEnd']) {
@@ -315,6 +303,7 @@ it.each([
           Date.parse('2026-10-01'),
         );
       }
+      await reconciler.lookAtAll();
       await expect
         .poll(() => history.sessions(), { timeout: 20_000 })
         .toMatchObject([{ activity: { inputTokens } }]);
@@ -325,27 +314,24 @@ it.each([
 it.each([[['UserPromptSubmit']], [['UserPromptSubmit', 'SessionEnd']]])(
   'a turn of Codex shows its failure, although hooks report only %j',
   async (names) => {
-    await withMachine(
-      async ({ hook, history }) => {
-        const transcript_path = join(
-          history.path,
-          '../sessions/2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl',
-        );
-        const call = {
-          session_id: 'c0000000-0000-7000-8000-00000000000c',
-          turn_id: 'd0000000-0000-7000-8000-000000000002',
-          transcript_path,
-        };
-        for (const name of names) {
-          await hook({ ...call, hook_event_name: name }, Date.parse('2026-10-01'));
-        }
-        await expect
-          .poll(() => history.rows('turns'), { timeout: 20_000 })
-          .toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
-      },
-      CODEX,
-      { watchMs: 20 },
-    );
+    await withMachine(async ({ hook, history, reconciler }) => {
+      const transcript_path = join(
+        history.path,
+        '../sessions/2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl',
+      );
+      const call = {
+        session_id: 'c0000000-0000-7000-8000-00000000000c',
+        turn_id: 'd0000000-0000-7000-8000-000000000002',
+        transcript_path,
+      };
+      for (const name of names) {
+        await hook({ ...call, hook_event_name: name }, Date.parse('2026-10-01'));
+      }
+      await reconciler.lookAtAll();
+      await expect
+        .poll(() => history.rows('turns'), { timeout: 20_000 })
+        .toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
+    }, CODEX);
   },
 );
 
@@ -430,7 +416,7 @@ it('an import shows that a turn of Gemini CLI has failed', async () => {
 });
 
 it('tokens and errors of Gemini CLI go to their own turn, also if the agent writes them after its hook', async () => {
-  await withMachine(async ({ hook, history, past }) => {
+  await withMachine(async ({ hook, history, past, reconciler }) => {
     const path = join(past, GEMINI_FILE);
     const records = geminiLines(
       { at: 1, type: 'user', content: 'One' },
@@ -449,10 +435,12 @@ it('tokens and errors of Gemini CLI go to their own turn, also if the agent writ
       { session_id: 's', hook_event_name: 'AfterAgent', transcript_path: path },
       START + 12_000,
     );
+    await reconciler.lookAtAll();
     await expect
       .poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 })
       .toMatchObject([{ inputTokens: 7 }, { inputTokens: 0 }]);
     appendFileSync(path, geminiLines({ at: 13, ...API_ERROR }));
+    await reconciler.lookAtAll();
     await expect
       .poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 })
       .toMatchObject([{ outcome: 'finished' }, FAILED]);

@@ -1,4 +1,4 @@
-import { isIdempotencyKey } from '@aepkit/adapter-kit';
+import { CONTINUED, isIdempotencyKey, OTHER_ANSWER } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
@@ -23,6 +23,7 @@ const TYPES = [
   'tool.failed',
   'tool.denied',
 ];
+const VENDOR_TYPES = ['tool.unfinished', 'run.usage', CONTINUED];
 
 /**
  * Compares the Events of a transcript with those that the history has of the session. A session,
@@ -103,7 +104,7 @@ export class StoredSession {
    * Reads the Events that were stored since the last time. Hooks may report more during an import.
    */
   async #refresh(): Promise<void> {
-    const types = [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`];
+    const types = [...TYPES, ...VENDOR_TYPES.map((type) => `x.${this.#agent}.${type}`)];
     const query = { session: this.#session, types, after: this.#last?.offset };
     for await (const stored of this.#history.events(query)) {
       if (stored.event.agent !== this.#agent) continue;
@@ -113,7 +114,7 @@ export class StoredSession {
   }
 
   #add(event: AepEvent): void {
-    const { id, type, run, time, cause } = event;
+    const { id, type, run, time, cause, subject = '' } = event;
     const meaning = toMeaning(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
     if (run === undefined) return;
@@ -129,6 +130,7 @@ export class StoredSession {
       this.#namelessCalls.set(run, calls);
     }
     this.#reported.set(`run ${run}`, id);
+    if (type.endsWith(`.${CONTINUED}`)) this.#runs.set(subject, run);
     if (type === 'run.started') {
       this.#openRun = run;
       // If the agent does not name a run, the run is named after the hook call that started it,
@@ -163,6 +165,8 @@ export class StoredSession {
     // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
     // even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
+    // If hooks report the session, they or its process tell when it ends.
+    if (type.endsWith('session.ended')) return this.#reported.size > 0;
     // An agent's plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
 
@@ -221,7 +225,7 @@ function toMeaning({ type, run = '', time, data }: AepEvent): string | undefined
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;
   if (type.endsWith('.run.usage')) return `usage ${run}`;
   if (type === 'run.started') return `start ${run}`;
-  if (type.startsWith('run.')) return `end ${run}`;
+  if (type.startsWith('run.') || type.endsWith(`.${OTHER_ANSWER}`)) return `end ${run}`;
   const call = ownString(data?.tool, 'call_id');
   return call === undefined
     ? undefined

@@ -1,0 +1,126 @@
+// Compares what an agent does with what its hooks have reported, and stores the difference.
+import type { WireEvent } from '@aepkit/envelope';
+import type { OpenRequest } from '@aepkit/taxonomy/producer';
+
+import { type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
+import { RECORD_VERSION } from './hook-record.js';
+import type { HookSession, OpenRun, ProposedEnd } from './hook-session.js';
+import { Linker, type LinkOptions } from './link-events.js';
+import type { Observation } from './observation.js';
+import { findRequestEnd } from './request-end.js';
+import { nameEvent } from './transcript.js';
+
+/**
+ * A state counts when it has lasted this long, in milliseconds. Sources lag behind hooks by up to
+ * 0.7 s, and an agent can be idle for a moment between two parts of its work.
+ */
+const SETTLE_MS = 750;
+/** A source that was last written this long before a run does not follow that run. */
+const STALE_MS = 5000;
+/** If only the source says that the agent works on after `Stop`, that counts for 10 minutes. */
+const MAX_PROPOSAL_MS = 600_000;
+
+/** Parts of {@link reconcile}. */
+export interface ReconcileOptions extends LinkOptions {
+  readonly name: string;
+  readonly lowering: LowerOptions;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+}
+
+/** Makes the Events that bring a session in line with an observation. Usually there are none. */
+export function reconcile(
+  observation: Observation,
+  options: ReconcileOptions,
+): readonly WireEvent[] {
+  const { session, now } = options;
+  const { state, since, name } = observation;
+  if (!session.isLive) return [];
+  if (state === 'gone') {
+    // A run without `Stop` was cut off. Otherwise nobody knows why the agent has left.
+    const isKilled = session.run !== undefined && session.proposedEnd === undefined;
+    const end: HookEvent = { type: 'session.ended', data: isKilled ? { reason: 'killed' } : {} };
+    return link(end, Math.max(since, session.lastAt), options);
+  }
+  return [
+    ...(name === undefined ? [] : link(nameEvent(options.lowering.agent, name), now, options)),
+    ...closeRequests(observation, options),
+    ...endRun(observation, options),
+  ];
+}
+
+function closeRequests(observation: Observation, options: ReconcileOptions): readonly WireEvent[] {
+  const { session, now } = options;
+  if (!hasSettled(observation, now)) return [];
+  const linker = createLinker(now, options);
+  for (const request of session.requests().filter(isDialog)) {
+    const end = findRequestEnd(observation, session.describeRequest(request));
+    if (end !== undefined) linker.close(request, end);
+  }
+  return linker.events;
+}
+
+/** An agent that is idle does wait for input. */
+function isDialog({ memory, call }: OpenRequest): boolean {
+  return call !== undefined || memory.kind === 'permission' || memory.kind === 'form';
+}
+
+function endRun(observation: Observation, options: ReconcileOptions): readonly WireEvent[] {
+  const { session, now } = options;
+  const { run, proposedEnd } = session;
+  if (run === undefined) return [];
+
+  if (proposedEnd === undefined) {
+    const { state, since } = observation;
+    const isInterrupted = state === 'idle' && since > run.time && hasSettled(observation, now);
+    if (!isInterrupted) return [];
+    return link({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);
+  }
+
+  if (!isConfirmed(observation, { run, proposedEnd, session, now })) return [];
+  const linker = createLinker(now, options);
+  linker.confirmEnd();
+  return linker.events;
+}
+
+interface Stopped {
+  readonly run: OpenRun;
+  readonly proposedEnd: ProposedEnd;
+  readonly session: HookSession;
+  readonly now: number;
+}
+
+/** Returns whether a run has ended with its last `Stop`. */
+function isConfirmed(observation: Observation, stopped: Stopped): boolean {
+  const { state, since } = observation;
+  const { run, proposedEnd, session, now } = stopped;
+  const isIdleSinceStop = state === 'idle' && since >= proposedEnd.time;
+  // The agent is idle for a moment between the end of a subagent and its notice.
+  if (proposedEnd.hasBackgroundWork) return isIdleSinceStop && hasSettled(observation, now);
+  if (isIdleSinceStop) return true;
+
+  // From here on, the hook is believed unless a source contradicts it.
+  const ageMs = now - proposedEnd.time;
+  if (ageMs < SETTLE_MS) return false;
+  if (state === 'busy') return since < run.time - STALE_MS || ageMs > MAX_PROPOSAL_MS;
+  if (state === 'waiting' && session.requests().some(isDialog)) return false;
+  return hasSettled(observation, now);
+}
+
+function hasSettled({ since }: Observation, now: number): boolean {
+  return now - since >= SETTLE_MS;
+}
+
+function link(event: HookEvent, time: number, options: ReconcileOptions): readonly WireEvent[] {
+  const linker = createLinker(time, options);
+  const context = { defaultType: '', request: {}, subagent: undefined };
+  linker.add(recordEvent(event, context, options.lowering));
+  return linker.events;
+}
+
+/** Returns a linker for a hook call that the agent has not made. */
+function createLinker(time: number, options: ReconcileOptions): Linker {
+  const { agent, ceilings } = options.lowering;
+  const call = { agent, hook: '', session: options.name, time, events: [] };
+  return new Linker({ v: RECORD_VERSION, ...call, ...ceilings }, options);
+}

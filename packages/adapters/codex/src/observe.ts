@@ -1,0 +1,24 @@
+// Nothing here is documented by Codex, so anything unexpected means "unknown".
+import { firstString, type Observe, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
+import { ignoreErrors } from '@aepkit/utils';
+
+/**
+ * Says what Codex does, from its transcript and its commands. Read by the collector. Neither shows
+ * a dialog, so Codex is `busy` from the start of a turn to its end.
+ */
+export const observe: Observe = (sources) => {
+  const { turn } = sources;
+  const seen = { name: readName(sources), commands: sources.findCommands('CODEX_TOOL_CALL_ID') };
+  if (turn === undefined) return { ...UNKNOWN, ...seen };
+  return { state: turn.isOpen ? 'busy' : 'idle', since: turn.since, ...seen };
+};
+
+/** Codex adds a line to its index each time that a session gets a name. */
+function readName(sources: Sources): string | undefined {
+  const index = sources.readFile('session_index.jsonl') ?? '';
+  const start = index.lastIndexOf(`{"id":"${sources.session}"`);
+  const end = index.indexOf('\n', start);
+  if (start < 0 || end < 0) return undefined;
+  const line = ignoreErrors<unknown>(() => JSON.parse(index.slice(start, end)));
+  return firstString(line, 'thread_name');
+}

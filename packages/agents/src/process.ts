@@ -1,0 +1,148 @@
+// Finds the process of an agent, and tells whether it still runs. Linux has `/proc` for that, and
+// macOS has `ps`. On Windows, no process is found.
+import { execFile } from 'node:child_process';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { uptime } from 'node:os';
+import { basename } from 'node:path';
+
+import type { RunningCommand } from '@aepkit/adapter-kit';
+import { ignoreErrors } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+/** Programs between an agent and its hook. */
+const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;
+const MAX_SHELLS = 8;
+/** Longest wait for `ps`, in milliseconds. The agent waits meanwhile. */
+const MAX_PS_MS = 500;
+/** `/proc` counts time in hundredths of a second on all architectures that Node supports. */
+const TICK_MS = 10;
+/** Places in `/proc/PID/stat`, counted from the field after the name of the program. */
+const FIELD = { state: 0, parent: 1, start: 19 };
+
+interface ProcessInfo {
+  readonly program: string;
+  readonly parent: number;
+  /** Ticks since the machine started. It tells processes with the same id apart. 0: unknown. */
+  readonly start: number;
+  readonly hasExited: boolean;
+}
+
+let ownScope: string | undefined;
+
+/**
+ * Returns where the ids of processes have the meaning that they have for this one: the boot of the
+ * machine, and the namespace. So a container has another scope. Empty on systems other than Linux.
+ * `launch.sh` makes the same string.
+ */
+export function processScope(): string {
+  ownScope ??= ignoreErrors(() => {
+    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
+    return `${boot}/${readlinkSync('/proc/self/ns/pid')}`;
+  });
+  ownScope ??= '';
+  return ownScope;
+}
+
+/** Returns the value of the header `AEP-Parent` for a hook call of this process: `ID@SCOPE`. */
+export function describeParent(): string {
+  return `${process.ppid}@${processScope()}`;
+}
+
+/**
+ * Returns the process that runs a hook, as `ID@SCOPE@START`: the nearest ancestor that is no shell.
+ * Undefined if the hook runs in another scope, or has ended. Never rejects.
+ *
+ * @param parent result of {@link describeParent} in the hook
+ */
+export async function findAgentProcess(parent: string): Promise<string | undefined> {
+  const { pid: first, scope } = parseProcess(parent);
+  if (scope !== processScope()) return undefined;
+
+  let pid = first;
+  // A process whose parent has ended becomes a child of process 1.
+  for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
+    const info = process.platform === 'linux' ? ignoreErrors(() => readStat(pid)) : await ask(pid);
+    if (info === undefined) return undefined;
+    if (!SHELL.test(info.program)) return `${pid}@${scope}@${info.start}`;
+    pid = info.parent;
+  }
+  return undefined;
+}
+
+/** Returns the parts of a result of {@link findAgentProcess}. The id is 0 if it is invalid. */
+export function parseProcess(name: string): { pid: number; scope: string; start: number } {
+  const [id = '', scope = '', start] = name.split('@');
+  return { pid: /^\d{1,9}$/.test(id) ? Number(id) : 0, scope, start: Number(start) };
+}
+
+/** Returns whether a result of {@link findAgentProcess} still runs. Undefined: nobody can tell. */
+export function isRunning(name: string): boolean | undefined {
+  const { pid, scope, start } = parseProcess(name);
+  if (pid === 0 || scope !== processScope() || !Number.isInteger(start)) return undefined;
+  try {
+    if (process.platform !== 'linux') return process.kill(pid, 0);
+    const info = readStat(pid);
+    // With another start time, the id belongs to a new process.
+    return info.start === start && !info.hasExited;
+  } catch (error) {
+    const code = errorCode(error);
+    return code === 'ENOENT' || code === 'ESRCH' ? false : undefined;
+  }
+}
+
+/** Returns whether a process of this machine is from before its last start. */
+export function isFromEarlierBoot(name: string): boolean {
+  const [boot = ''] = parseProcess(name).scope.split('/');
+  const [ownBoot = ''] = processScope().split('/');
+  return boot !== '' && ownBoot !== '' && boot !== ownBoot;
+}
+
+/** Returns the children of a process that have an environment variable. It needs Linux. */
+export function findCommands(pid: number, variable: string): readonly RunningCommand[] {
+  const threads = ignoreErrors(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  const children = threads.flatMap(
+    (thread) => readText(`/proc/${pid}/task/${thread}/children`).match(/\d+/g) ?? [],
+  );
+  const bootedAt = Date.now() - uptime() * 1000;
+  return children.flatMap((child) => {
+    const entry = readText(`/proc/${child}/environ`)
+      .split('\0')
+      .find((each) => each.startsWith(`${variable}=`));
+    const info = ignoreErrors(() => readStat(Number(child)));
+    if (entry === undefined || info === undefined) return [];
+    return { value: entry.slice(variable.length + 1), startedAt: bootedAt + info.start * TICK_MS };
+  });
+}
+
+function readText(path: string): string {
+  return ignoreErrors(() => readFileSync(path, 'utf8')) ?? '';
+}
+
+/** Throws the error of the file system, or a RangeError for another format. */
+function readStat(pid: number): ProcessInfo {
+  const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  // The name stands in parentheses, and can contain any character.
+  const end = text.lastIndexOf(')');
+  const fields = text.slice(end + 2).split(' ');
+  const start = Number(fields[FIELD.start]);
+  if (!Number.isInteger(start)) throw new RangeError('the status of a process has no start time');
+  return {
+    program: text.slice(text.indexOf('(') + 1, end),
+    parent: Number(fields[FIELD.parent]),
+    start,
+    hasExited: fields[FIELD.state] === 'Z',
+  };
+}
+
+/** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
+function ask(pid: number): Promise<ProcessInfo | undefined> {
+  if (process.platform === 'win32') return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
+    execFile('/bin/ps', words, { timeout: MAX_PS_MS }, (_error, output) => {
+      const [, parent, path] = /^\s*(\d+) +(.+)/.exec(output) ?? [];
+      if (path === undefined) resolve(undefined);
+      else resolve({ program: basename(path), parent: Number(parent), start: 0, hasExited: false });
+    });
+  });
+}

@@ -1,0 +1,65 @@
+import { lstatSync, type Stats } from 'node:fs';
+
+import type { TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/adapter-kit';
+import { readTranscript } from '@aepkit/agents/transcripts';
+import { ignoreErrors } from '@aepkit/utils';
+import { Slices } from '@aepkit/utils/slices';
+
+/** A transcript, as far as it was read. */
+export class Cursor {
+  readonly path: string;
+  reader: TranscriptReader;
+  readonly #format: TranscriptFormat;
+  #offset = 0;
+  /** The file when it was last read to its end. */
+  #read: Stats | undefined;
+
+  constructor(format: TranscriptFormat, path: string) {
+    this.#format = format;
+    this.path = path;
+    this.reader = format.createReader(path);
+  }
+
+  /** Returns the file if it has changed since it was read. A missing one says nothing any more. */
+  findChange(): Stats | undefined {
+    const file = ignoreErrors(() => lstatSync(this.path, { throwIfNoEntry: false }));
+    if (file?.isFile() !== true) {
+      if (this.#read !== undefined) this.#rewind();
+      return undefined;
+    }
+    const isSame = file.size === this.#read?.size && file.mtimeMs === this.#read.mtimeMs;
+    return isSame ? undefined : file;
+  }
+
+  /**
+   * Yields the steps of the new lines, a few at a time. If the caller stops early, the next call
+   * starts from the first line.
+   *
+   * @param file result of {@link findChange}
+   */
+  async *readSteps(file: Stats): AsyncGenerator<readonly TranscriptStep[]> {
+    // Only files of JSON lines grow at their end, and even those can be written anew.
+    const hasGrown =
+      this.path.endsWith('.jsonl') && file.ino === this.#read?.ino && file.size > this.#read.size;
+    if (!hasGrown) this.#rewind();
+    this.#read = undefined;
+
+    const slices = new Slices();
+    for await (const { lines, end } of readTranscript(this.path, this.#offset)) {
+      const steps: TranscriptStep[] = [];
+      for (const line of lines) {
+        await slices.next();
+        steps.push(...(this.reader.read(line) ?? []));
+      }
+      this.#offset = end;
+      yield steps;
+    }
+    this.#read = file;
+  }
+
+  #rewind(): void {
+    this.reader = this.#format.createReader(this.path);
+    this.#offset = 0;
+    this.#read = undefined;
+  }
+}

@@ -1,0 +1,141 @@
+import { QUIET_AFTER_MS } from '@aepkit/activity';
+import type { HookRecord, Observation, Signal, TranscriptFormat } from '@aepkit/adapter-kit';
+import type { Observer } from '@aepkit/agents/observe';
+import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
+
+import { LiveTranscript } from './live-transcript.js';
+import type { SavedSession } from './saved-sessions.js';
+
+/** Agents write some lines after their hook call, within this many milliseconds. */
+const LATE_LINES_MS = 3000;
+/** No program that runs the hook for the start of a session lives this long, in milliseconds. */
+const MAX_HOOK_MS = 10_000;
+
+/** How the sessions of one agent are observed. */
+export interface AgentSources {
+  readonly observer: Observer;
+  readonly format: TranscriptFormat | undefined;
+}
+
+/** Returns whether a hook call starts a session or a run. Only then can its agent be a new one. */
+export function isStart({ events }: HookRecord): boolean {
+  return events.some(({ type }) => type === 'session.started' || type === 'run.started');
+}
+
+/** A session that has not ended, and the sources that show its state. */
+export class LiveSession {
+  readonly saved: SavedSession;
+  readonly transcript: LiveTranscript | undefined;
+  /** The signals that have worked in this session. */
+  readonly signals = new Set<Signal>();
+  /** Name of the session, when it was last stored. */
+  name: string | undefined;
+  /** Whether the last look has failed. The error is logged once, not twice a second. */
+  isFailing = false;
+  readonly #observer: Observer;
+  /** This and the other times are in milliseconds since 1970. */
+  #calledAt = Date.now();
+  #seenAliveAt = 0;
+  #unknownSince: number | undefined;
+  /** When the process counts as the agent, if it still runs then. */
+  #trustedAt = Infinity;
+  #endedAt: number | undefined;
+  #isReplaced = false;
+
+  /** @param readUntil see {@link LiveTranscript} */
+  constructor(saved: SavedSession, { observer, format }: AgentSources, readUntil: number) {
+    this.saved = saved;
+    this.#observer = observer;
+    this.transcript =
+      format === undefined ? undefined : new LiveTranscript(saved.agent, format, readUntil);
+  }
+
+  /** Whether the session has ended. It is followed a little longer, for its last lines. */
+  get hasEnded(): boolean {
+    return this.#endedAt !== undefined;
+  }
+
+  /** Whether a later collector could observe the session. */
+  get hasSource(): boolean {
+    return this.saved.process !== undefined || this.transcript?.isOpen === true;
+  }
+
+  /** Whether the agent may still write lines for its latest hook call. */
+  get expectsLines(): boolean {
+    return Date.now() - this.#calledAt < LATE_LINES_MS;
+  }
+
+  /** Whether there is nothing more to learn before the next hook call. */
+  get isOver(): boolean {
+    if (this.#endedAt !== undefined) return Date.now() - this.#endedAt > LATE_LINES_MS;
+    return !this.saved.isAgentProcess && Date.now() - this.#calledAt > QUIET_AFTER_MS;
+  }
+
+  /** Takes note of a hook call that was stored. */
+  hookCalled(record: HookRecord): void {
+    const { saved } = this;
+    const { ceiling, ceilings, events } = record;
+    this.#calledAt = Date.now();
+    saved.levels = { ceiling, ceilings };
+    saved.run = record.run ?? saved.run;
+    if (isStart(record)) {
+      this.#endedAt = undefined;
+      this.#isReplaced = false;
+    }
+    if (events.some(({ type }) => type === 'session.ended')) this.end();
+    if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
+  }
+
+  /** Notes that the end of the session is stored. */
+  end(): void {
+    this.#endedAt ??= Date.now();
+  }
+
+  /** Notes that the process has left this session for a new one. */
+  replace(): void {
+    this.#isReplaced = true;
+    this.#seenAliveAt = Date.now();
+  }
+
+  /** Looks at the sources now. Never throws. */
+  observe(isAsking = false): Observation {
+    const { session, process, isAgentProcess } = this.saved;
+    const isAlive = process === undefined ? undefined : isRunning(process);
+    const isRebooted = process !== undefined && isFromEarlierBoot(process);
+    if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
+      return { state: 'gone', since: this.#seenAliveAt };
+    }
+    if (isAlive === true) this.#noteAlive();
+
+    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
+    const observation = this.#observer({ session, pid, turn: this.transcript?.turn, isAsking });
+    if (observation.state !== 'unknown') {
+      this.#unknownSince = undefined;
+      this.signals.add('status');
+      return observation;
+    }
+    // A file that is half written is unknown only for a moment.
+    this.#unknownSince = Math.min(this.#unknownSince ?? Infinity, Date.now());
+    return { ...observation, since: this.#unknownSince };
+  }
+
+  #noteAlive(): void {
+    this.#seenAliveAt = Date.now();
+    this.signals.add('process');
+    if (this.#seenAliveAt > this.#trustedAt) this.saved.isAgentProcess = true;
+  }
+
+  /**
+   * A program between the agent and its hook ends after each call, and its end must not end the
+   * session. So a process counts if two calls name it, or if it outlives the first call.
+   */
+  #adoptProcess(record: HookRecord): void {
+    const { saved } = this;
+    const isLocal = parseProcess(record.process ?? '').scope === processScope();
+    const process = isLocal ? record.process : undefined;
+    saved.isAgentProcess = process !== undefined && process === saved.process;
+    saved.process = process;
+    const isFirst = record.events.some(({ type }) => type === 'session.started');
+    this.#trustedAt = isFirst ? Date.now() + MAX_HOOK_MS : Infinity;
+  }
+}

@@ -1,0 +1,114 @@
+import type { TranscriptFormat, TranscriptStep, TranscriptTurn } from '@aepkit/adapter-kit';
+import {
+  findSubagentTranscripts,
+  followedTranscript,
+  transcriptAt,
+} from '@aepkit/agents/transcripts';
+import { BoundedMap } from '@aepkit/utils';
+
+import { Cursor } from './cursor.js';
+
+/**
+ * Time between two searches for the transcripts of subagents during a turn, in milliseconds. A
+ * search can visit all transcripts of the agent.
+ */
+const SUBAGENTS_MS = 5000;
+/** Maximum number of subagents whose transcripts keep their cursor. */
+const MAX_SUBAGENTS = 200;
+
+/** Steps of new lines. */
+export interface NewSteps {
+  readonly steps: readonly TranscriptStep[];
+  /** Those that stand for hook calls which the agent may not have made. */
+  readonly missedCalls: readonly TranscriptStep[];
+}
+
+/** The transcripts of a live session and of its subagents. */
+export class LiveTranscript {
+  readonly #agent: string;
+  readonly #format: TranscriptFormat;
+  readonly #readUntil: number;
+  readonly #subagents = new BoundedMap<Cursor>(MAX_SUBAGENTS);
+  #main: Cursor | undefined;
+  #searchedAt = 0;
+  /** Whether the main file has grown since the subagents were read. */
+  #hasGrown = false;
+
+  /**
+   * @param readUntil time up to which an earlier collector has read, in milliseconds since 1970. An
+   *   older file is read only when the agent works again
+   */
+  constructor(agent: string, format: TranscriptFormat, readUntil: number) {
+    this.#readUntil = readUntil;
+    this.#agent = agent;
+    this.#format = format;
+  }
+
+  /** Whether the file was found. */
+  get isOpen(): boolean {
+    return this.#main !== undefined;
+  }
+
+  /** The latest turn, if the agent marks turns. */
+  get turn(): TranscriptTurn | undefined {
+    return this.#main?.reader.turn;
+  }
+
+  /**
+   * Looks for the file. An agent may create it only after its first hook calls.
+   *
+   * @param path transcript that a hook call has named. It is not checked yet
+   */
+  async open(session: string, path: string | undefined): Promise<void> {
+    const named = path === undefined ? undefined : await transcriptAt(this.#agent, path);
+    const file = named ?? (await followedTranscript(this.#agent, session));
+    if (file !== undefined) this.#main = new Cursor(this.#format, file.path);
+  }
+
+  /** Yields the steps of all new lines. Rejects with the error of the file system. */
+  async *readOn(isWorking: boolean): AsyncGenerator<NewSteps> {
+    const main = this.#main;
+    if (main === undefined) return;
+    const file = main.findChange();
+    if (file !== undefined && (isWorking || file.mtimeMs >= this.#readUntil)) {
+      for await (const steps of main.readSteps(file)) {
+        yield { steps, missedCalls: steps.filter((step) => this.#isMissedCall(step)) };
+      }
+      this.#hasGrown = true;
+    }
+
+    if (!this.#hasGrown) return;
+    if (isWorking && performance.now() - this.#searchedAt < SUBAGENTS_MS) return;
+    this.#hasGrown = false;
+    this.#searchedAt = performance.now();
+    yield* this.#readSubagents(main);
+  }
+
+  #isMissedCall({ payload }: TranscriptStep): boolean {
+    return this.#format.missedHooks?.some((hook) => hook === payload.hook_event_name) === true;
+  }
+
+  async *#readSubagents(main: Cursor): AsyncGenerator<NewSteps> {
+    // Subagents can have subagents. The loop also visits the cursors that it adds to the map.
+    const cursors = new Map([[main.path, main]]);
+    for (const cursor of cursors.values()) {
+      const file = cursor === main ? undefined : cursor.findChange();
+      if (file !== undefined) {
+        for await (const steps of cursor.readSteps(file)) yield { steps, missedCalls: [] };
+      }
+
+      const place = cursor.reader.subagents?.();
+      if (place === undefined) continue;
+      const parent = { agent: this.#agent, path: cursor.path };
+      for (const { path } of await findSubagentTranscripts(parent, place)) {
+        if (!cursors.has(path)) cursors.set(path, this.#findSubagent(path));
+      }
+    }
+  }
+
+  #findSubagent(path: string): Cursor {
+    const cursor = this.#subagents.get(path) ?? new Cursor(this.#format, path);
+    this.#subagents.set(path, cursor);
+    return cursor;
+  }
+}

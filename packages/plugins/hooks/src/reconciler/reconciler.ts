@@ -1,0 +1,259 @@
+// Hooks are fast, but agents call none for Esc, "No" or a crash. The reconciler looks at each live
+// session twice a second, and stores what differs from its Events. It keeps no list of changes, so
+// a restart loses nothing. The rules are in `reconcile.ts` of `@aepkit/adapter-kit`.
+import {
+  findRequestEnd,
+  type HookAdapter,
+  type HookRecord,
+  type Signal,
+} from '@aepkit/adapter-kit';
+import type { Agent } from '@aepkit/agents';
+import { createObserver } from '@aepkit/agents/observe';
+import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import type { HookState } from '@aepkit/api';
+import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
+import type { Log } from '@aepkit/plugin';
+import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepkit/utils';
+
+import { FROM_TRANSCRIPTS, type TranscriptParts } from '../transcripts/import-file.js';
+import { type AgentSources, isStart, LiveSession } from './live-session.js';
+import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
+import { storeMissedCalls, storeUnreported } from './store-steps.js';
+
+/** Time between two looks at a session, in milliseconds. */
+const LOOK_MS = 500;
+/** Maximum number of sessions that are followed. The one with the oldest hook call gives way. */
+const MAX_SESSIONS = 256;
+const MAX_PATH_LENGTH = 4096;
+
+/** Parts of a {@link Reconciler}. */
+export interface ReconcilerParts extends TranscriptParts {
+  readonly agents: readonly Agent[];
+  /** The adapters that take hook calls, by name of the agent. */
+  readonly adapters: ReadonlyMap<string, HookAdapter>;
+  /** The data folder. */
+  readonly data: string;
+  readonly log: Log;
+}
+
+type SessionName = Pick<HookRecord, 'agent' | 'session'>;
+
+/** Makes the stored state of live sessions follow their agents. It does nothing before `load`. */
+export class Reconciler {
+  readonly #parts: ReconcilerParts;
+  readonly #sources = new Map<string, AgentSources>();
+  readonly #sessions = new BoundedMap<LiveSession>(MAX_SESSIONS);
+  /** By agent: the session with the latest turn. */
+  readonly #latest = new Map<string, LiveSession>();
+  readonly #looks = new Map<LiveSession, Promise<void>>();
+  readonly #closing = new AbortController();
+  readonly #save = coalesced(() => this.#writeSessions());
+  /** The sessions in the file, as JSON. */
+  #savedText = '[]';
+
+  constructor(parts: ReconcilerParts) {
+    this.#parts = parts;
+  }
+
+  /** Takes over the sessions of the previous collector. Call it before the first hook call. */
+  async load(): Promise<void> {
+    for (const agent of this.#parts.agents) {
+      const name = agent.adapter.agent;
+      const format = await TRANSCRIPT_FORMATS.get(name)?.();
+      this.#sources.set(name, { observer: createObserver(agent), format });
+    }
+    const { savedAt, sessions } = await loadSessions(this.#parts.data);
+    this.#savedText = JSON.stringify(sessions);
+    for (const saved of sessions) this.#follow(saved, savedAt);
+  }
+
+  /** Looks at the sessions until `close`. Never rejects. */
+  async watch(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      // A long transcript must not delay the other sessions, so nothing waits for a round.
+      void this.lookAtAll();
+      await delay(backgroundTimers, LOOK_MS, signal);
+    }
+  }
+
+  /** Looks once at each session, unless a look at it still runs. Never rejects. */
+  async lookAtAll(): Promise<void> {
+    const sessions = [...this.#sessions.values()].filter((live) => !this.#looks.has(live));
+    if (sessions.length === 0) return;
+    // Hook calls that wait on disk are older than what is seen now.
+    const flushed = this.#parts.flushSpools();
+    const looks = sessions.map((live) => {
+      const look = flushed.then(() => this.#look(live)).finally(() => this.#looks.delete(live));
+      this.#looks.set(live, look);
+      return look;
+    });
+    await Promise.all(looks);
+    if (!this.#closing.signal.aborted) await this.#save();
+  }
+
+  /** Follows the session of a hook call that was stored. */
+  hookCalled(record: HookRecord): void {
+    const { agent, session, ceiling, ceilings, events } = record;
+    const live =
+      this.#sessions.touch(toKey(record)) ??
+      this.#follow({ agent, session, levels: { ceiling, ceilings }, isAgentProcess: false });
+    if (live === undefined) return;
+
+    live.hookCalled(record);
+    if (events.some(({ type }) => type === 'run.started')) this.#latest.set(agent, live);
+    const start = events.find(({ type }) => type === 'session.started');
+    if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(live);
+  }
+
+  /** Notes the `transcript_path` of a hook call that was stored. It can be any value. */
+  setTranscript(name: SessionName, path: unknown): void {
+    const live = this.#sessions.get(toKey(name));
+    if (live === undefined || typeof path !== 'string' || path.length > MAX_PATH_LENGTH) return;
+    live.saved.transcript = path;
+  }
+
+  /** Returns whether a hook call should say which process has made it. That has a cost. */
+  needsProcess(record: HookRecord): boolean {
+    return isStart(record) || this.#sessions.get(toKey(record))?.saved.isAgentProcess !== true;
+  }
+
+  /** Returns whether a hook call ends a run, and a source will confirm that end. */
+  canConfirm(record: HookRecord): boolean {
+    if (!record.events.some(({ type }) => type === 'run.finished')) return false;
+    const live = this.#sessions.get(toKey(record));
+    return live !== undefined && !live.hasEnded && live.observe().state !== 'unknown';
+  }
+
+  /** Looks at the agent now. Returns false only if it certainly takes no answer to a request. */
+  mayStillWait({ agent, session = '', time, data }: AepEvent): boolean {
+    const live = this.#sessions.get(toKey({ agent, session }));
+    if (live === undefined) return true;
+    const isHeldBack = data === undefined || data.expires_at !== undefined;
+    return findRequestEnd(live.observe(), { askedAt: timeMs(time), isHeldBack }) === undefined;
+  }
+
+  /** Returns which signals of an agent have worked in its latest session. */
+  describeSignals(name: string): HookState['signals'] {
+    const agent = this.#parts.agents.find(({ adapter }) => adapter.agent === name);
+    const declared = agent?.coverage.signals ?? {};
+    // Commands are looked at only during a request, and need no more than the process.
+    const others = (['status', 'transcript'] as const).filter((signal) => signal in declared);
+    const signals: readonly Signal[] = ['process', ...others];
+    const working = this.#latest.get(name)?.signals;
+    return signals.map((signal) => ({ signal, works: working?.has(signal) ?? null }));
+  }
+
+  /** Settles when nothing is read or stored any more. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await Promise.all(this.#looks.values());
+    await this.#save();
+  }
+
+  #follow(saved: SavedSession, readUntil = 0): LiveSession | undefined {
+    const sources = this.#sources.get(saved.agent);
+    if (sources === undefined) return undefined;
+    const live = new LiveSession(saved, sources, readUntil);
+    this.#sessions.set(toKey(saved), live);
+    return live;
+  }
+
+  /**
+   * An agent can start a session in place of another one without ending that. If its process has
+   * several, as a shared server does, nothing says which one it was.
+   */
+  #replaceCleared(successor: LiveSession): void {
+    const { process } = successor.saved;
+    if (process === undefined) return;
+    const [only, ...more] = [...this.#sessions.values()].filter(
+      (live) => live !== successor && !live.hasEnded && live.saved.process === process,
+    );
+    if (only !== undefined && more.length === 0 && !this.#isWorking(only)) only.replace();
+  }
+
+  #isWorking({ saved: { agent, session } }: LiveSession): boolean {
+    return this.#parts.adapters.get(agent)?.runStartedAt(session) !== undefined;
+  }
+
+  async #look(live: LiveSession): Promise<void> {
+    if (this.#closing.signal.aborted) return;
+    // The transcript comes first: it may say how the turn of an agent that is gone has ended.
+    const errors: unknown[] = [];
+    await this.#readTranscript(live).catch((error: unknown) => errors.push(error));
+    await this.#parts.hookIngest
+      .add(live.saved, (adapter) => this.#reconcile(live, adapter), FROM_TRANSCRIPTS)
+      .then((stored) => {
+        if (stored.some(({ event }) => event.type.endsWith('session.ended'))) live.end();
+      })
+      .catch((error: unknown) => errors.push(error));
+
+    const [err] = errors;
+    if (errors.length > 0 && !live.isFailing) {
+      this.#parts.log.warn({ err, agent: live.saved.agent }, 'cannot follow a session');
+    }
+    live.isFailing = errors.length > 0;
+    if (live.isOver) this.#sessions.delete(toKey(live.saved));
+  }
+
+  async #readTranscript(live: LiveSession): Promise<void> {
+    const { saved, transcript } = live;
+    if (transcript === undefined) return;
+    const isWorking = this.#isWorking(live);
+    if (!transcript.isOpen && (isWorking || live.expectsLines)) {
+      await transcript.open(saved.session, saved.transcript);
+    }
+    if (transcript.isOpen) live.signals.add('transcript');
+
+    for await (const { steps, missedCalls } of transcript.readOn(isWorking)) {
+      await storeMissedCalls(this.#parts, saved, missedCalls);
+      await storeUnreported(this.#parts, saved, steps);
+      if (this.#closing.signal.aborted) return;
+    }
+  }
+
+  /** Runs between the hook calls of the session, so that none comes between look and Events. */
+  async #reconcile(live: LiveSession, adapter: HookAdapter): Promise<readonly WireEvent[]> {
+    if (live.hasEnded) return [];
+    const { session, levels } = live.saved;
+    const { name, ...observation } = live.observe(adapter.requests(session).length > 0);
+    const newName = name === live.name ? undefined : name;
+    const isGone = observation.state === 'gone';
+
+    // These two Events would bring back a session that a person has deleted.
+    if ((isGone || newName !== undefined) && !(await this.#isStored(live))) {
+      live.end();
+      return [];
+    }
+    live.name = name;
+    const events = adapter.reconcile(session, { ...observation, name: newName }, levels);
+    if (isGone && events.length === 0) live.end();
+    return events;
+  }
+
+  async #isStored({ saved: { agent, session } }: LiveSession): Promise<boolean> {
+    const summaries = await this.#parts.history.sessions({ session });
+    return summaries.some((summary) => summary.agent === agent);
+  }
+
+  /** Saves the sessions if they have changed, and at the end for the time. Never rejects. */
+  async #writeSessions(): Promise<void> {
+    const sessions = [...this.#sessions.values()]
+      .filter((live) => !live.hasEnded && live.hasSource)
+      .map(({ saved }) => saved);
+    const text = JSON.stringify(sessions);
+    const isLast = this.#closing.signal.aborted && sessions.length > 0;
+    if (text === this.#savedText && !isLast) return;
+    this.#savedText = text;
+    await saveSessions(this.#parts.data, sessions).catch((error: unknown) => {
+      this.#parts.log.warn(
+        { err: error },
+        'cannot save the live sessions: after a restart, they are followed from their next hook call',
+      );
+    });
+  }
+}
+
+function toKey({ agent, session }: SessionName): string {
+  return `${agent} ${session}`;
+}
