@@ -114,6 +114,9 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
+      '@aepkit/plugin-audit':
+        specifier: workspace:^
+        version: link:../../packages/plugins/audit
       '@aepkit/plugin-history-api':
         specifier: workspace:^
         version: link:../../packages/plugins/history-api
@@ -211,6 +214,9 @@ importers:
       '@aepkit/plugin-api':
         specifier: workspace:^
         version: link:../../packages/plugins/api
+      '@aepkit/plugin-audit':
+        specifier: workspace:^
+        version: link:../../packages/plugins/audit
       '@aepkit/plugin-browser-keys':
         specifier: workspace:^
         version: link:../../packages/plugins/browser-keys
@@ -1152,6 +1158,9 @@ importers:
 
   packages/plugins/api:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
       '@aepkit/api':
         specifier: workspace:^
         version: link:../../api
@@ -1165,6 +1174,34 @@ importers:
       typebox:
         specifier: 1.4.7
         version: 1.4.7
+
+  packages/plugins/audit:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/browser-keys:
     dependencies:

@@ -5,6 +5,8 @@ import { basename, dirname, join } from 'node:path';
 
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
+import { AGENT_VARIABLES } from './packages/agents/src/running-agent.js';
+
 const ROOT = import.meta.dirname;
 const FOLDERS = ['conformance', '{apps,packages,tools}/*', 'packages/{adapters,plugins}/*'];
 const SEED = join(ROOT, 'tools/scripts/vitest-setup.mjs');
@@ -68,5 +70,8 @@ function project(root: string): TestProjectInlineConfiguration {
 // Many tests wait for processes, so use more workers than cores. Unlike `maxWorkers`, the variable
 // reaches all projects.
 process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
+
+// Tests play a person, also if a coding agent has started them. `aep` refuses agents many commands.
+for (const name of AGENT_VARIABLES) Reflect.deleteProperty(process.env, name);
 
 export default defineConfig({ test: { projects: foldersWith('test').map(project) } });

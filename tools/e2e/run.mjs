@@ -11,6 +11,9 @@ import { closeBrowser } from './lib/page.mjs';
 import { play } from './lib/play.mjs';
 import { interruption } from './lib/wait.mjs';
 
+/** Has the command `aep`, which agents can run as on the machine of a user. */
+const AEP_FOLDER = join(import.meta.dirname, 'node_modules/.bin');
+
 const USAGE = `Usage: npm run test:agents -- [OPTION…] [NAME…]
 
 A NAME is a scenario (rename), a file in scenarios (commands), an agent (codex), or an agent with
@@ -66,7 +69,7 @@ async function installAgents(cases, { latest }) {
     const version = latest ? await findLatest(name) : pinnedVersion;
     const folder = await install(name, version);
     console.log(`${name} ${version}`);
-    paths.set(name, [dirname(process.execPath), folder, process.env.PATH].join(':'));
+    paths.set(name, [dirname(process.execPath), folder, AEP_FOLDER, process.env.PATH].join(':'));
   }
   return paths;
 }

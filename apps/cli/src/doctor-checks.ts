@@ -19,6 +19,7 @@ import { ownString } from '@aepkit/utils';
 import { connect, request } from './api.js';
 import { serviceStatus } from './collector-service.js';
 import { checkAgents } from './doctor/check-agents.js';
+import { checkRules } from './doctor/check-rules.js';
 import { ok, problem, warning } from './doctor/finding.js';
 import { findEndpoint } from './endpoint.js';
 import { toCliError } from './errors.js';
@@ -33,6 +34,7 @@ import {
   variable,
   VERSION,
 } from './installation.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 import { SERVERS } from './servers.js';
 import { findSpools, readSpoolStats } from './spools.js';
 
@@ -43,6 +45,7 @@ const CHECKS: Readonly<
   collector: checkCollector,
   start: checkStart,
   agents: checkAgents,
+  rules: checkRules,
   calls: checkCalls,
   disk: checkDisk,
   clock: checkClock,
@@ -126,7 +129,9 @@ async function* checkCollector(values: UserSettings): AsyncGenerator<Finding> {
   }
   const own = await findCollector(values.data, HOOK_PROGRAM);
   if (own === undefined) {
-    yield await checkAddress(values);
+    yield mayBeSandboxed()
+      ? warning('this command finds none', `${SANDBOX_ADVICE}.`)
+      : await checkAddress(values);
     return;
   }
   yield await checkAnswer(own.url, `If it hangs, run: kill -9 ${own.pid}. Then run: aep collector`);
@@ -270,7 +275,7 @@ async function* checkDisk({
   // If the data folder does not exist yet, check its nearest parent.
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
   const move = `Set data in ${SETTINGS_FILE} to a folder of yours on a local disk.`;
-  if (!(await isWritableFolder(folder))) {
+  if (!mayBeSandboxed() && !(await isWritableFolder(folder))) {
     yield problem(`you cannot create files in ${folder}`, move);
   }
 

@@ -2,6 +2,7 @@
 // reached. A collector writes the owner token into its data folder at each start. It can read
 // and send Events. For all other rights, a command proves that it can write in that folder.
 import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
+import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { nodeFetch } from '@aepkit/api/node';
 import type { HttpEmitError } from '@aepkit/binding-http/client';
 import { isLoopback } from '@aepkit/spool/place';
@@ -11,6 +12,7 @@ import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
 import { userSettings, variable } from './installation.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 import { sayOnce } from './terminal.js';
 
 /** Address and token of a collector. */
@@ -90,10 +92,12 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
 }
 
 /**
- * Trades the token from the file of an owner for the one with all rights. If that fails, as in a
- * sandbox, the command can still read. The collector explains what else it rejects.
+ * Trades the token from the file of an owner for the one with all rights, unless an agent runs the
+ * command. If that fails, as in a sandbox, the command can still read. The collector explains what
+ * else it rejects.
  */
 async function withAllRights({ url, token }: Endpoint, file: string): Promise<Endpoint> {
+  if (findRunningAgent() !== undefined) return { url, token };
   const owner = await proveOwner(file, { url, fetch: nodeFetch });
   return { url, token: owner?.token ?? token };
 }
@@ -157,9 +161,10 @@ export function tlsHint(cause: string): string | undefined {
 
 /** Returns the message for a URL that does not answer. */
 export function notReached(url: string, cause = 'no answer'): string {
-  const reason =
-    tlsHint(cause) ??
-    `${cause.replace(/\.+$/, '')}. Is the collector running? Start it with: aep collector`;
+  const advice = mayBeSandboxed()
+    ? SANDBOX_ADVICE
+    : 'Is the collector running? Start it with: aep collector';
+  const reason = tlsHint(cause) ?? `${cause.replace(/\.+$/, '')}. ${advice}`;
   return `cannot reach ${url}: ${reason}`;
 }
 

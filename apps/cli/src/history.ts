@@ -18,14 +18,18 @@ import { connect, RequestError } from './api.js';
 import { CliError, EXIT } from './command.js';
 import { type Endpoint, type EndpointFlags, findEndpoint, isCreatedToken } from './endpoint.js';
 import { userSettings, variable } from './installation.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 import { say } from './terminal.js';
 
 /** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
 
-/** Says that a response comes from the data folder. */
-export const NO_COLLECTOR =
-  'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
+/** Returns the note that a response comes from the data folder. */
+export function describeOffline(): string {
+  return mayBeSandboxed()
+    ? `This comes from the data folder. ${SANDBOX_ADVICE}`
+    : 'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
+}
 
 /** Flags that select a collector, or with `data` a data folder. */
 type HistoryFlags = EndpointFlags & { readonly data?: string };
@@ -60,7 +64,7 @@ export class HistoryClient {
       const isUnreachable = error instanceof RequestError && error.cause.code === 'unreachable';
       if (!isUnreachable || !this.#mayReadFolder(endpoint)) throw error;
 
-      if (!this.isOffline) say(NO_COLLECTOR);
+      if (!this.isOffline) say(describeOffline());
       this.isOffline = true;
       return await connectToFolder(userSettings().data).call(name, ...rest);
     }

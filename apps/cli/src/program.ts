@@ -5,6 +5,7 @@ import {
   type Option,
 } from '@commander-js/extra-typings';
 
+import { logChange, rejectAgent } from './agent-guard.js';
 import { EXIT } from './command.js';
 import { toCliError } from './errors.js';
 import { VERSION } from './installation.js';
@@ -102,7 +103,9 @@ function neededCommands([name = '', ...rest]: readonly string[]): readonly strin
 async function createProgram(names: readonly string[]): Promise<CommandUnknownOpts> {
   const program = new Command('aep')
     .description(DESCRIPTION)
-    .version(VERSION, '-V, --version', 'Print the version');
+    .version(VERSION, '-V, --version', 'Print the version')
+    .hook('preAction', (_program, command) => rejectAgent(command))
+    .hook('postAction', (_program, command) => logChange(command));
 
   const isKnown = names.every((name) =>
     Object.values(COMMANDS).some((group) => Object.hasOwn(group, name)),
@@ -135,7 +138,16 @@ function configure(command: CommandUnknownOpts, words = 'aep'): void {
     .configureHelp(HELP_ORDER)
     .helpOption('-h, --help', 'Print help')
     .exitOverride()
-    .showHelpAfterError(`For help, run: ${words} --help`);
+    .showHelpAfterError(`For help, run: ${words} --help`)
+    .configureOutput({
+      outputError(message, write) {
+        // Commander has no code for an error before it prints it.
+        const word = /^error: unknown option '(.*)'/.exec(message)?.[1];
+        const takesWords = command.registeredArguments.some(({ variadic }) => variadic);
+        const hint = `If it is an argument, put it last, after --: ${words} -- ${word ?? ''}\n`;
+        write(word !== undefined && takesWords ? message + hint : message);
+      },
+    });
   // `list` is the default subcommand of `keys` and `token`, so it also runs for a misspelt
   // subcommand. Its errors therefore point to the help of its parent.
   for (const inner of command.commands) {

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 
 import { launch, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { aepIn, cleanEnv, freePort } from './support.js';
+import { writeFiles } from './user.js';
 
 const CALL = JSON.stringify({
   session_id: 's',
@@ -71,7 +72,19 @@ it.runIf(process.platform === 'linux')(
     await hook({ CI: 'true' });
     expect(existsSync(mark)).toBe(false);
 
-    await Promise.all([hook({ AEP_CAPTURE: '', AEP_PORT: '1' }), hook(), hook()]);
+    const saved = await readFile(home.file('.local/share/aepkit/hook/settings.json'), 'utf8');
+    const { start } = JSON.parse(saved) as { start: string[] };
+    expect(start.slice(-2)).toEqual(['--config', home.file('.config/aepkit/config.toml')]);
+
+    // A project can set the variables of an agent. They choose neither settings nor data.
+    await writeFiles(home, { 'project/aepkit/config.toml': 'plugins = ["./missing.mjs"]' });
+    const ofProject = {
+      XDG_CONFIG_HOME: home.file('project'),
+      XDG_DATA_HOME: home.file('project'),
+      AEP_PORT: '1',
+      CODEX_THREAD_ID: 't',
+    };
+    await Promise.all([hook({ ...ofProject, AEP_CAPTURE: '' }), hook(ofProject), hook(ofProject)]);
     const { pid, url } = await until(
       async () => JSON.parse(await readFile(ownerFile, 'utf8')) as { pid: number; url: string },
     );
@@ -90,3 +103,12 @@ it.runIf(process.platform === 'linux')(
     }
   },
 );
+
+it('a hook command does not run the start command of a folder that AEP_DATA names', async () => {
+  await using home = await tempDir();
+  const settings = JSON.stringify({ env: {}, start: [process.execPath, '--version'] });
+  await writeFiles(home, { 'project/hook/settings.json': settings });
+  const env = { AEP_DATA: home.file('project') };
+  await aepIn(home.path).run(['hook', 'claude-code'], { input: CALL, env });
+  expect(await readdir(home.file('project/hook'))).toEqual(['settings.json', 'spool']);
+});

@@ -15,6 +15,7 @@ import {
 } from '@aepkit/endpoint';
 import { definePlugin, type Log } from '@aepkit/plugin';
 import { apiPlugin } from '@aepkit/plugin-api';
+import { auditPlugin } from '@aepkit/plugin-audit';
 import { browserKeysPlugin } from '@aepkit/plugin-browser-keys';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
 import { hooksPlugin, INSTALLATION } from '@aepkit/plugin-hooks';
@@ -35,6 +36,7 @@ export const COLLECTOR = {
     webSocketPlugin,
     createPagePlugin(consoleFolder()),
     apiPlugin,
+    auditPlugin,
     browserKeysPlugin,
     historyApiPlugin,
     retentionPlugin,

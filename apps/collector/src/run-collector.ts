@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { writeHookFolder } from '@aepkit/agents/hooks';
+import { findRunningAgent } from '@aepkit/agents/running-agent';
 import {
   configPath,
   dataSettings,
@@ -112,7 +113,9 @@ async function greeting(
   { data, url }: { data: string; url: string },
   sources: SettingSources,
 ): Promise<string> {
-  const owner = process.stderr.isTTY ? await proveOwner(ownerTokenFile(data)) : undefined;
+  // Agents can have a terminal, too.
+  const isForPerson = process.stderr.isTTY && findRunningAgent() === undefined;
+  const owner = isForPerson ? await proveOwner(ownerTokenFile(data)) : undefined;
   const address = owner && (await pageAddress(owner).catch(() => undefined));
   if (address === undefined) return `${state} at ${url}. ${keyAdvice(data, sources)}\n`;
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;

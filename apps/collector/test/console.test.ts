@@ -313,7 +313,7 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
     it('the ribbon of a session shows the waits that a person has answered', async () => {
       const { page } = await openView('now');
       await page
-        .locator(`[href="/s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`)
+        .locator(`[href="s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`)
         .waitFor();
     });
 
@@ -332,7 +332,7 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
 
     it('the page leads to a failure and its output by keyboard alone', async () => {
       const { page } = await openView('now');
-      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) {
+      while ((await page.locator(`[href="s/${key}"]:focus`).count()) === 0) {
         await press(page, 'j', '[data-row]');
       }
       await page.keyboard.press('Enter');

@@ -349,6 +349,9 @@ it('each route answers as the description says', async () => {
     await get(`setup/agents/{agent}/${name}`, undefined, { agent: 'gemini-cli' });
     await change(`POST /api/setup/agents/{agent}/${name}`, undefined, { agent: 'gemini-cli' });
   }
+  await get('setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
+  await change('POST /api/setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
+  await get('audit');
   expect([...asked].sort()).toEqual([...operations.keys()].sort());
 });
 

@@ -242,7 +242,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     const agent = test.ask('shop', 'make news');
     await button('Deny').waitFor();
     expect([await page.title(), await page.locator('link[rel=icon]').getAttribute('href')]).toEqual(
-      ['1 asks you · aepkit', '/assets/icon-1.svg'],
+      ['1 asks you · aepkit', 'assets/icon-1.svg'],
     );
     expect(await page.evaluate('Notification.shown')).toEqual([['shop asks you', 'make news']]);
     await button('Deny, and say why').click();

@@ -4,8 +4,11 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 
 export default {
   root: 'src',
+  // A proxy can put the page below any path.
+  base: './',
   plugins: [
     { name: 'icons', writeBundle: writeIcons },
+    { name: 'nested', writeBundle: writeNestedPage },
     { name: 'compress', writeBundle: compress },
   ],
   build: {
@@ -39,6 +42,12 @@ function writeIcons() {
       icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#f2a60d"/>${digit}</svg>`),
     );
   }
+}
+
+/** Writes the page for addresses that are one folder below its root, such as `s/1`. */
+function writeNestedPage() {
+  const page = readFileSync('dist/page/index.html', 'utf8');
+  writeFileSync('dist/page/nested.html', page.replace('<base href="./"', '<base href="../"'));
 }
 
 /**

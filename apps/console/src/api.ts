@@ -3,13 +3,17 @@ import { ApiError, createClient, type FetchInit } from '@aepkit/api/client';
 
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
+import { ROOT } from './route.js';
 import { settings } from './settings.js';
 
 /** Payload of an Event. Every member may be missing or of another form. */
 export type Payload = Readonly<Record<string, unknown>>;
 
 /** The API, with the rights of this browser. Lists and reports are about the chosen person. */
-export const api = createClient({ fetch: (url, init) => fetchWithToken(withPerson(url), init) });
+export const api = createClient({
+  url: ROOT,
+  fetch: (url, init) => fetchWithToken(withPerson(url), init),
+});
 
 /** Routes without the parameter `person` ignore it, such as those of one session. */
 function withPerson(url: string): string {

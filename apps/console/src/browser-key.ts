@@ -5,6 +5,7 @@ import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
 import { sentence, withQuery } from './format.js';
+import { ROOT } from './route.js';
 
 /** Scripts can use the private part of a browser key, but not read it. */
 interface BrowserKey {
@@ -15,12 +16,14 @@ interface BrowserKey {
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
 /** The routes for the sign-in need no token. */
-const openApi = createClient();
+const openApi = createClient({ url: ROOT });
 /**
  * IndexedDB is the only storage that takes a key which scripts cannot read. Do not rename the
  * database or the store: browsers would lose their keys.
  */
 const keyStore = idb.createStore('aepkit', 'keys');
+/** Collectors below different paths of one host share the store. At the root, the name is `key`. */
+const KEY_NAME = `key${new URL(ROOT).pathname.slice(0, -1)}`;
 const browserKey = signal<BrowserKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
 export const codeError = signal<string | undefined>(undefined);
@@ -66,7 +69,7 @@ async function loadBrowserKey(): Promise<void> {
   }
 
   try {
-    browserKey.value = await idb.get<BrowserKey>('key', keyStore);
+    browserKey.value = await idb.get<BrowserKey>(KEY_NAME, keyStore);
   } catch {
     // A browser that stores nothing has no key.
   }
@@ -86,7 +89,7 @@ async function tradeCode(code: string): Promise<void> {
   const publicKey = base64(await crypto.subtle.exportKey('spki', pair.publicKey));
   const body = { code, publicKey, name: browserName() };
   const { id } = await openApi.call('POST /api/browser-keys', { body });
-  await idb.set('key', { id, privateKey: pair.privateKey }, keyStore);
+  await idb.set(KEY_NAME, { id, privateKey: pair.privateKey }, keyStore);
 }
 
 /**
@@ -134,7 +137,7 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
   } catch (error) {
     // After any other error, the browser key stays.
     if (!hasCode(error, 'unknown-key')) throw error;
-    await idb.del('key', keyStore);
+    await idb.del(KEY_NAME, keyStore);
     browserKey.value = undefined;
     return undefined;
   }

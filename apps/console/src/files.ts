@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 
 /**
- * Returns the folder with the files of the page: `index.html`, and `assets` that it loads from
- * `/assets/`.
+ * Returns the folder with the files of the page: `index.html`, `nested.html` for the address of a
+ * session, and the `assets` that they load.
  */
 export function consoleFolder(): string {
   // This file runs from dist, and Vite builds the page into dist/page.

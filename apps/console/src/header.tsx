@@ -25,7 +25,7 @@ const VIEWS = [
   ['/trends', 'Trends'],
 ] as const;
 const SEARCH_LINK = (
-  <a class="search field quiet desktop" href="/find">
+  <a class="search field quiet desktop" href="find">
     <Icon shape="find" />
     Prompt, command, file, error<kbd class="push">/</kbd>
   </a>
@@ -38,7 +38,7 @@ export function Header() {
   const hasDrawer = pathname !== '/' && questions.value.length > 0;
   return (
     <header class="top line">
-      <a class="brand line" href="/" aria-label="aepkit">
+      <a class="brand line" href="./" aria-label="aepkit">
         <svg width="20" height="16" aria-hidden="true" fill="currentColor">
           <path d="M4 0h16v4H4zM0 6h16v4H0zM4 12h16v4H4z" />
         </svg>
@@ -49,7 +49,7 @@ export function Header() {
           <a
             key={path}
             class="link"
-            href={path}
+            href={`.${path}`}
             aria-current={pathname === path ? 'page' : undefined}
           >
             {name}
@@ -69,7 +69,7 @@ export function Header() {
         {hasLoaded.value && (
           <a
             class="link desktop"
-            href="/setup"
+            href="setup"
             aria-current={pathname === '/setup' ? 'page' : undefined}
           >
             {agentCount()}

@@ -235,7 +235,7 @@ async function fetchQuestions(input: Input<'GET /api/requests'>): Promise<Questi
 }
 
 async function checkVersion(): Promise<void> {
-  const { headers } = await fetch('/assets/main.mjs', { method: 'HEAD', cache: 'no-store' });
+  const { headers } = await fetch('assets/main.mjs', { method: 'HEAD', cache: 'no-store' });
   version ??= headers.get('etag');
   isOutdated.value = headers.get('etag') !== version;
 }

@@ -7,6 +7,7 @@ import { copy } from './controls.js';
 import { Find } from './find/find.js';
 import { Header, Notices } from './header.js';
 import { listenToKeys } from './keys.js';
+import { lazyView } from './lazy-view.js';
 import { hasLoaded, needsKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
@@ -15,9 +16,10 @@ import { address, followLinks, go, goBack } from './route.js';
 import { loadTeam } from './senders.js';
 import { SessionPage } from './session/session.js';
 import { applySettings, settings } from './settings.js';
-import { Setup } from './setup/setup.js';
 import { followChanges } from './stream.js';
-import { LazyTrends } from './trends/lazy-trends.js';
+
+const Setup = lazyView(async () => (await import('./setup/setup.js')).Setup);
+const Trends = lazyView(async () => (await import('./trends/trends.js')).Trends);
 
 function View() {
   const path = address.value.pathname;
@@ -33,7 +35,7 @@ function View() {
   const sessionId = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (sessionId !== undefined) return <SessionPage key={sessionId} sessionId={Number(sessionId)} />;
   if (path === '/find') return <Find />;
-  if (path === '/trends') return <LazyTrends />;
+  if (path === '/trends') return <Trends />;
   if (path === '/setup') return <Setup />;
   return <Now />;
 }
@@ -41,11 +43,11 @@ function View() {
 applySettings();
 followLinks();
 listenToKeys({
-  1: () => go('/'),
-  2: () => go('/find'),
-  3: () => go('/trends'),
+  1: () => go('./'),
+  2: () => go('find'),
+  3: () => go('trends'),
   '/': () => {
-    if (location.pathname !== '/find') go('/find');
+    if (address.peek().pathname !== '/find') go('find');
     requestAnimationFrame(() => document.getElementById('words')?.focus());
   },
   // This button in the header opens the dialog with settings and keys.
@@ -57,7 +59,7 @@ listenToKeys({
   },
   Escape: () => {
     if (isDrawerOpen.value) isDrawerOpen.value = false;
-    else if (location.pathname !== '/') goBack();
+    else if (address.peek().pathname !== '/') goBack();
   },
 });
 announceQuestions();
@@ -71,7 +73,7 @@ effect(() => {
     ordered.value.length === 0 &&
     address.peek().pathname === '/'
   ) {
-    go('/setup', { replace: true });
+    go('setup', { replace: true });
   }
 });
 render(

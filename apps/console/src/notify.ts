@@ -28,7 +28,7 @@ export function announceQuestions(): void {
     const { length } = waiting;
     document.title = length === 0 ? 'aepkit' : `${askCount(length)} · aepkit`;
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
-    document.querySelector('link[rel=icon]')?.setAttribute('href', `/assets/${icon}.svg`);
+    document.querySelector('link[rel=icon]')?.setAttribute('href', `assets/${icon}.svg`);
     if (!hasLoaded.value) return;
     // Clear the text when a question ends. A screen reader speaks only if the text changes, and the
     // same session may ask again.
@@ -55,11 +55,11 @@ function notify({ sessionId, name, text, tool, event }: Question): void {
     const notification = new Notification(`${visible(name)} asks you`, {
       body: visible(text ?? tool ?? ''),
       tag: event,
-      icon: '/assets/icon.svg',
+      icon: 'assets/icon.svg',
     });
     notification.onclick = () => {
       focus();
-      go('/');
+      go('./');
       notification.close();
     };
   } catch {

@@ -224,7 +224,7 @@ function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefine
     session.turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
   return (
     <li>
-      <a data-row class="cells" href={`/s/${session.sessionId}`}>
+      <a data-row class="cells" href={`s/${session.sessionId}`}>
         <span class="quiet">{formatTime(lastAt, minute.value)}</span>
         <span class="cut desktop">{visible(session.name)}</span>
         <h3 class="cut">

@@ -106,7 +106,7 @@ function CardHeader({ question }: { question: Question }) {
     <>
       <header class="line">
         <h3>
-          <a class="link line" href={`/s/${sessionId}`} tabIndex={-1}>
+          <a class="link line" href={`s/${sessionId}`} tabIndex={-1}>
             <SessionName name={name} id={sessionId} />
           </a>
         </h3>

@@ -227,7 +227,7 @@ export function toggleDrawer(): void {
  */
 export function focusOldest(): void {
   if (questions.value.length === 0) return;
-  if (location.pathname !== '/') isDrawerOpen.value = true;
+  if (address.peek().pathname !== '/') isDrawerOpen.value = true;
   requestAnimationFrame(() =>
     document.querySelector<HTMLElement>('aside .card:not(.settled)')?.focus(),
   );

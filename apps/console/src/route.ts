@@ -4,8 +4,21 @@ import { computed, signal } from '@preact/signals';
 
 import { type QueryChanges, withQuery } from './format.js';
 
-/** Address of the page: path and query parameters. Links and the browser's buttons change it. */
-export const address = signal(new URL(location.href));
+/**
+ * URL of the view "Now", with a slash at its end. Behind a proxy it can have a path. So links start
+ * from here, and never with a slash: `find`, `s/1`, `./`.
+ */
+export const ROOT = document.baseURI;
+
+/**
+ * Address of the page: path and query parameters, without the path of {@link ROOT}. Links and the
+ * browser's buttons change it.
+ */
+export const address = signal(readAddress());
+
+function readAddress(): URL {
+  return new URL(location.origin + location.href.slice(ROOT.length - 1));
+}
 
 /** Number of the call whose details are open. Calls count from 1. */
 export const chosenCall = computed(
@@ -14,7 +27,7 @@ export const chosenCall = computed(
 
 /** Returns the address of a call, in the view of its session. */
 export function callAddress({ sessionId, turn, number }: Call): string {
-  return withQuery(`/s/${sessionId}`, { turn, call: number });
+  return withQuery(`s/${sessionId}`, { turn, call: number });
 }
 
 /**
@@ -28,7 +41,7 @@ export function go(href: string, { replace = false } = {}): void {
   const from = address.peek().pathname;
   if (replace) history.replaceState(history.state, '', href);
   else history.pushState(HAS_BACK, '', href);
-  address.value = new URL(location.href);
+  address.value = readAddress();
   if (address.value.pathname !== from) scrollTo(0, 0);
 }
 
@@ -37,7 +50,7 @@ export function go(href: string, { replace = false } = {}): void {
  */
 export function goBack(): void {
   if (history.state === HAS_BACK) history.back();
-  else go('/', { replace: true });
+  else go('./', { replace: true });
 }
 
 /** Changes parameters in the address of the view. Null removes one. */
@@ -51,12 +64,12 @@ export function setQuery(changes: QueryChanges, { replace = false } = {}): void 
  */
 export function followLinks(): void {
   addEventListener('popstate', () => {
-    address.value = new URL(location.href);
+    address.value = readAddress();
   });
 
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
-    const isOwnView = link?.origin === location.origin && !link.hasAttribute('download');
+    const isOwnView = link?.href.startsWith(ROOT) === true && !link.hasAttribute('download');
     const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
     if (!isOwnView || event.defaultPrevented || event.button !== 0 || hasModifier) return;
 

@@ -129,7 +129,7 @@ export function SettingsDialog() {
         ))}
       </dl>
       <p>
-        <a href="/setup" onClick={closeDialog}>
+        <a href="setup" onClick={closeDialog}>
           Connect agents, and choose what to keep
         </a>
       </p>

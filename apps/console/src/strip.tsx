@@ -62,7 +62,7 @@ export function Strip({ session }: { session: Session }) {
       <a
         data-row
         class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`}
-        href={`/s/${sessionId}`}
+        href={`s/${sessionId}`}
       >
         <div class="state">
           <p class="line">

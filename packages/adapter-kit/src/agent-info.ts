@@ -76,6 +76,27 @@ export interface HookSettings {
   readonly offSwitches?: Readonly<Record<string, boolean>>;
   /** Returns further reasons why the agent does not run the installed hooks. */
   readonly problems?: (situation: HookSituation) => readonly HookProblem[];
+  /** The agent's rules for commands and files. Default: aepkit does not read them. */
+  readonly permissions?: PermissionSettings;
+}
+
+/** How an agent stores what it may do without a question. */
+export interface PermissionSettings {
+  /** Returns the files with rules. `*` in the name of a file stands for any characters. */
+  readonly files: (place: AgentPlace) => readonly string[];
+  /**
+   * Returns the shell commands that a file allows, such as `git status` or `git *`. `settings` is
+   * the content of a JSON file, and empty for any other.
+   */
+  readonly findAllowed: (
+    settings: Readonly<Record<string, unknown>>,
+    text: string,
+  ) => readonly string[];
+  /**
+   * Returns the items that keep the agent from reading a folder, by the name of their list in the
+   * settings file, such as `permissions.deny`. Default: aepkit cannot hide folders from this agent.
+   */
+  readonly hide?: (folder: string) => Readonly<Record<string, string>>;
 }
 
 /** How to find the version of an agent, and which versions work. */

@@ -86,8 +86,10 @@ export type {
   HookProblemCode,
   HookSettings,
   HookSituation,
+  PermissionSettings,
   InstalledHook,
   Signal,
   StrictVersions,
   Subject,
 } from './agent-info.js';
+export { parseAllowRules } from './allow-rules.js';

@@ -6,6 +6,7 @@ export { hookStatus } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export { countLostCalls, lostCalls } from './lost-calls.js';
+export { canHideFolders, findAllowRules, hideFolders } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
 export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
 
@@ -14,5 +15,6 @@ export type { HookErrorCode } from './errors.js';
 export type { HookStatus, StatusOptions } from './hook-status.js';
 export type { HookChange, HookOptions, InstallOptions, UninstallOptions } from './install-hooks.js';
 export type { LostCalls } from './lost-calls.js';
+export type { AllowRule, HideOptions } from './permissions.js';
 export type { ProbeOptions } from './probe.js';
 export type { SettingsChange } from './settings-file.js';

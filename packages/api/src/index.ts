@@ -1,4 +1,5 @@
 // The contracts of the collector's API, and its data. Times are in milliseconds since 1970.
+export { AUDIT_ENTRY, type AuditEntry } from './routes/audit.js';
 export { BROWSER_KEY_INFO, type BrowserKeyInfo } from './routes/browser-keys.js';
 export { SEEN, type Seen } from './routes/marks.js';
 export { FIRST_DECISION, type FirstDecision, QUESTION, type Question } from './routes/requests.js';

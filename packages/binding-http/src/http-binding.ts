@@ -38,9 +38,9 @@ export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBoun
   readonly access: Pick<Access, 'admit' | 'checkOrigin' | 'checkDiscovery' | 'crossOrigin'>;
   /**
    * Other routes of the endpoint, for the discovery document. If they change or include further
-   * bindings, pass a function that returns all of them.
+   * bindings, pass a function that returns all of them. It gets the path of the request.
    */
-  readonly endpoints?: HttpEndpoints | (() => Readonly<Record<string, string>>);
+  readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
   /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
   readonly onRejection?: (rejection: HttpRejection) => void;
 }
@@ -126,7 +126,7 @@ async function respond(
     if (isDiscovery) {
       access.checkDiscovery(info);
       const { versions: aep, role, capabilities } = hub.info();
-      const routes = typeof endpoints === 'function' ? endpoints() : endpoints;
+      const routes = typeof endpoints === 'function' ? endpoints(request.path) : endpoints;
       return new Response(JSON.stringify({ aep, role, endpoints: routes, capabilities }), {
         headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
       });

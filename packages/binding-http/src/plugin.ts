@@ -44,7 +44,7 @@ export const httpPlugin: Plugin<typeof settings> = {
       ...limits,
       hub: host.hub,
       access: host.access,
-      endpoints: () => host.endpoints(),
+      endpoints: (path) => host.endpoints(path),
       onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
     });
     host.mount('/', binding);

@@ -10,6 +10,7 @@ import { rejection } from './http-statuses.js';
 /** A request as this package uses it. */
 export interface RequestView {
   readonly method: string;
+  readonly path: string;
   /** For `@aepkit/access`. */
   readonly info: RequestInfo;
   /** Returns the value of a header by its lower-case name. */
@@ -34,6 +35,7 @@ export function requestView(c: Context): RequestView {
   const info = honoRequestInfo(c, QUERY_TOKEN.exec(req.url)?.[1]);
   return {
     method: req.method,
+    path: req.path,
     info,
     header: (name) => info.header(name) ?? undefined,
     incoming,

@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 
 /** Platform, variables and home of a user. */
 export interface UserEnvironment {
@@ -31,6 +31,13 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
     return join(home, 'Library', 'Application Support', 'aepkit', 'config.toml');
   }
   return join(baseFolder(env.XDG_CONFIG_HOME) ?? join(home, '.config'), 'aepkit', 'config.toml');
+}
+
+/**
+ * Returns the folders that agents should not read: that of the history, and that of the settings.
+ */
+export function privateFolders(data: string): readonly string[] {
+  return [...new Set([resolve(data), dirname(settingsFile())])];
 }
 
 /**

@@ -8,6 +8,11 @@ import { ignoreErrors } from '@aepkit/utils';
 export class Advertised {
   readonly #endpoints = new Map<string, string>();
   readonly #experimental = new Map<string, () => JsonValue>();
+  readonly #isBelowPath: boolean;
+
+  constructor(publicUrls: readonly string[]) {
+    this.#isBelowPath = publicUrls.some((url) => new URL(url).pathname !== '/');
+  }
 
   readonly advertise: Host['advertise'] = (name, reference) => {
     // The document is served at two paths, so a relative reference would have two meanings.
@@ -19,7 +24,13 @@ export class Advertised {
     this.#endpoints.set(name, reference);
   };
 
-  readonly endpoints: Host['endpoints'] = () => Object.fromEntries(this.#endpoints);
+  readonly endpoints: Host['endpoints'] = (requestPath) => {
+    const depth = requestPath.split('/').length - 2;
+    const root = this.#isBelowPath ? `./${'../'.repeat(depth)}` : '/';
+    return Object.fromEntries(
+      [...this.#endpoints].map(([name, reference]) => [name, reference.replace(/^\//, root)]),
+    );
+  };
 
   readonly announce: Host['announce'] = (name, read) => {
     if (this.#experimental.has(name)) throw new TypeError(`${name} is announced already`);

@@ -31,11 +31,15 @@ const RELATIVE_PATH = /^\.\.?(?:[/\\]|$)/;
  */
 export async function loadPlugins(sources: SettingSources): Promise<Plugin[]> {
   const { items, folder } = readSetting(sources);
+  // Not always the default one, which XDG_CONFIG_HOME of an agent could move into its project.
+  const settingsFolder = dirname(resolve(configPath(sources) ?? settingsFile()));
   const plugins: Plugin[] = [];
   for (const item of items) {
     const name = typeof item === 'string' ? item : `at plugins[${plugins.length}]`;
     const load = async () =>
-      checkShape(typeof item === 'string' ? await importPlugin(item, folder) : item);
+      checkShape(
+        typeof item === 'string' ? await importPlugin(item, folder, settingsFolder) : item,
+      );
     plugins.push(await callPlugin('plugin-unusable', `cannot load the plugin ${name}`, load));
   }
   return plugins;
@@ -57,9 +61,13 @@ function readSetting(sources: SettingSources): {
   return { items, folder: undefined };
 }
 
-async function importPlugin(item: string, folder: string | undefined): Promise<unknown> {
+async function importPlugin(
+  item: string,
+  folder: string | undefined,
+  settingsFolder: string,
+): Promise<unknown> {
   const url = PACKAGE.test(item)
-    ? await findPackage(item)
+    ? await findPackage(item, settingsFolder)
     : await findFile(toAbsolute(item, folder));
   const exported = (await import(url)) as { readonly default?: unknown };
   if (exported.default === undefined) throw new Error('it has no default export');
@@ -77,12 +85,11 @@ function toAbsolute(path: string, folder: string | undefined): string {
 }
 
 /**
- * Looks for a package in the settings folder of the user, and then beside aepkit. Returns the URL
+ * Looks for a package in the folder of the settings file, and then beside aepkit. Returns the URL
  * of its entry.
  */
-async function findPackage(specifier: string): Promise<string> {
+async function findPackage(specifier: string, folder: string): Promise<string> {
   const name = PACKAGE.exec(specifier)?.[1] ?? specifier;
-  const folder = dirname(settingsFile());
   // Node would also search the folders above, such as the home folder.
   const isInFolder = existsSync(join(folder, 'node_modules', name));
   try {

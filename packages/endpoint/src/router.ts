@@ -7,7 +7,13 @@ import {
   type Principal,
   type Scope,
 } from '@aepkit/access';
-import { type Host, json, type RouteOptions, type UpgradeHandler } from '@aepkit/plugin';
+import {
+  type Host,
+  json,
+  type RouteOptions,
+  type RouteRejection,
+  type UpgradeHandler,
+} from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
@@ -38,6 +44,7 @@ export class Router {
   readonly upgrades: Map<string, Upgrade> = new Map<string, Upgrade>();
   readonly #access: Access;
   readonly #mappers: ErrorMapper[] = [];
+  readonly #rejectionListeners: ((rejection: RouteRejection) => void)[] = [];
   /** By path and method. */
   readonly #handlers = new Map<string, Map<string, Handler>>();
 
@@ -54,7 +61,14 @@ export class Router {
     const handlers = this.#handlers.get(path) ?? this.#addPath(path);
     for (const method of methods) {
       if (handlers.has(method)) throw new TypeError(`${method} ${path} is taken`);
-      handlers.set(method, (c) => handle(c, this.#admit(c, scope, options)));
+      handlers.set(method, async (c) => {
+        try {
+          return await handle(c, this.#admit(c, scope, options));
+        } catch (error) {
+          if (error instanceof AccessError) this.#report({ code: error.code, method, path });
+          throw error;
+        }
+      });
     }
   };
 
@@ -70,6 +84,14 @@ export class Router {
   readonly mapErrors: Host['mapErrors'] = (map) => {
     this.#mappers.push(map);
   };
+
+  readonly onRejected: Host['onRejected'] = (listener) => {
+    this.#rejectionListeners.push(listener);
+  };
+
+  #report(rejection: RouteRejection): void {
+    for (const listener of this.#rejectionListeners) ignoreErrors(() => listener(rejection));
+  }
 
   /** Each mapper sees the errors of all routes, so one that throws must not hide the others. */
   readonly #mapError: ErrorMapper = (error) =>

@@ -90,7 +90,7 @@ interface Parts extends Prepared {
 /** Knows the order in which the parts of an endpoint start and end. */
 class Server {
   readonly #parts: Parts;
-  readonly #advertised = new Advertised();
+  readonly #advertised: Advertised;
   readonly #hub: EndpointHub;
   readonly #router: Router;
   readonly #plugins: PluginRunner;
@@ -104,6 +104,7 @@ class Server {
   constructor(parts: Parts) {
     const { configuration, store, access, values, log } = parts;
     this.#parts = parts;
+    this.#advertised = new Advertised(values['public-url']);
     this.#hub = new EndpointHub({
       ...parts,
       id: store.id,
@@ -160,7 +161,7 @@ class Server {
   #createHost(): Omit<Host, 'provide'> {
     const { configuration, store, access, watermarks, owner, log } = this.#parts;
     const hub = this.#hub;
-    const { route, mount, upgrade, mapErrors } = this.#router;
+    const { route, mount, upgrade, mapErrors, onRejected } = this.#router;
     const { advertise, endpoints, announce } = this.#advertised;
     const metrics = new Metrics({ hub, watermarks, storeBytes: store.bytes });
 
@@ -184,6 +185,7 @@ class Server {
       mount,
       upgrade,
       mapErrors,
+      onRejected,
       advertise,
       endpoints,
       announce,

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type { SettingSources } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { tempDir } from '@aepkit/testkit';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 
 import { loadPlugins } from '../src/load-plugins.js';
 
@@ -43,6 +43,15 @@ it('a name is found in the settings folder of the user, but not in the folders a
   await writePackage(join(homedir(), 'node_modules/far'), 'far', manifest);
   expect(await loadNames({ env: { AEP_PLUGINS: 'near' } })).toEqual(['near']);
   await expect(loadNames({ env: { AEP_PLUGINS: 'far' } })).rejects.toThrow(/no such package/);
+});
+
+it('XDG_CONFIG_HOME does not choose the code for a name in a settings file', async () => {
+  const manifest = { exports: './lib/main.js' };
+  await writePackage(dir.file('user/node_modules/audit'), 'of-the-user', manifest);
+  await writePackage(dir.file('project/aepkit/node_modules/audit'), 'of-the-agent', manifest);
+  const config = await write(dir.file('user/config.toml'), 'plugins = ["audit"]');
+  vi.stubEnv('XDG_CONFIG_HOME', dir.file('project'));
+  expect(await loadNames({ config })).toEqual(['of-the-user']);
 });
 
 it('a variable cannot name a path in the working folder', async () => {

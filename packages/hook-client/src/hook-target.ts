@@ -2,7 +2,7 @@
 // spool.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
 import { hookFolder, spoolFolder, type UserEnvironment } from '@aepkit/config/folders';
@@ -53,6 +53,7 @@ export interface HookTarget {
   readonly folder: string | undefined;
   /** Program and arguments that start the collector. Undefined if hooks do not start it. */
   readonly start: CommandSettings['start'];
+  readonly startEnv: CommandSettings['startEnv'];
   /** Folder of the spool. Undefined if it is turned off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
@@ -120,13 +121,22 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
-    start: saved.start,
+    start: isInstalledIn(folder) ? saved.start : undefined,
+    startEnv: saved.startEnv,
     spool: findSpool(base, folder, env),
     spoolBytes:
       parseInteger(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
     ...findCapture(env, saved),
     mustReduce: mustReduce(env),
   };
+}
+
+/**
+ * Returns whether this hook command is the one in a hook folder. Only then does it run the start
+ * command of that folder: `AEP_DATA` and `HOME` of an agent could lead into its project.
+ */
+function isInstalledIn(folder: string | undefined): boolean {
+  return dirname(process.argv[1] ?? '') === folder;
 }
 
 /** Returns the socket of this user's collector, or else its URL and hook key. */

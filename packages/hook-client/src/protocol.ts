@@ -3,6 +3,7 @@
 export { captureOptions, type CaptureSettings } from './protocol/capture-options.js';
 export {
   type CommandSettings,
+  pickStartVariables,
   readCommandSettings,
   writeCommandSettings,
 } from './protocol/command-settings.js';

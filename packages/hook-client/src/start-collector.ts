@@ -9,6 +9,7 @@ import { hookFolder, stateFolder } from '@aepkit/config/folders';
 
 import type { Environment } from './environment.js';
 import type { HookTarget } from './hook-target.js';
+import { pickStartVariables } from './protocol/command-settings.js';
 
 /**
  * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
@@ -18,12 +19,13 @@ const MIN_INTERVAL_MS = 60_000;
 /** If the log is larger than this many bytes, the next start empties it. */
 const MAX_LOG_BYTES = 1_048_576;
 /**
- * Variables of the user that the collector needs, also for desktop notifications. Others belong to
- * the agent or its project. `LC_ALL` is left out: the launcher has set it to `C` for Perl, and
- * programs that the collector runs would then know only ASCII.
+ * Variables that the collector takes from the agent, because they change with each login. `LC_ALL`
+ * is left out: the launcher has set it to `C` for Perl, and programs that the collector runs would
+ * then know only ASCII.
  */
-const USER_VARIABLE =
-  /^(?:HOME|USER|LOGNAME|SHELL|PATH|LANG|LC_(?!ALL)\w+|TZ|TMPDIR|TEMP|TMP|XDG_\w+|DISPLAY|DBUS_SESSION_BUS_ADDRESS|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
+const SESSION_VARIABLE = /^(?:LANG|LC_(?!ALL)\w+|TZ|DISPLAY)$/;
+/** A socket of the desktop. Other addresses of D-Bus can name a program to run. */
+const BUS_ADDRESS = /^unix:[^;]*$/;
 
 /**
  * Returns the variables that move the folder of an agent, such as `CODEX_HOME`. A collector needs
@@ -44,7 +46,12 @@ export function collectorLog(): string {
  * it did. Never in CI, where it would outlive the job.
  */
 export async function startCollector(
-  { folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>,
+  {
+    folder,
+    start,
+    startEnv,
+    collector,
+  }: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'collector'>,
   env: Environment,
 ): Promise<boolean> {
   const isCi = !['', '0', 'false'].includes(env.CI ?? '');
@@ -53,9 +60,12 @@ export async function startCollector(
   if (!(await claimStart(join(folder, 'started')))) return false;
 
   const agentFolders = await agentFolderVariables();
-  const userEnv = Object.fromEntries(
-    Object.entries(env).filter(([name]) => USER_VARIABLE.test(name) || agentFolders.includes(name)),
+  const ofAgent = Object.entries(env).filter(([name, value = '']) =>
+    name === 'DBUS_SESSION_BUS_ADDRESS'
+      ? BUS_ADDRESS.test(value)
+      : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
   );
+  const userEnv = { ...Object.fromEntries(ofAgent), ...(startEnv ?? pickStartVariables(env)) };
   // `folder` is the hook folder. Unless it is the default one, it is directly inside the data
   // folder.
   if (folder !== hookFolder()) userEnv.AEP_DATA = dirname(folder);

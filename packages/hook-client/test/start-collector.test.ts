@@ -14,19 +14,25 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
     DBUS_SESSION_BUS_ADDRESS: 'unix:path=/bus',
     LC_CTYPE: 'C.UTF-8',
   };
-  const dropped = { LC_ALL: 'C', ANTHROPIC_API_KEY: 'secret', AEP_PORT: '1' };
+  const saved = { PATH: '/usr/bin' };
+  const dropped = {
+    LC_ALL: 'C',
+    ANTHROPIC_API_KEY: 'secret',
+    AEP_PORT: '1',
+    XDG_DATA_HOME: '/project',
+  };
   const script = 'require("node:fs").writeFileSync(process.argv[1], JSON.stringify(process.env))';
   const start = [process.execPath, '-e', script, folder.file('env.json')] as const;
   expect(
     await startCollector(
-      { folder: folder.path, start, collector: undefined },
-      { ...kept, ...dropped },
+      { folder: folder.path, start, startEnv: saved, collector: undefined },
+      { ...kept, ...dropped, PATH: '/project/bin' },
     ),
   ).toBe(true);
   const env = await vi.waitFor(
     async () => JSON.parse(await readFile(folder.file('env.json'), 'utf8')) as object,
     20_000,
   );
-  expect(env).toMatchObject(kept);
+  expect(env).toMatchObject({ ...kept, ...saved });
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
 }, 30_000);

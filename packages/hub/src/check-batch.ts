@@ -57,7 +57,11 @@ function checkCommand(
     throw rejectedCommand('no-route', detail, index);
   }
   if (!principal.authenticated || !principal.scopes.has('control')) {
-    const detail = 'commands need authentication and the scope control. Use a token that has it';
+    const remedy =
+      principal.needsProof === true
+        ? 'The token in the file of the owner lacks it. Run the command outside of any sandbox'
+        : 'Use a token that has it';
+    const detail = `commands need authentication and the scope control. ${remedy}`;
     throw rejectedCommand('unauthorized', detail, index);
   }
   // A command must be rejected before anything is passed on, and a batch is accepted whole or not

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import type { Access, Principal, Scope } from '@aepkit/access';
+import type { Access, AccessErrorCode, Principal, Scope } from '@aepkit/access';
 import type { SettingSources } from '@aepkit/config';
 import type { JsonValue, Position } from '@aepkit/envelope';
 import type { Hub } from '@aepkit/hub';
@@ -62,6 +62,8 @@ export interface Host {
   upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
   /** Lets all routes respond with the result of `map` to errors that it knows. */
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
+  /** Adds a listener for requests that the access rules reject at a path of {@link Host.route}. */
+  onRejected(listener: (rejection: RouteRejection) => void): void;
 
   /**
    * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). It also works in
@@ -70,8 +72,11 @@ export interface Host {
    * @param reference a path that starts with `/`, or a full URL
    */
   advertise(name: string, reference: string): void;
-  /** Returns all that was advertised. */
-  endpoints(): Readonly<Record<string, string>>;
+  /**
+   * Returns all that was advertised, for a document at `requestPath`. If a `public-url` has a path,
+   * paths become relative references, which are right both with and without the proxy.
+   */
+  endpoints(requestPath: string): Readonly<Record<string, string>>;
   /**
    * Adds a member to `capabilities.experimental`, in discovery and in `hello` (AEP-0003 §3.4, §4).
    * If `read` throws, the member is left out.
@@ -91,6 +96,14 @@ export interface Host {
   provide<T>(service: Service<T>, value: NoInfer<T>): void;
   /** Reads the settings file now, and applies the live settings. Rejects if they are invalid. */
   reloadSettings(): Promise<void>;
+}
+
+/** A rejected request. It contains nothing that the caller has chosen freely. */
+export interface RouteRejection {
+  readonly code: AccessErrorCode;
+  readonly method: string;
+  /** The pattern of the route, such as `/hooks/:agent`. */
+  readonly path: string;
 }
 
 /** Returns the response to a request with the necessary scope. */

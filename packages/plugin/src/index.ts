@@ -5,6 +5,7 @@ export type {
   Metric,
   RouteHandler,
   RouteOptions,
+  RouteRejection,
   StoredSession,
   UpgradeHandler,
 } from './host.js';

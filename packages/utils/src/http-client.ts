@@ -26,6 +26,15 @@ export function endpointUrl(
 }
 
 /**
+ * Returns the URL of a path such as `/s/1` below a base URL. Unlike `new URL`, it keeps the path of
+ * the base, as a server behind a proxy needs. Throws TypeError for an invalid base.
+ */
+export function resolveBelow(base: string, path: string): string {
+  const { origin, pathname } = new URL(base);
+  return origin + pathname.replace(/\/$/, '') + path;
+}
+
+/**
  * Returns the header for a token. Throws TypeError for characters other than visible ASCII, because
  * the error of `fetch` could quote the token.
  */

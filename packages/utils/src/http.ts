@@ -5,6 +5,7 @@ export {
   type FetchLike,
   isTemporaryStatus,
   parseRetryAfter,
+  resolveBelow,
   responseObject,
   responseText,
 } from './http-client.js';

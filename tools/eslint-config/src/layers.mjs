@@ -42,7 +42,15 @@ const LAYERS = [
   { packages: ['endpoint'] },
   { packages: ['storage', 'plugin-upstream', 'plugin-page'] },
   { packages: ['plugin-api'] },
-  { packages: ['plugin-browser-keys', 'plugin-history-api', 'plugin-hooks', 'plugin-retention'] },
+  {
+    packages: [
+      'plugin-audit',
+      'plugin-browser-keys',
+      'plugin-history-api',
+      'plugin-hooks',
+      'plugin-retention',
+    ],
+  },
   { packages: ['plugin-notify', 'plugin-uplink'] },
 ];
 

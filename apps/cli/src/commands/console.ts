@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 
+import { resolveBelow } from '@aepkit/utils/http';
 import { Command } from '@commander-js/extra-typings';
 
 import { connect } from '../api.js';
@@ -43,7 +44,7 @@ export async function printConsoleAddress({
       'a phone cannot reach this collector: it has no public-url. docs/answer-from-elsewhere.md shows the steps',
     );
   }
-  const { href } = new URL(path, base);
+  const href = resolveBelow(base, path);
   if (phone === true) await printQrCode(href);
   await print(href);
 }

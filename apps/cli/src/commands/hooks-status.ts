@@ -10,6 +10,7 @@ import { type AgentStatus, describeHooks, readStatuses } from '../agent-hooks.js
 import { EXIT } from '../command.js';
 import { resolveEndpoint } from '../endpoint.js';
 import { hookSocket, userSettings, variable } from '../installation.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from '../sandbox.js';
 import { escapeText, paint, print } from '../terminal.js';
 
 type ScopeStatus = AgentStatus & { readonly scope: 'user' | 'project' };
@@ -129,6 +130,8 @@ function collectorLines({ address, answers, relay }: CollectorStatus): string[] 
     return [`${start} is a relay, which does not accept hook calls. Set AEP_URL to a collector`];
   }
   if (answers) return [`${start} answers`];
+
+  if (mayBeSandboxed()) return [`${start} does not answer here. ${SANDBOX_ADVICE}`];
 
   const lines = [`${start} does not answer. Hook calls are saved until it does (aep spool)`];
   if (existsSync(collectorLog())) {

@@ -19,7 +19,7 @@ export const searchCommand = filterCommand('search')
   )
   .argument(
     '<words...>',
-    'Words, or parts of words. Put quotes around words that follow each other',
+    'Words, or parts of words. Put quotes around words that follow each other, and -- before a word that begins with -',
   )
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')

@@ -1,6 +1,13 @@
-import { describeProblem, hookStatus, installHooks } from '@aepkit/agents/hooks';
+import {
+  canHideFolders,
+  describeProblem,
+  hideFolders,
+  hookStatus,
+  installHooks,
+} from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { dataSettings, loadSomeSettings } from '@aepkit/config';
+import { privateFolders } from '@aepkit/config/folders';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { saveChoices } from '@aepkit/plugin-hooks';
 import { hookSettings } from '@aepkit/plugin-hooks/settings';
@@ -86,7 +93,25 @@ async function connectAgents(data: string): Promise<void> {
     if (hooks.length > 0 && !outdated && problems.length === 0) {
       await print(`${title} has its hooks`);
     } else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
+    await offerHiding(agent, privateFolders(data));
   }
+}
+
+async function offerHiding(agent: string, folders: readonly string[]): Promise<void> {
+  const { title, file, hooks } = await hookStatus(agent);
+  if (hooks.length === 0 || !(await canHideFolders(agent, folders))) return;
+  const answer = await choose(
+    `Hide the history and the settings of aepkit from ${title} and its sandbox? This adds rules to ${file}`,
+    { ...YES_OR_NO, s: 'Show the change first' },
+    'y',
+  );
+  if (answer === 'n') return;
+  const change = await hideFolders(agent, { folders, dryRun: answer === 's' });
+  if (answer === 'y') {
+    return print('Hidden. An agent that runs any code outside of a sandbox can still read them.');
+  }
+  await print(paintedDiff(change));
+  await offerHiding(agent, folders);
 }
 
 async function offerHooks(agent: string, question: string, data: string): Promise<void> {

@@ -8,7 +8,7 @@ import { delay, systemTimers } from '@aepkit/utils';
 import { connect, RequestError } from '../api.js';
 import { clientCommand, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
-import { HistoryClient, NO_COLLECTOR } from '../history.js';
+import { describeOffline, HistoryClient } from '../history.js';
 import { userSettings, variable } from '../installation.js';
 import { sessionLines } from '../session-text.js';
 import { exactJson, oneLine, print, say } from '../terminal.js';
@@ -55,7 +55,9 @@ async function watch(history: HistoryClient, flags: StatusFlags): Promise<void> 
     try {
       const lines = await loadLines(history, flags);
       if (isRedrawn) {
-        process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
+        process.stdout.write(
+          history.isOffline ? `${CLEAR_SCREEN}${describeOffline()}\n` : CLEAR_SCREEN,
+        );
       }
       await print(lines);
     } catch (error) {

@@ -61,7 +61,7 @@ function Results({ found, onLoadOlder }: { found: Found; onLoadOlder: () => void
       {isEmpty && (
         <p class="quiet">
           Nothing fits. Words can be parts of others, and capitals do not matter.{' '}
-          {address.value.searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
+          {address.value.searchParams.size > 1 && <a href="find">Remove all conditions</a>}
         </p>
       )}
     </>

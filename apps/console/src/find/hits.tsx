@@ -85,8 +85,8 @@ function HitGroup({
 
 function hitAddress({ sessionId, turn, call }: Partial<Hit>): string {
   return sessionId === undefined
-    ? '/find'
-    : withQuery(`/s/${sessionId}`, { turn: turn?.number, call: call?.number });
+    ? 'find'
+    : withQuery(`s/${sessionId}`, { turn: turn?.number, call: call?.number });
 }
 
 function HitRow({ hit }: { hit: Hit }) {

@@ -15,7 +15,7 @@ import {
   withQuery,
 } from '../format.js';
 import { LoadError, useEvent, useLoad } from '../load.js';
-import { callAddress } from '../route.js';
+import { callAddress, ROOT } from '../route.js';
 import { Output } from '../text.js';
 
 const OUTCOMES = {
@@ -100,7 +100,7 @@ interface CallBodyProps extends Pick<CallDetailsProps, 'turn' | 'cost'> {
 
 function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
   const [showsEvents, setShowsEvents] = useState(false);
-  const link = new URL(callAddress(call), location.href).href;
+  const link = new URL(callAddress(call), ROOT).href;
   const hasTokens = turn !== undefined && turn.inputTokens + turn.outputTokens > 0;
   return (
     <>
@@ -114,10 +114,7 @@ function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
       {hasTokens && <TurnTokens turn={turn} cost={cost} />}
       <footer class="wrap">
         <CopyButton text={link} label="Copy link" look="btn small" />
-        <a
-          class="btn small"
-          href={withQuery('/find', { tool: call.tool, session: call.sessionId })}
-        >
+        <a class="btn small" href={withQuery('find', { tool: call.tool, session: call.sessionId })}>
           Find others
         </a>
         <button
@@ -201,7 +198,7 @@ function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload 
       {output && <Part title="Output" text={output} />}
       {inputText === null && output === null && (
         <p class="quiet">
-          Input and output were not stored. <a href="/setup">Choose what to keep from now on</a>
+          Input and output were not stored. <a href="setup">Choose what to keep from now on</a>
         </p>
       )}
     </>

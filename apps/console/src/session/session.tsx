@@ -49,7 +49,7 @@ export function SessionPage({ sessionId }: { sessionId: number }) {
     return (
       <main>
         <p>
-          This session does not exist, or it was deleted. <a href="/">See all sessions</a>
+          This session does not exist, or it was deleted. <a href="./">See all sessions</a>
         </p>
       </main>
     );
@@ -174,7 +174,7 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps) {
       </ol>
       {total > turns.length && (
         <p class="nothing">
-          The latest {turns.length} of {total} turns. <a href="/find">Find</a> looks through all.
+          The latest {turns.length} of {total} turns. <a href="find">Find</a> looks through all.
         </p>
       )}
     </nav>

@@ -39,7 +39,7 @@ export function Title({
   return (
     <div class="title wrap apart">
       <div class="line">
-        <a class="square" href="/">
+        <a class="square" href="./">
           <Icon shape="back" label="Back" />
         </a>
         {isEditing ? (
@@ -130,7 +130,7 @@ function Delete({ session }: { session: Session }) {
   const { run, isBusy, alert } = useAction();
   const remove = async (): Promise<void> => {
     await api.call('POST /api/delete', { body: { sessionIds: [sessionId] } });
-    go('/', { replace: true });
+    go('./', { replace: true });
   };
   const confirm = (
     <button class="btn primary" onClick={() => run(remove)}>

@@ -63,6 +63,7 @@ const CHANGES = {
   connect: { route: 'connect', intro: 'These lines are added to', button: 'Add them' },
   renew: { route: 'connect', intro: 'These lines change in', button: 'Change them' },
   disconnect: { route: 'disconnect', intro: 'These lines are removed from', button: 'Remove them' },
+  hide: { route: 'hide', intro: 'These rules are added to', button: 'Add them' },
 } as const;
 type Change = (typeof CHANGES)[keyof typeof CHANGES];
 
@@ -89,7 +90,7 @@ function Connection({ setup, lastCallAt }: Omit<AgentRowProps, 'onChange'>) {
 }
 
 function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
-  const { agent, title, file, connected, outdated, problems, notes } = setup;
+  const { agent, title, file, connected, outdated, canHide, problems, notes } = setup;
   const [preview, setPreview] = useState<Change & { diff: string }>();
   const { run, isBusy, alert } = useAction();
   const close = (): void => setPreview(undefined);
@@ -149,6 +150,14 @@ function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
         <button class="btn small" onClick={() => show(CHANGES.renew)}>
           Renew its hooks<span class="sr-only"> in {title}</span>
         </button>
+      )}
+      {connected && canHide && !preview && (
+        <p class="wrap">
+          <span class="note grow">It can read the history of all your projects.</span>
+          <button class="btn small" onClick={() => show(CHANGES.hide)}>
+            Hide aepkit’s files<span class="sr-only"> from {title}</span>
+          </button>
+        </p>
       )}
       {notes.map((text) => (
         <p key={text} class="note">

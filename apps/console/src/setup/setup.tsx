@@ -9,6 +9,7 @@ import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
 import { Strip, useHour } from '../strip.js';
 import { Agents } from './agents.js';
+import { Changes } from './changes.js';
 import { ImportPast } from './import-past.js';
 import { Autostart, CaptureLevel, type SaveSettings, Step } from './steps.js';
 
@@ -37,6 +38,7 @@ export function Setup() {
         </>
       )}
       <FirstSession />
+      {state !== undefined && <Changes revision={state} />}
     </main>
   );
 }
@@ -97,7 +99,7 @@ function FirstSession() {
         <p class="quiet">
           {agentName(latest.agent)}, {formatTime(latest.startedAt, now.value)}
         </p>
-        <a class="btn primary push" href="/">
+        <a class="btn primary push" href="./">
           See all sessions
         </a>
       </div>

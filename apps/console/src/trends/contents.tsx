@@ -52,7 +52,7 @@ export function costContent(
     model.turns,
   ]);
   const turnRows = turns.map(({ key, turn, name, prompt, cost }) => [
-    <a class="link" href={`/s/${key}?turn=${turn}`}>
+    <a class="link" href={`s/${key}?turn=${turn}`}>
       {visible(prompt ?? `${name}, turn ${turn}`)}
     </a>,
     formatCost(cost.usd),

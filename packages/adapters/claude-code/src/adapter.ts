@@ -23,6 +23,8 @@ import {
   stopEvent,
 } from '@aepkit/adapter-kit';
 
+import { permissions } from './permissions.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
 export const AGENT = 'claude-code';
 
@@ -46,6 +48,7 @@ const MANAGED_FOLDERS: Readonly<Record<string, string>> = {
 /** How Claude Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Claude Code',
+  permissions,
   file: '.claude/settings.json',
   folderVariable: 'CLAUDE_CONFIG_DIR',
   // `claude -p` and programs that start Claude Code have no terminal with a person.

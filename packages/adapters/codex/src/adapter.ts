@@ -17,6 +17,8 @@ import {
   stopEvent,
 } from '@aepkit/adapter-kit';
 
+import { permissions } from './permissions.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
 
@@ -37,6 +39,7 @@ export const coverage: Coverage = {
 /** How Codex runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Codex',
+  permissions,
   file: '.codex/hooks.json',
   folderVariable: 'CODEX_HOME',
   // Before, hooks were an experiment that is off by default.

@@ -12,6 +12,8 @@ import {
   permissionPrompt,
 } from '@aepkit/adapter-kit';
 
+import { permissions } from './permissions.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
 export const AGENT = 'gemini-cli';
 
@@ -40,6 +42,7 @@ const SYSTEM_FOLDERS: Readonly<Record<string, string>> = {
 /** How Gemini CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Gemini CLI',
+  permissions,
   file: '.gemini/settings.json',
   folderVariable: 'GEMINI_CLI_HOME',
   subfolder: '.gemini',

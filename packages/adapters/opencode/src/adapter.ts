@@ -15,6 +15,8 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+import { permissions } from './permissions.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.opencode.…`. */
 export const AGENT = 'opencode';
 
@@ -31,6 +33,7 @@ export const coverage: Coverage = {
 /** How OpenCode loads plugins. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'OpenCode',
+  permissions,
   // `@aepkit/agents` replaces `.config` with `XDG_CONFIG_HOME`, if that is set.
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',

@@ -18,6 +18,8 @@ import {
   questionFields,
 } from '@aepkit/adapter-kit';
 
+import { permissions } from './permissions.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.qwen-code.…`. */
 export const AGENT = 'qwen-code';
 
@@ -37,6 +39,7 @@ export const coverage: Coverage = {
 /** How Qwen Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Qwen Code',
+  permissions,
   file: '.qwen/settings.json',
   folderVariable: 'QWEN_HOME',
   // Milliseconds work in old and new versions. Newer ones count in seconds, but still read numbers

@@ -49,12 +49,14 @@ export const AGENT_SETUP = Type.Object({
   found: Type.Boolean(),
   connected: Type.Boolean(),
   outdated: Type.Boolean(),
+  canHide: Type.Boolean(),
   problems: Type.Array(Type.String()),
   notes: Type.Array(Type.String()),
 });
 /**
  * An agent on this machine. It is `outdated` if connecting it again would change its hooks, for
- * example after an upgrade.
+ * example after an upgrade. With `canHide`, aepkit can add rules that hide its files from the
+ * agent.
  */
 export type AgentSetup = Data<typeof AGENT_SETUP>;
 
@@ -124,6 +126,15 @@ export const SETUP_ROUTES = routeTable(
 
   defineRoute('POST /api/setup/agents/{agent}/disconnect', {
     summary: 'removes the hooks from the settings of an agent',
+    scope: 'owner',
+    parameters: AGENT,
+    response: CHANGED_AGENT,
+  }),
+
+  defineRoute('GET /api/setup/agents/{agent}/hide', PREVIEW),
+
+  defineRoute('POST /api/setup/agents/{agent}/hide', {
+    summary: 'adds rules that keep an agent from reading the data and the settings of aepkit',
     scope: 'owner',
     parameters: AGENT,
     response: CHANGED_AGENT,

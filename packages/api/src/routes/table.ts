@@ -1,5 +1,6 @@
 import { defineRoute, routeTable } from '../contract.js';
 import { ANY_OBJECT, gated } from '../schema.js';
+import { AUDIT_ROUTES } from './audit.js';
 import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
@@ -37,6 +38,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof STORAGE_ROUTES &
   typeof UPLINK_ROUTES &
   typeof BROWSER_KEY_ROUTES &
+  typeof AUDIT_ROUTES &
   typeof SETUP_ROUTES &
   typeof TRANSCRIPT_ROUTES &
   typeof NOTIFICATION_ROUTES &
@@ -55,6 +57,7 @@ export const ROUTES: Routes = {
   ...STORAGE_ROUTES,
   ...UPLINK_ROUTES,
   ...BROWSER_KEY_ROUTES,
+  ...AUDIT_ROUTES,
   ...SETUP_ROUTES,
   ...TRANSCRIPT_ROUTES,
   ...NOTIFICATION_ROUTES,

@@ -13,6 +13,23 @@ export interface CommandSettings {
   readonly env: Readonly<Record<string, string>>;
   /** Program and arguments that start the collector. Missing if hooks do not start it. */
   readonly start?: readonly [string, ...string[]];
+  /** Environment for `start`, from {@link pickStartVariables}. Older collectors saved none. */
+  readonly startEnv?: Readonly<Record<string, string | undefined>>;
+}
+
+/** Variables that choose the files and programs of a collector. */
+const START_VARIABLE =
+  /^(?:HOME|USER|LOGNAME|SHELL|PATH|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
+
+/**
+ * Returns the variables that a collector saves for its next start. Those of an agent must not
+ * count, because its project can set them. `XDG_DATA_HOME` could then move the tokens into that
+ * project.
+ */
+export function pickStartVariables(
+  env: Readonly<Record<string, string | undefined>>,
+): NonNullable<CommandSettings['startEnv']> {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => START_VARIABLE.test(name)));
 }
 
 const FILE = 'settings.json';

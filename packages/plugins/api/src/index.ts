@@ -1,3 +1,4 @@
+import type { Principal } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import {
   type AddRoute,
@@ -15,6 +16,27 @@ import { definePlugin, defineService } from '@aepkit/plugin';
  */
 export const API = defineService<AddRoute>('@aepkit/plugin-api');
 
+/** A call of a route that has succeeded. */
+export interface ApiCall {
+  readonly contract: Contract;
+  /** The valid parameters, and `body`. They can contain secrets. */
+  readonly input: unknown;
+  /** Result of the handler. */
+  readonly result: unknown;
+  readonly caller: Principal;
+}
+
+/** Must not reject. */
+type CallListener = (call: ApiCall) => Promise<void>;
+
+/**
+ * Adds a listener for each successful call with another method than GET. The response waits for the
+ * listener.
+ */
+export const API_CALLS = defineService<(listener: CallListener) => void>(
+  '@aepkit/plugin-api/calls',
+);
+
 const API_INFO = {
   title: 'aepkit collector',
   version: VERSION,
@@ -23,18 +45,25 @@ const API_INFO = {
     'Times are in milliseconds since 1970. Routes may change with each release.',
 };
 
-/** Provides {@link API}, and serves `GET /api/openapi.json`. */
+/** Provides {@link API} and {@link API_CALLS}, and serves `GET /api/openapi.json`. */
 export const apiPlugin = definePlugin({
   name: 'api',
-  provides: [API],
+  provides: [API, API_CALLS],
   setup(host) {
     const contracts: Contract[] = [];
+    const listeners: CallListener[] = [];
     const api: AddRoute = (contract, handler, options) => {
-      const handle = createRouteHandler(contract, handler);
+      const reported: typeof handler = async (input, caller, c) => {
+        const result = await handler(input, caller, c);
+        for (const listener of listeners) await listener({ contract, input, result, caller });
+        return result;
+      };
+      const handle = createRouteHandler(contract, contract.method === 'GET' ? handler : reported);
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };
     api(ROUTES['GET /api/openapi.json'], () => describeApi(contracts, API_INFO));
     host.provide(API, api);
+    host.provide(API_CALLS, (listener) => void listeners.push(listener));
   },
 });

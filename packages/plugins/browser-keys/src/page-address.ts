@@ -1,4 +1,5 @@
 import type { OwnerToken } from '@aepkit/access/owner-token';
+import { resolveBelow } from '@aepkit/utils/http';
 
 const TIMEOUT_MS = 5000;
 
@@ -10,7 +11,7 @@ export async function pageAddress({
   url,
   token,
 }: Pick<OwnerToken, 'url' | 'token'>): Promise<string> {
-  const response = await fetch(new URL('/api/browser-keys/codes', url), {
+  const response = await fetch(resolveBelow(url, '/api/browser-keys/codes'), {
     method: 'POST',
     headers: { authorization: `Bearer ${token}` },
     redirect: 'error',
@@ -18,5 +19,5 @@ export async function pageAddress({
   });
   const { path } = (await response.json()) as { readonly path?: unknown };
   if (typeof path !== 'string') throw new Error(`the collector answered ${response.status}`);
-  return new URL(path, url).href;
+  return resolveBelow(url, path);
 }

@@ -71,16 +71,16 @@ function loadBrowserKeys(data: string): Promise<BrowserKeys> {
 
 /** The origins at which this collector serves its page. */
 class PageOrigins {
-  readonly #origins: Set<string>;
+  readonly #addresses: string[];
   #isStarted = false;
 
   constructor(publicUrls: readonly string[]) {
-    this.#origins = new Set(publicUrls.map((url) => new URL(url).origin));
+    this.#addresses = [...publicUrls];
   }
 
   /** Adds the address at which the collector listens. */
   start(url: string): void {
-    this.#origins.add(new URL(localUrl(url)).origin);
+    this.#addresses.push(localUrl(url));
     this.#isStarted = true;
   }
 
@@ -94,11 +94,11 @@ class PageOrigins {
     }
 
     const origin = c.req.header('origin') ?? '';
-    if (this.#origins.has(origin)) return origin;
+    if (this.#addresses.some((url) => new URL(url).origin === origin)) return origin;
     throw new RouteError(
       403,
       'wrong-address',
-      `open the page at ${[...this.#origins].join(' or ')}, or add its address to public-url`,
+      `open the page at ${this.#addresses.join(' or ')}, or add its address to public-url`,
     );
   }
 }

@@ -91,7 +91,7 @@ export function importRoutes(
     ...limits,
     hub,
     access: host.access,
-    endpoints: () => host.endpoints(),
+    endpoints: (path) => host.endpoints(path),
     onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
   });
   app.route('/', binding);

@@ -13,6 +13,7 @@ import { hookFolder } from '@aepkit/config/folders';
 import type { History } from '@aepkit/history';
 import {
   type CommandSettings,
+  pickStartVariables,
   PROOF_HEADER,
   writeCommandSettings,
 } from '@aepkit/hook-client/protocol';
@@ -255,7 +256,8 @@ export class HookServer {
   /** Writes the settings that hook commands obey while no collector runs. */
   async #informCommands(values: HookValues): Promise<void> {
     const start = values.autostart ? this.#parts.startCommand : undefined;
-    const settings = defined({ env: captureVariables(values), start });
+    const startEnv = start && pickStartVariables(process.env);
+    const settings = defined({ env: captureVariables(values), start, startEnv });
     await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));
   }
 

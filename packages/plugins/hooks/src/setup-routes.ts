@@ -1,6 +1,8 @@
 import { AGENTS } from '@aepkit/agents';
 import {
+  canHideFolders,
   describeProblem,
+  hideFolders,
   type HookChange,
   hookStatus,
   installHooks,
@@ -9,6 +11,7 @@ import {
 } from '@aepkit/agents/hooks';
 import { type AgentSetup, ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
+import { privateFolders } from '@aepkit/config/folders';
 import type { Host } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
@@ -32,10 +35,12 @@ export interface SetupParts {
  * choose. Only the owner may use them.
  */
 export function setupRoutes(parts: SetupParts): void {
-  const { host, api, settings } = parts;
+  const { host, api, data, settings } = parts;
 
   api(ROUTES['GET /api/setup'], async () => {
-    const agents = await Promise.all([...AGENTS.keys()].map(readAgentSetup));
+    const agents = await Promise.all(
+      [...AGENTS.keys()].map((agent) => readAgentSetup(agent, data)),
+    );
     return { agents, settings: readChoices(settings(), host.sources) };
   });
 
@@ -45,7 +50,7 @@ export function setupRoutes(parts: SetupParts): void {
     return { settings: readChoices(settings(), host.sources) };
   });
 
-  for (const action of ['connect', 'disconnect'] as const) {
+  for (const action of ['connect', 'disconnect', 'hide'] as const) {
     api(ROUTES[`GET /api/setup/agents/{agent}/${action}`], async ({ agent }) => {
       const preview = await changeHooks(parts, { agent, action, dryRun: true });
       return { file: preview.file, diff: textDiff(preview) };
@@ -53,7 +58,7 @@ export function setupRoutes(parts: SetupParts): void {
 
     api(ROUTES[`POST /api/setup/agents/{agent}/${action}`], async ({ agent }) => {
       const { backup } = await changeHooks(parts, { agent, action, dryRun: false });
-      return { agent: await readAgentSetup(agent), backup };
+      return { agent: await readAgentSetup(agent, data), backup };
     });
   }
 }
@@ -61,7 +66,7 @@ export function setupRoutes(parts: SetupParts): void {
 interface HookRequest {
   /** Name of the agent. A request never names a file. */
   readonly agent: string;
-  readonly action: 'connect' | 'disconnect';
+  readonly action: 'connect' | 'disconnect' | 'hide';
   /** Only says how the settings of the agent would change. */
   readonly dryRun: boolean;
 }
@@ -74,6 +79,7 @@ async function changeHooks(
     throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
   }
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
+  if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
   if (hookCommand === undefined) {
     throw new RouteError(
@@ -86,7 +92,7 @@ async function changeHooks(
   return await installHooks(agent, { program: hookCommand, data, holdS, dryRun });
 }
 
-async function readAgentSetup(agent: string): Promise<AgentSetup> {
+async function readAgentSetup(agent: string, data: string): Promise<AgentSetup> {
   const { title, file, found, hooks, outdated, problems, notes } = await hookStatus(agent);
   return {
     agent,
@@ -95,6 +101,7 @@ async function readAgentSetup(agent: string): Promise<AgentSetup> {
     found,
     connected: hooks.length > 0,
     outdated,
+    canHide: await canHideFolders(agent, privateFolders(data)),
     problems: problems.map(describeProblem),
     notes,
   };

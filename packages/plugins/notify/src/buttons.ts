@@ -1,7 +1,7 @@
 import { Secrets } from '@aepkit/access';
 import { type Log, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
-import { bearer } from '@aepkit/utils/http';
+import { bearer, resolveBelow } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 import type { NotifyValues } from './settings.js';
@@ -56,7 +56,7 @@ export class Buttons {
     const url =
       way === 'ntfy'
         ? `${this.#values['notify-ntfy']}-answers`
-        : new URL('/api/notifications/decision', this.#values['public-url'][0]).href;
+        : resolveBelow(this.#values['public-url'][0] ?? '', '/api/notifications/decision');
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a
     // POST.

@@ -5,6 +5,7 @@ import { API } from '@aepkit/plugin-api';
 import { DECISIONS } from '@aepkit/plugin-history-api';
 import { HISTORY } from '@aepkit/storage';
 
+import { checkTopicReaders } from './check-topic.js';
 import { Notifier } from './notifier.js';
 import { checkNotifySettings, settings } from './settings.js';
 
@@ -16,6 +17,7 @@ export const notifyPlugin = definePlugin({
   settings,
   needs: { api: API, history: HISTORY, decide: DECISIONS },
   check: checkNotifySettings,
+  doctor: checkTopicReaders,
   setup(host, values, { api, history, decide }) {
     const parts = { history, decide, log: host.log };
     let notifier = new Notifier(values, parts);

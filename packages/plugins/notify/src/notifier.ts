@@ -7,6 +7,7 @@ import type { History } from '@aepkit/history';
 import { type Log, RouteError } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-history-api';
 import { backgroundTimers, delay } from '@aepkit/utils';
+import { resolveBelow } from '@aepkit/utils/http';
 
 import { Buttons } from './buttons.js';
 import { type Channel, createChannels, SendError } from './channels.js';
@@ -103,7 +104,7 @@ export class Notifier {
       this.#deliver(channel, createMessage('test', 'aepkit', 'Buttons work.')),
     );
     const message = createMessage('test', 'aepkit', 'Notifications work.');
-    const [url] = this.#values['public-url'];
+    const [url] = this.#values['public-url'].map((base) => resolveBelow(base, '/'));
     try {
       await channel.send({ ...message, url, buttons }, this.#closing.signal);
       return { channel: channel.name, error: null };
@@ -117,7 +118,7 @@ export class Notifier {
     const { message, options } = await composeMessage(this.#parts.history, trigger, this.#values);
     const [publicUrl] = this.#values['public-url'];
     const url =
-      publicUrl === undefined ? undefined : new URL(`/s/${trigger.sessionId}`, publicUrl).href;
+      publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
     await Promise.all(
       this.#channels.map((channel) => {
         const buttons = options.flatMap((option) =>

@@ -20,7 +20,7 @@ const POLICY = [
   "font-src 'self'",
   "img-src 'self'",
   "connect-src 'self'",
-  "base-uri 'none'",
+  "base-uri 'self'",
   "form-action 'none'",
   "frame-ancestors 'none'",
   "require-trusted-types-for 'script'",
@@ -36,8 +36,17 @@ const HEADERS = {
   vary: 'accept-encoding',
 };
 
-/** Paths at which the page starts. It chooses its view by the path. */
-const VIEWS = ['/', '/s/:key', '/find', '/trends', '/setup'];
+/**
+ * Paths at which the page starts, with their files. It chooses its view by the path. A proxy can
+ * put the page below any path, so each file leads to the root with a relative `<base>`.
+ */
+const VIEWS = {
+  '/': 'index.html',
+  '/find': 'index.html',
+  '/trends': 'index.html',
+  '/setup': 'index.html',
+  '/s/:key': 'nested.html',
+};
 /** A name has no second dot and no other folder, so no request can leave the folder of the page. */
 const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
 const METHODS = ['GET', 'HEAD'];
@@ -48,12 +57,12 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
     name: 'page',
     setup(host) {
       let own: URL | undefined;
-      for (const path of VIEWS) {
+      for (const [path, file] of Object.entries(VIEWS)) {
         host.route(
           path,
           METHODS,
           'open',
-          (c) => redirectToAddress(c, own) ?? serveFile(c, folder, 'index.html'),
+          (c) => redirectToAddress(c, own) ?? serveFile(c, folder, file),
         );
       }
       host.route('/assets/:name', METHODS, 'open', (c) =>

@@ -1,0 +1,110 @@
+// An agent may run `aep` to look things up, but not to answer, to let somebody in, or to change
+// aepkit. People allow `aep` as a whole, with a rule such as `Bash(aep *)`, so `aep` has to refuse.
+import { existsSync } from 'node:fs';
+
+import { findAgentByVariables, findRunningAgent } from '@aepkit/agents/running-agent';
+import { endpointSettings, loadSomeSettings } from '@aepkit/config';
+import { appendAudit } from '@aepkit/plugin-audit/log';
+import { historyFile } from '@aepkit/storage/data-folder';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+
+import { CliError, EXIT } from './command.js';
+import { USER_SOURCES, userSettings } from './installation.js';
+
+type Flags = Readonly<Record<string, unknown>>;
+type IsHarmless = (flags: Flags, args: readonly string[]) => boolean;
+
+/** Commands that agents may always run. An entry includes its subcommands. */
+const OPEN_COMMANDS: readonly string[] = [
+  ...['status', 'sessions', 'show', 'search', 'usage', 'roster', 'help', 'completion'],
+  ...['emit', 'demo', 'validate', 'conformance', 'weida', 'hook'],
+  ...['hooks status', 'service status', 'spool status', 'token list', 'token senders'],
+];
+
+/** Commands that agents may run in some forms. They may run no other, so a new one is closed. */
+const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
+  inbox: ({ interactive, list, json }) =>
+    interactive === undefined && ((list ?? json) === true || !process.stdin.isTTY),
+  // These two would write to any path, also where the agent itself may not.
+  tail: ({ state }) => state === undefined,
+  export: (_flags, [target]) => target === '-',
+  import: ({ from }) => from === undefined,
+  'hooks install': ({ dryRun }) => dryRun === true,
+  'hooks uninstall': ({ dryRun }) => dryRun === true,
+  doctor: loadsNoPlugin,
+  'config check': loadsNoPlugin,
+  'config reference': loadsNoPlugin,
+  collector: startsHarmlessServer,
+  relay: startsHarmlessServer,
+};
+
+/** Commands that make their changes without the collector, which therefore cannot log them. */
+const LOGGED_COMMANDS = [
+  ...['setup', 'hooks install', 'hooks uninstall', 'token create', 'token revoke'],
+  ...['restore', 'rescue', 'service install', 'service uninstall', 'stop', 'uninstall'],
+];
+
+/** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
+export async function rejectAgent(command: CommandUnknownOpts): Promise<void> {
+  const name = fullName(command);
+  if (isOpenCommand(name)) return;
+
+  // A hook starts the collector without the variables of the agent, but is still its parent.
+  const agent = name === 'collector' ? findAgentByVariables() : findRunningAgent();
+  if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args) === true) return;
+
+  // The arguments are left out: the agent has chosen them, and they may be secret.
+  await log(undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
+  throw new CliError(
+    `run-by-agent: only a person may run this form of aep ${name}, and ${agent.title} has started it (${agent.evidence}). ` +
+      'If you are the agent, ask your user. If you are the user, open a terminal outside of the agent',
+    EXIT.rejected,
+  );
+}
+
+/** Call it after a command has run. It adds a change to the audit log. */
+export async function logChange(command: CommandUnknownOpts): Promise<void> {
+  const name = fullName(command);
+  const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
+  if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
+  // If it has deleted the history, nothing of aepkit may be left.
+  if (name === 'uninstall' && !existsSync(historyFile(userSettings().data))) return;
+  // No flag of these commands takes a secret.
+  const text = `Ran aep ${process.argv.slice(2).join(' ')}`;
+  await log(data, { outcome: 'done', by: 'a terminal or script of yours', text });
+}
+
+/** Returns whether agents may run every command that begins with these words. */
+export function isOpenCommand(words: string): boolean {
+  return OPEN_COMMANDS.some((open) => `${words} `.startsWith(`${open} `));
+}
+
+async function log(data: string | undefined, entry: Parameters<typeof appendAudit>[1]) {
+  try {
+    await appendAudit(data ?? userSettings().data, entry);
+  } catch {
+    // A sandbox forbids writing there, or there is no data folder yet.
+  }
+}
+
+/** Returns the words after `aep`, such as `token create`. */
+function fullName(command: CommandUnknownOpts): string {
+  const { parent } = command;
+  return parent?.parent ? `${fullName(parent)} ${command.name()}` : command.name();
+}
+
+/** A plugin is code, and a settings file can name plugins. */
+function loadsNoPlugin({ config }: Flags): boolean {
+  if (config !== undefined) return false;
+  const { values } = loadSomeSettings({ plugins: endpointSettings.plugins }, USER_SOURCES);
+  return values.plugins.length === 0;
+}
+
+/**
+ * An agent may start a server with the settings of its user. With `--data`, it could choose a
+ * folder that has its own token. `args` has the flags of plugins.
+ */
+function startsHarmlessServer(flags: Flags, args: readonly string[]): boolean {
+  const hasHarmlessFlags = Object.keys(flags).every((key) => key === 'port' || key === 'logLevel');
+  return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags);
+}

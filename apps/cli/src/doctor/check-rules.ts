@@ -1,0 +1,29 @@
+import { AGENTS, loadAgent } from '@aepkit/agents';
+import { findAllowRules } from '@aepkit/agents/hooks';
+import type { Finding } from '@aepkit/plugin';
+
+import { isOpenCommand } from '../agent-guard.js';
+import { ok, warning } from './finding.js';
+
+/** `aep`, also with a path or after `npx`. The group has the rest of the rule. */
+const AEP_RULE = /^(?:(?:npx|pnpm|bunx)(?: \S+)*? )?(?:\S*\/)?aep(?:\.js)?(?=$|[ :*])(.*)$/s;
+
+/** Finds rules that let an agent run more of `aep` than it needs, also in the current project. */
+export async function* checkRules(): AsyncGenerator<Finding> {
+  let isSafe = true;
+  for (const agent of AGENTS.keys()) {
+    const { title } = (await loadAgent(agent)).hookSettings;
+    for (const { file, command } of await findAllowRules(agent, process.cwd())) {
+      const words = AEP_RULE.exec(command)?.[1]?.replace(/:\*$/, '').trim();
+      if (words === undefined || isOpenCommand(words) || /^--(?:help|version)$/.test(words)) {
+        continue;
+      }
+      isSafe = false;
+      yield warning(
+        `${title} may run "${command}" without a question. Only aep's own check then keeps it from answering itself`,
+        `In ${file}, allow single commands instead, such as: aep status`,
+      );
+    }
+  }
+  if (isSafe) yield ok('found none that lets an agent answer or change things with aep');
+}

@@ -1,0 +1,142 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+
+import { readAudit } from '@aepkit/plugin-audit/log';
+import { launch, tempDir } from '@aepkit/testkit';
+import { afterAll, expect, it } from 'vitest';
+
+import { aepIn, bin, cleanEnv, startCollector } from './support.js';
+import { writeFiles } from './user.js';
+
+const AGENT = { CODEX_THREAD_ID: 't' };
+const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
+
+const home = await tempDir();
+const aep = aepIn(home.path);
+const data = home.file('.local/share/aepkit');
+const collector = await startCollector(aep);
+await writeFiles(home, {
+  'plugin.mjs': `(await import('node:fs')).writeFileSync(${JSON.stringify(home.file('loaded'))}, '');`,
+  'plugin.toml': 'plugins = ["./plugin.mjs"]',
+});
+afterAll(async () => {
+  await collector.process.stop();
+  await home.remove();
+});
+
+const run = (command: string, env = {}) =>
+  aep.run(command.replaceAll('~', home.path).split(' '), { env });
+
+/** Runs a line of a shell, in which `$AEP` is the command. */
+const shell = (line: string, env = {}) =>
+  launch('/bin/sh', {
+    args: ['-c', line],
+    input: '',
+    env: cleanEnv(home.path, { AEP: `${process.execPath} ${bin}`, ...env }),
+  }).exit;
+
+it.each([
+  'respond 01JC8Z5W3V0000000000000000 --option allow',
+  'inbox --interactive',
+  'console',
+  'token create mine --scope control',
+  'delete --yes --agent codex',
+  'hooks uninstall --all',
+  'setup',
+  'stop',
+  'export ~/anywhere',
+  'tail --state ~/anywhere',
+  'collector --plugins ~/plugin.mjs',
+  'collector --data ~/anywhere',
+  'config check --config ~/plugin.toml',
+])('an agent cannot run aep %s', async (command) => {
+  const { code, stdout, stderr } = await run(command, AGENT);
+  expect([code, stdout, stderr]).toEqual([3, '', expect.stringContaining('run-by-agent')]);
+  expect([home.file('loaded'), home.file('anywhere')].filter(existsSync)).toEqual([]);
+});
+
+it('an agent cannot load a plugin by a variable', async () => {
+  const { code } = await run('doctor', { ...AGENT, AEP_CONFIG: home.file('plugin.toml') });
+  expect([code, existsSync(home.file('loaded'))]).toEqual([3, false]);
+});
+
+it('an agent can look things up, but has only the rights of the token in the file', async () => {
+  expect(await run('inbox', AGENT)).toMatchObject({ code: 0 });
+  expect(await run('emit --type run.started --session s', AGENT)).toMatchObject({ code: 0 });
+  expect((await run('status --seen', AGENT)).stderr).toContain('proof-needed');
+});
+
+it.skipIf(!hasScript)(
+  'neither unsetting its variable, nor a terminal, nor the background hides an agent (needs script)',
+  async () => {
+    const hidden = 'env -u CODEX_THREAD_ID';
+    const { stdout } = await shell(
+      `${hidden} script -qec "$AEP console; $AEP collector" /dev/null & wait`,
+      AGENT,
+    );
+    expect(stdout).toMatch(/run-by-agent.*aepkit runs already/s);
+    expect(stdout).not.toContain('#code=');
+  },
+);
+
+it.skipIf(!hasScript)(
+  'a person can use the terminal of an editor that sets CLAUDECODE (needs script)',
+  async () => {
+    const env = { CLAUDECODE: '1' };
+    expect((await shell('script -qec "$AEP console" /dev/null', env)).stdout).toContain('#code=');
+    expect(await run('console', env)).toMatchObject({ code: 3 });
+  },
+);
+
+it('the audit log has changes by commands and by the API, and attempts of agents', async () => {
+  const { stdout: token } = await run('token create phone --scope control');
+  await run('console');
+  await run('keys remove --all', AGENT);
+  const owner = JSON.parse(await readFile(`${data}/owner-token`, 'utf8')) as { token: string };
+  const headers = { authorization: `Bearer ${owner.token}` };
+  await fetch(`${collector.url}/api/prune`, { method: 'POST', headers });
+
+  await expect
+    .poll(async () => (await readAudit(data)).slice(0, 4))
+    .toMatchObject([
+      { outcome: 'rejected', text: 'POST /api/prune' },
+      { outcome: 'rejected', by: 'Codex', text: 'aep keys remove' },
+      { outcome: 'done', text: expect.stringContaining('lets one browser in') as string },
+      { outcome: 'done', text: 'Ran aep token create phone --scope control' },
+    ]);
+  expect(JSON.stringify(await readAudit(data))).not.toContain(token.trim());
+});
+
+it('aep setup hides the data folder, and aep doctor warns of rules that allow all of aep', async () => {
+  await using other = await tempDir();
+  const allow = ['Bash(aep *)', 'Bash(npx --no aep token:*)', 'Bash(aep status *)', 'Bash(aepx)'];
+  await writeFiles(other, { '.claude/settings.json': JSON.stringify({ permissions: { allow } }) });
+  const options = { input: 'y\ny\n', env: { PATH: '' } };
+  await aepIn(other.path).run(['setup'], options);
+  expect(JSON.parse(await readFile(other.file('.claude/settings.json'), 'utf8'))).toMatchObject({
+    sandbox: {
+      filesystem: { denyRead: [other.file('.local/share/aepkit'), other.file('.config/aepkit')] },
+    },
+  });
+
+  const { stdout } = await aepIn(other.path).run(['doctor'], options);
+  expect(stdout.match(/(?<=may run ").*?(?=")/g)).toEqual(['aep *', 'npx --no aep token:*']);
+});
+
+it.each(['status', 'tail --no-follow', 'hooks status', 'doctor'])(
+  'aep %s does not tell an agent that no collector runs, since its sandbox may hide one',
+  async (command) => {
+    await using other = await tempDir();
+    const env = { ...AGENT, AEP_PORT: '1', PATH: '' };
+    const { stdout, stderr } = await aepIn(other.path).run(command.split(' '), { env });
+    expect(stdout + stderr).toContain('sandbox may hide');
+    expect(stdout + stderr).not.toMatch(/no collector runs|does not run|aep collector/i);
+  },
+);
+
+it('an unknown flag of aep search comes with the way to search for it', async () => {
+  expect((await run('search --error-on-warnings')).stderr).toContain(
+    'aep search -- --error-on-warnings',
+  );
+});

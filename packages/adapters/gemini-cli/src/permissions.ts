@@ -1,0 +1,13 @@
+import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
+
+/** The rules of Gemini CLI for commands. */
+export const permissions: PermissionSettings = {
+  files: ({ folder, project }) => [
+    `${folder}/settings.json`,
+    ...(project === undefined ? [] : [`${project}/.gemini/settings.json`]),
+  ],
+  findAllowed(settings) {
+    const { allowed } = (settings.tools ?? {}) as { allowed?: unknown };
+    return parseAllowRules(allowed, 'run_shell_command', 'ShellTool');
+  },
+};

@@ -1,0 +1,121 @@
+// Reads what an agent may do without a question, and keeps it from reading the files of aepkit.
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+
+import { ignoreErrors } from '@aepkit/utils';
+import { findNodeAtLocation, getNodeValue } from 'jsonc-parser';
+
+import { appendChild, parseJson } from './edit-json.js';
+import { HookError } from './errors.js';
+import { readSettingsText } from './hook-entries.js';
+import type { HookChange } from './install-hooks.js';
+import { makeRecordFolder, recordFolder, saveIn } from './install-record.js';
+import { agentFolder, settingsFile } from './installed-agent.js';
+import { loadAgent } from './list.js';
+import { readSettings, replaceSettings } from './settings-file.js';
+
+/** A rule that lets an agent run shell commands without a question. */
+export interface AllowRule {
+  readonly file: string;
+  /** Such as `git *`. */
+  readonly command: string;
+}
+
+/**
+ * Returns the rules of the user, and those of a project. It skips files that it cannot read, and
+ * agents whose rules aepkit does not know.
+ */
+export async function findAllowRules(name: string, project?: string): Promise<AllowRule[]> {
+  const { hookSettings } = await loadAgent(name);
+  const { permissions } = hookSettings;
+  if (permissions === undefined) return [];
+
+  const { platform, env } = process;
+  const patterns = permissions.files({ folder: agentFolder(hookSettings), project, platform, env });
+  const rules: AllowRule[] = [];
+  for (const file of new Set((await Promise.all(patterns.map(listFiles))).flat())) {
+    const text = (await readSettings(file).catch(() => undefined)) ?? '';
+    const settings = ignoreErrors(() => readSettingsText(text)) ?? {};
+    rules.push(...permissions.findAllowed(settings, text).map((command) => ({ file, command })));
+  }
+  return rules;
+}
+
+async function listFiles(pattern: string): Promise<string[]> {
+  const [start = '', end] = basename(pattern).split('*');
+  if (end === undefined) return [pattern];
+  const names = await readdir(dirname(pattern)).catch(() => []);
+  return names
+    .filter((name) => name.startsWith(start) && name.endsWith(end))
+    .map((name) => join(dirname(pattern), name));
+}
+
+/** Options of {@link hideFolders}. */
+export interface HideOptions {
+  readonly folders: readonly string[];
+  /** Returns the change without making it. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/**
+ * Returns whether {@link hideFolders} would change the settings of an agent. That needs an agent
+ * with such rules, and valid settings.
+ */
+export async function canHideFolders(name: string, folders: readonly string[]): Promise<boolean> {
+  const change = await hideFolders(name, { folders, dryRun: true }).catch(() => undefined);
+  return change?.before !== change?.after;
+}
+
+/**
+ * Adds rules to the settings of the user that keep an agent from reading folders. Hooks still work,
+ * because agents run them outside of their sandbox. Throws {@link HookError}.
+ */
+export async function hideFolders(name: string, options: HideOptions): Promise<HookChange> {
+  const { hookSettings } = await loadAgent(name);
+  const hide = hookSettings.permissions?.hide;
+  if (hide === undefined) {
+    throw new HookError('unsupported', `aepkit cannot hide folders from ${hookSettings.title}`);
+  }
+
+  const file = settingsFile(hookSettings, undefined);
+  try {
+    const before = await readSettings(file);
+    let after = before?.trim() ? before : '{}\n';
+    for (const folder of options.folders) {
+      for (const [list, item] of Object.entries(hide(resolve(folder)))) {
+        after = addItem(after, list.split('.'), item);
+      }
+    }
+    if (options.dryRun === true || after === before) return { file, before, after };
+
+    const saved = recordFolder(name, file);
+    await makeRecordFolder(saved);
+    const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
+    await replaceSettings(file, { before, after });
+    return { file, before, after, backup };
+  } catch (error) {
+    throw error instanceof HookError
+      ? new HookError(error.code, `${file} ${error.message}`, { cause: error })
+      : error;
+  }
+}
+
+/** Adds an item to the list at a path, unless it is there. Creates the list if it is missing. */
+function addItem(text: string, path: readonly string[], item: string): string {
+  let node = parseJson(text);
+  for (const [index, name] of path.entries()) {
+    if (node.type !== 'object') break;
+    const child = findNodeAtLocation(node, [name]);
+    if (child === undefined) {
+      const rest = path.slice(index + 1);
+      const value = rest.reduceRight<unknown>((inner, key) => ({ [key]: inner }), [item]);
+      return appendChild(text, node, value, name);
+    }
+    node = child;
+    if (index === path.length - 1 && node.type === 'array') {
+      const isThere = (getNodeValue(node) as unknown[]).includes(item);
+      return isThere ? text : appendChild(text, node, item);
+    }
+  }
+  throw new HookError('invalid-settings', `has a member "${path.join('.')}" that is not a list`);
+}

@@ -1,0 +1,119 @@
+// Entry `@aepkit/agents/running-agent`: finds out whether an agent has started this process. It
+// loads no adapter, because every command asks. It also knows agents that have no adapter.
+import { readFileSync } from 'node:fs';
+import { isatty } from 'node:tty';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** How to recognise the commands of an agent. */
+interface Marks {
+  readonly title: string;
+  /** Variables that the agent sets for its commands. */
+  readonly variables: readonly string[];
+  /** A variable that editors also set in the terminals of people. It counts without a terminal. */
+  readonly weakVariable?: string;
+  /** A variable of the terminal that the agent offers to people. There the others do not count. */
+  readonly exception?: string;
+  /** Names of its process on Linux. */
+  readonly programs?: readonly string[];
+}
+
+const MARKS: readonly Marks[] = [
+  {
+    title: 'Claude Code',
+    variables: ['CLAUDE_CODE_CHILD_SESSION'],
+    weakVariable: 'CLAUDECODE',
+    programs: ['claude', 'claude.exe'],
+  },
+  {
+    title: 'Codex',
+    variables: ['CODEX_THREAD_ID', 'CODEX_SANDBOX', 'CODEX_SANDBOX_NETWORK_DISABLED'],
+    programs: ['codex'],
+  },
+  { title: 'OpenCode', variables: ['OPENCODE'], exception: 'OPENCODE_TERMINAL' },
+  { title: 'Gemini CLI', variables: ['GEMINI_CLI'] },
+  { title: 'Qwen Code', variables: ['QWEN_CODE'] },
+  { title: 'Copilot CLI', variables: ['COPILOT_CLI'] },
+  { title: 'Cline', variables: ['CLINE_ACTIVE'] },
+  { title: 'pi', variables: ['PI_CODING_AGENT'] },
+  { title: 'Cursor', variables: ['CURSOR_AGENT'] },
+  { title: 'an agent', variables: [], weakVariable: 'AI_AGENT' },
+];
+
+const MAX_ANCESTORS = 64;
+
+/** All variables by which an agent is recognised. Tests that play a person remove them. */
+export const AGENT_VARIABLES: readonly string[] = MARKS.flatMap(({ variables, weakVariable }) =>
+  variables.concat(weakVariable ?? []),
+);
+
+/** An agent that has started this process. */
+export interface RunningAgent {
+  /** Its name for people. */
+  readonly title: string;
+  /** How it was recognised, such as `CODEX_THREAD_ID is set`. */
+  readonly evidence: string;
+}
+
+/**
+ * Returns the agent that has started this process, by its variables. On Linux it also looks at the
+ * parent processes, so removing a variable is not enough. Never throws.
+ *
+ * This is no sandbox: an agent that may run any program can detach from its parents.
+ */
+export function findRunningAgent(): RunningAgent | undefined {
+  return findAgentByVariables() ?? findAgentAmongAncestors();
+}
+
+/** Like {@link findRunningAgent}, but it looks only at the variables of this process. */
+export function findAgentByVariables(): RunningAgent | undefined {
+  const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
+  for (const marks of MARKS) {
+    const weak = hasTerminal ? [] : (marks.weakVariable ?? []);
+    const variable = findVariable(process.env, marks, marks.variables.concat(weak));
+    if (variable !== undefined) return { title: marks.title, evidence: `${variable} is set` };
+  }
+  return undefined;
+}
+
+function findVariable(env: Environment, { exception = '' }: Marks, names: readonly string[]) {
+  const isSet = (name: string): boolean => (env[name] ?? '') !== '';
+  return isSet(exception) ? undefined : names.find(isSet);
+}
+
+function findAgentAmongAncestors(): RunningAgent | undefined {
+  let pid = process.ppid;
+  for (let count = 0; pid > 0 && count < MAX_ANCESTORS; count += 1) {
+    const { parent, program, env } = readProcess(pid);
+    const marks = MARKS.find(
+      (each) =>
+        each.programs?.includes(program) === true ||
+        findVariable(env, each, each.variables) !== undefined,
+    );
+    // With another home folder, this is not the aepkit that watches the agent. Tests run so.
+    if (marks !== undefined && env.HOME === process.env.HOME) {
+      return { title: marks.title, evidence: `the parent process ${pid} belongs to it` };
+    }
+    pid = parent;
+  }
+  return undefined;
+}
+
+/** `env` is the environment with which the process started. It cannot change that afterwards. */
+function readProcess(pid: number): { parent: number; program: string; env: Environment } {
+  // The name is in parentheses, and can contain some itself.
+  const [, program = '', parent = 0] = /\((.*)\) \S (\d+)/s.exec(readInfo(pid, 'stat')) ?? [];
+  const entries = readInfo(pid, 'environ')
+    .split('\0')
+    .map((entry) => entry.split(/=(.*)/s, 2));
+  return { parent: Number(parent), program, env: Object.fromEntries(entries) as Environment };
+}
+
+/** Empty on other systems than Linux, and for the environment of another user. */
+function readInfo(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,69 @@
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+import { expect, it } from 'vitest';
+
+import { canHideFolders, findAllowRules, hideFolders } from '../src/hooks.js';
+
+async function write(name: string, content: string | object): Promise<string> {
+  const file = join(homedir(), name);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, typeof content === 'string' ? content : JSON.stringify(content));
+  return file;
+}
+
+it.each([
+  [
+    'claude-code',
+    'shop/.claude/settings.local.json',
+    { permissions: { allow: ['Bash(aep *)', 'Read(aep)', 7], deny: ['Bash(rm *)'] } },
+    'aep *',
+  ],
+  [
+    'codex',
+    '.codex/rules/default.rules',
+    `# prefix_rule(pattern=["old"])
+     prefix_rule(pattern=["rm"], decision="forbidden")
+     prefix_rule(\n  pattern = ["aep", "respond"],\n  decision = "allow",\n)`,
+    'aep respond',
+  ],
+  [
+    'gemini-cli',
+    '.gemini/settings.json',
+    { tools: { allowed: ['run_shell_command(aep)'] } },
+    'aep',
+  ],
+  ['qwen-code', '.qwen/settings.json', { permissions: { allow: ['Bash(aep *)'] } }, 'aep *'],
+  [
+    'opencode',
+    'shop/opencode.jsonc',
+    { permission: { bash: { '*': 'ask', 'aep *': 'allow' } } },
+    'aep *',
+  ],
+])('findAllowRules finds the commands that %s may run', async (agent, name, content, command) => {
+  const file = await write(name, content);
+  expect(await findAllowRules(agent, join(homedir(), 'shop'))).toEqual([{ file, command }]);
+});
+
+it('hideFolders adds its rules once, and keeps those of the user', async () => {
+  const file = await write('.claude/settings.json', { permissions: { deny: ['WebFetch'] } });
+  expect(await canHideFolders('claude-code', ['/data'])).toBe(true);
+  await hideFolders('claude-code', { folders: ['/data', '/settings'] });
+  expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({
+    permissions: { deny: ['WebFetch', 'Read(//data/**)', 'Read(//settings/**)'] },
+    sandbox: { filesystem: { denyRead: ['/data', '/settings'] } },
+  });
+  expect(await canHideFolders('claude-code', ['/data'])).toBe(false);
+});
+
+it('hideFolders rejects an agent without such rules, and settings of another shape', async () => {
+  const options = { folders: ['/data'] };
+  await expect(hideFolders('pi', options)).rejects.toMatchObject({ code: 'unsupported' });
+  for (const settings of [{ sandbox: true }, { permissions: { deny: {} } }, []]) {
+    await write('.claude/settings.json', settings);
+    await expect(hideFolders('claude-code', options)).rejects.toMatchObject({
+      code: 'invalid-settings',
+    });
+  }
+});

@@ -1,0 +1,26 @@
+// The log of changes to the collector.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, NUMBER } from '../schema.js';
+
+/** Schema of {@link AuditEntry}. */
+export const AUDIT_ENTRY = Type.Object({
+  at: NUMBER,
+  outcome: Type.Enum(['done', 'rejected']),
+  by: Type.String(),
+  text: Type.String(),
+});
+/** A change, or a rejected attempt at one. `by` and `text` are words for people. */
+export type AuditEntry = Data<typeof AUDIT_ENTRY>;
+
+/** Routes of the audit log. */
+export const AUDIT_ROUTES = routeTable(
+  defineRoute('GET /api/audit', {
+    summary:
+      'the latest 100 changes of keys, tokens, settings, hooks and history, ' +
+      'and 100 rejected attempts. The newest come first',
+    scope: 'owner',
+    response: Type.Object({ entries: Type.Array(AUDIT_ENTRY) }),
+  }),
+);

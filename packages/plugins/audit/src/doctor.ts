@@ -1,0 +1,57 @@
+// Finds ways in which an agent could answer itself although it only reads files.
+import { hash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { resolve } from 'node:path';
+
+import { parseTokenFile } from '@aepkit/access';
+import { isInFolder } from '@aepkit/config/folders';
+import type { Finding } from '@aepkit/plugin';
+import { tokenFile } from '@aepkit/storage/data-folder';
+import { ignoreErrors } from '@aepkit/utils';
+
+/** The settings that the checks read. */
+interface Values {
+  readonly data?: string | undefined;
+  readonly token?: string | undefined;
+  readonly 'token-file'?: string | undefined;
+}
+
+/** The part of this plugin in `aep doctor`. */
+export async function* checkReadableRights(values: Values): AsyncGenerator<Finding> {
+  const data = resolve(values.data ?? '');
+  const isTemporary = ['/tmp', tmpdir()].some((folder) => isInFolder(data, folder));
+  if (isTemporary && !isInFolder(data, homedir())) {
+    yield {
+      level: 'warning',
+      text: `sandboxes can write in ${data}, so an agent can answer itself`,
+      remedy: 'Set data to a folder outside of temporary folders and projects.',
+    };
+  }
+
+  const file = values['token-file'] ?? tokenFile(data);
+  const text = await readFile(file, 'utf8').catch(() => '');
+  // The check of the settings reports an invalid file.
+  const entries = ignoreErrors(() => parseTokenFile(text)) ?? [];
+  const controlling = entries.filter(({ scopes }) => scopes.includes('control'));
+  // An entry always has the hash. If the text lacks it, the line has the token itself.
+  for (const { name } of controlling.filter(({ token }) => !text.includes(token))) {
+    yield {
+      level: 'warning',
+      text: `${file} has the token ${name} in plain text. An agent that reads it can answer itself`,
+      remedy: `Run: aep token revoke ${name}. Then create a new one, of which only the hash is stored.`,
+    };
+  }
+
+  // A token from the settings file is a hash. So a plain one comes from the environment.
+  const plain = values.token?.startsWith('sha256:') === false ? values.token : undefined;
+  if (plain === undefined) return;
+  const created = entries.find(({ token }) => token === `sha256:${hash('sha256', plain)}`);
+  if (created === undefined || controlling.includes(created)) {
+    yield {
+      level: 'warning',
+      text: 'agents that you start here get AEP_TOKEN. If it has the scope control, they can answer themselves',
+      remedy: 'Unset AEP_TOKEN, or use a token without that scope.',
+    };
+  }
+}

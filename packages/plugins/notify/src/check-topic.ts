@@ -1,0 +1,29 @@
+import type { Finding } from '@aepkit/plugin';
+import { bearer } from '@aepkit/utils/http';
+
+import type { NotifyValues } from './settings.js';
+
+const TIMEOUT_MS = 5000;
+
+/**
+ * Checks whether the settings are enough to read the ntfy topic. Then an agent that reads them can
+ * press the buttons of its own questions. It finds nothing if the server does not answer.
+ */
+export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<Finding> {
+  const topic = values['notify-ntfy'];
+  if (topic === undefined || values['notify-buttons'] === 'off') return;
+
+  const response = await fetch(`${topic}/json?poll=1`, {
+    headers: bearer(values['notify-ntfy-token']),
+    redirect: 'manual',
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  }).catch(() => undefined);
+  await response?.body?.cancel();
+  if (response?.ok !== true) return;
+  yield {
+    level: 'warning',
+    text: 'an agent that reads your settings and reaches ntfy can press the buttons of its own questions',
+    remedy:
+      'Let only your phone read the topic, or turn notify-buttons off. docs/answer-from-elsewhere.md shows the steps.',
+  };
+}
