@@ -29,7 +29,7 @@ function agent(session: string, program: string, env?: Record<string, string>): 
     `
     import plugin from ${JSON.stringify(home.file('plugin.mjs'))};
     const post = (request) => process.stdout.write(JSON.stringify(request), () => process.exit());
-    const hooks = await plugin({ directory: '/shop', client: { _client: { post } } });
+    const hooks = await plugin.server({ directory: '/shop', client: { _client: { post } } });
     const sessionID = '${session}';
     const event = (type, data) => hooks.event({ event: { type, properties: { sessionID, ...data } } });
     await hooks['chat.message']({}, { message: { id: 'm', sessionID }, parts: [{ text: 'one\\u2028line' }] });

@@ -4,9 +4,9 @@ import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
-import { promptEvent } from './prompts.js';
+import { noticeEvent, promptEvent } from './prompts.js';
 import { stopEvent } from './run-events.js';
-import { usageEvent } from './transcript.js';
+import { nameEvent, usageEvent } from './transcript.js';
 
 /**
  * Hooks that plugins and readers of transcripts report with `SessionCalls`. Many agents use the
@@ -15,11 +15,13 @@ import { usageEvent } from './transcript.js';
 export type CommonHook =
   | 'SessionStart'
   | 'SessionEnd'
+  | 'SessionName'
   | 'PostCompact'
   | 'UserPromptSubmit'
   | 'Stop'
   | 'StopFailure'
   | 'Interrupt'
+  | 'BackgroundNotice'
   | 'Usage'
   | 'PreToolUse'
   | 'PostToolUse'
@@ -50,6 +52,7 @@ export function commonSpec(agent: string): CommonSpec {
         },
       }),
       SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
+      SessionName: (call) => nameEvent(agent, call.required('name')),
       PostCompact: (call) => ({
         type: 'session.compacted',
         data: { trigger: call.token('trigger') },
@@ -65,6 +68,7 @@ export function commonSpec(agent: string): CommonSpec {
         endsCalls: true,
       }),
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
+      BackgroundNotice: (call) => noticeEvent(call.text('summary')),
       Usage: (call) => usage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
       PostToolUse: (call) => ({

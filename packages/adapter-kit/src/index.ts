@@ -71,6 +71,7 @@ export type {
 export type { HookCall } from './hook-call.js';
 export type { HookRecord } from './hook-record.js';
 export type {
+  DatabaseQueries,
   ResponseTokens,
   StepParts,
   SubagentFiles,

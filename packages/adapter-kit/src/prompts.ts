@@ -17,16 +17,18 @@ const REQUEST_HEADING = '\n## My request for Codex:';
  */
 export function promptEvent(text: string | undefined): HookEvent {
   if (text?.trimStart().startsWith('<task-notification>') === true) {
-    return { type: 'run.started', data: { trigger: 'agent', prompt: describeNotice(text) } };
+    return noticeEvent(/<summary>([^<]*)<\/summary>/.exec(text)?.[1]);
   }
   const prompt = text === undefined ? undefined : removeEditorContext(text);
   return { type: 'run.started', data: { trigger: 'user', prompt } };
 }
 
-function describeNotice(notice: string): string {
-  const summary = /<summary>([^<]*)<\/summary>/.exec(notice)?.[1]?.trim() ?? '';
+/** Returns the start of a turn that the notice of a background task has caused. */
+export function noticeEvent(text = ''): HookEvent {
   const heading = 'Notice from a background task';
-  return summary === '' ? heading : `${heading}: ${summary}`;
+  const summary = text.trim();
+  const prompt = summary === '' ? heading : `${heading}: ${summary}`;
+  return { type: 'run.started', data: { trigger: 'agent', prompt } };
 }
 
 /** If nothing follows the context, or its end is missing, the text stays as it is. */

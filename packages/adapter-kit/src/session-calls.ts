@@ -26,6 +26,7 @@ export class SessionCalls {
   #time = 0;
   #subagent: string | undefined;
   #turn: string | undefined;
+  #name: string | undefined;
   /** How the turn ends if nothing follows. Undefined between turns. */
   #ending:
     { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
@@ -73,11 +74,12 @@ export class SessionCalls {
 
   /** Ends the open turn and starts the next. */
   startTurn(id: string, prompt: string | undefined): void {
-    if (this.#subagent !== undefined) return;
-    this.endTurn();
-    this.#turn = id;
-    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
-    this.report('UserPromptSubmit', { prompt });
+    this.#startTurn(id, 'UserPromptSubmit', { prompt });
+  }
+
+  /** Ends the open turn, and starts one that the notice of a background task has caused. */
+  startNoticeTurn(id: string, summary: string | undefined): void {
+    this.#startTurn(id, 'BackgroundNotice', { summary });
   }
 
   /**
@@ -158,6 +160,21 @@ export class SessionCalls {
    */
   usage(id: string | undefined, tokens: ResponseTokens): void {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
+  }
+
+  /** Reports the name of the session if it is new. The name of a subagent does not count. */
+  named(name: string): void {
+    if (this.#subagent !== undefined || name === '' || name === this.#name) return;
+    this.#name = name;
+    this.report('SessionName', { name }, name);
+  }
+
+  #startTurn(id: string, hook: CommonHook, members: Members): void {
+    if (this.#subagent !== undefined) return;
+    this.endTurn();
+    this.#turn = id;
+    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
+    this.report(hook, members);
   }
 
   #setEnding(hook: CommonHook, members: Members): void {

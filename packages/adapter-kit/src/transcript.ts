@@ -5,6 +5,16 @@ import { defined } from '@aepkit/utils';
 import type { HookEvent } from './hook-event.js';
 import type { TranscriptTurn } from './observation.js';
 
+/** SQL that reads the sessions in one schema of a database. */
+export interface DatabaseQueries {
+  /** Returns `id`, `modifiedAt` (milliseconds since 1970) and `bytes` of each session. */
+  readonly sessions: string;
+  /**
+   * Takes the id of a session. Returns a row for each line of its transcript, in the column `line`.
+   */
+  readonly lines: string;
+}
+
 /**
  * How to find and read the transcripts of an agent: the files in which it keeps its sessions. The
  * package of the agent exports one as `transcript` from its entry `./transcript`. It has no I/O:
@@ -19,11 +29,11 @@ export interface TranscriptFormat {
   /** Matches the path of a transcript below such a folder, written with `/`. */
   readonly files: RegExp;
   /**
-   * Queries for files that are SQLite databases with many sessions. `sessions` returns `id`,
-   * `modifiedAt` (milliseconds since 1970) and `bytes` of each. `lines` takes the id of a session,
-   * and returns one row for each line of its transcript, in the column `line`.
+   * For files that are SQLite databases with many sessions: the queries for each schema that the
+   * agent has had. If a session is in several, the copy that changed last counts, or else the
+   * first.
    */
-  readonly database?: { readonly sessions: string; readonly lines: string };
+  readonly database?: readonly DatabaseQueries[];
   /**
    * For sessions that are a folder of JSON files: returns the lines, as values, from the contents
    * of these files.

@@ -28,6 +28,8 @@ export interface Transcript {
    * session.
    */
   readonly session?: string;
+  /** Index of the schema that has this session, in `database` of the format. Default 0. */
+  readonly schema?: number;
   readonly bytes: number;
   /** When the agent last wrote it, in milliseconds since 1970. */
   readonly modifiedAt: number;
@@ -64,11 +66,13 @@ export async function* transcriptLines({
   agent,
   path,
   session,
+  schema = 0,
   bytes,
 }: Transcript): AsyncGenerator<TranscriptLines> {
   const { database, documentsToLines } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
-  if (database !== undefined) {
-    for await (const { line } of queryRows(path, database.lines, session ?? '')) {
+  const queries = database?.[schema];
+  if (queries !== undefined) {
+    for await (const { line } of queryRows(path, queries.lines, session ?? '')) {
       yield { lines: [String(line)], end: bytes };
     }
   } else if (documentsToLines !== undefined) {
@@ -185,18 +189,23 @@ async function sessionsIn(
   format: TranscriptFormat | undefined,
 ): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
-  const rows = await Array.fromAsync(queryRows(file.path, format.database.sessions)).catch(
-    () => undefined,
+  const results = await Promise.allSettled(
+    format.database.map(({ sessions }) => Array.fromAsync(queryRows(file.path, sessions))),
   );
-  // If the query fails, return the file itself. The import then fails to read it, and counts it as
-  // unreadable.
-  if (rows === undefined) return [file];
-  return rows.map(({ id, bytes, modifiedAt }) => ({
-    ...file,
-    session: String(id),
-    bytes: Number(bytes),
-    modifiedAt: Number(modifiedAt),
-  }));
+  // A query fails if the database lacks its schema. If all fail, return the file itself. The import
+  // then fails to read it, and counts it as unreadable.
+  if (results.every(({ status }) => status === 'rejected')) return [file];
+
+  const latest = new Map<string, Transcript>();
+  for (const [schema, result] of results.entries()) {
+    for (const row of result.status === 'fulfilled' ? result.value : []) {
+      const session = String(row.id);
+      const modifiedAt = Number(row.modifiedAt);
+      if (modifiedAt <= (latest.get(session)?.modifiedAt ?? -1)) continue;
+      latest.set(session, { ...file, session, schema, bytes: Number(row.bytes), modifiedAt });
+    }
+  }
+  return [...latest.values()];
 }
 
 function nameIn(root: string, path: string): string {

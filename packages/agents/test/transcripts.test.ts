@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { zstdCompressSync } from 'node:zlib';
 
 import { transcript as cline } from '@aepkit/adapter-cline/transcript';
@@ -98,6 +99,25 @@ it.each(['cline', 'opencode'])(
     ).rejects.toMatchObject({ errno: -5, path });
   },
 );
+
+it('a session that is in two schemas of a database is found once, where it changed last', async () => {
+  await using dir = await tempDir();
+  vi.stubEnv('XDG_DATA_HOME', dir.path);
+  mkdirSync(dir.file('opencode'));
+  using database = new DatabaseSync(dir.file('opencode/opencode.db'));
+  database.exec(`
+    CREATE TABLE session (id, parent_id);
+    CREATE TABLE message (session_id, time_updated, data);
+    INSERT INTO session VALUES ('copied', NULL), ('continued', NULL);
+    INSERT INTO message VALUES ('copied', 1, '{}'), ('continued', 2, '{}');
+    CREATE TABLE session_v2 AS SELECT * FROM session;
+    CREATE TABLE session_message AS SELECT * FROM message;
+    INSERT INTO session_message VALUES ('continued', 3, '{}');`);
+  expect(await findTranscripts('opencode')).toMatchObject([
+    { session: 'copied', schema: 0 },
+    { session: 'continued', schema: 1 },
+  ]);
+});
 
 it('a bug in an adapter does not count as an unreadable file', async () => {
   await using dir = await tempDir();

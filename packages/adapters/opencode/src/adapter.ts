@@ -22,10 +22,14 @@ export const AGENT = 'opencode';
 
 /** Limits of what aepkit sees of OpenCode. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
-  recordedVersion: '1.18.33',
+  recordedVersion: '1.18.33 and 2.2.5',
   partly: {
     tokens:
       'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
+    answers:
+      'In OpenCode 2, you can answer permission prompts in aepkit, but questions only in the terminal.',
+    turns:
+      'OpenCode 2 works in a background service. If you close its terminal, the turn continues, and the session ends only with that service.',
   },
   missing: {},
 };
@@ -40,7 +44,7 @@ export const hookSettings: HookSettings = {
   projectFile: '.opencode/plugin/aepkit.js',
   // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains,
   // that file exports this plugin instead.
-  emptyPlugin: '(async () => ({}))',
+  emptyPlugin: "{ id: 'aepkit', server: async () => ({}), setup() {} }",
 };
 
 const common = commonSpec(AGENT);
@@ -72,7 +76,12 @@ export const adapter: AdapterDefinition = defineAdapter({
       reply: (call, { behavior, message }) =>
         reply(call, behavior === 'allow' ? { reply: 'once' } : { reply: 'reject', message }),
     },
-    Question: { terminal: 'meanwhile', reply: replyToQuestion },
+    Question: {
+      terminal: 'meanwhile',
+      // The plugin names a question only if it can pass an answer on.
+      accepts: (call) => call.token('request_id') !== undefined,
+      reply: replyToQuestion,
+    },
   },
 });
 

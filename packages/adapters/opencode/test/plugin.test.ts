@@ -12,7 +12,7 @@ async function play(lines: readonly RecordedLine[]) {
   const host = testHost(SessionCalls);
   const posts: unknown[] = [];
   const start = () =>
-    createPlugin(host)({
+    createPlugin(host).server({
       directory: '/home/dev/project',
       client: { _client: { post: (request) => posts.push(request) } },
     });
@@ -72,6 +72,35 @@ it('a prompt that is typed during a turn starts the next one when the model read
     event('message.updated', { info: { role: 'assistant', parentID: 'b' } }),
   ]);
   expect(names.slice(2)).toEqual(['Stop', 'UserPromptSubmit']);
+});
+
+it('the plugin reports each title of a session once, and no placeholder', async () => {
+  const titles = ['New session - 2026-12-25T00:48:59.182Z', 'Billing', 'Billing', 'billing-fix'];
+  const updates = titles.map((title) => event('session.updated', { info: { title } }));
+  const { host } = await play([prompt('a'), ...updates]);
+  expect(host.sent.slice(2).map(({ payload }) => payload.name)).toEqual(['Billing', 'billing-fix']);
+});
+
+it.each([
+  [false, ['UserPromptSubmit', 'PostCompact', 'Stop']],
+  [true, ['PostCompact']],
+])('a compaction with auto: %s is reported as %j', async (auto, expected) => {
+  const summary = {
+    id: 'm',
+    role: 'assistant',
+    parentID: 'c',
+    summary: true,
+    time: { completed: 1 },
+  };
+  const { names } = await play([
+    prompt('a'),
+    event('session.idle'),
+    event('message.part.updated', { part: { type: 'compaction', messageID: 'c', auto } }),
+    event('message.updated', { info: summary }),
+    event('session.compacted'),
+    event('session.idle'),
+  ]);
+  expect(names.slice(3)).toEqual(expected);
 });
 
 it('the plugin reports an unknown event once, without its content', async () => {

@@ -1,8 +1,8 @@
 -- Rows of a real database, with the columns that aepkit reads.
-CREATE TABLE session (id, parent_id, directory, version, time_created);
+CREATE TABLE session (id, parent_id, directory, title, version, time_created);
 INSERT INTO session VALUES
-('ses_d5553d6d1ffeE0KhuEJ5IsFdEh', NULL, '/home/dev/project', '1.18.33', 1798159739182),
-('ses_d5552b7f4ffexYSlPPV41HwnLP', 'ses_d5553d6d1ffeE0KhuEJ5IsFdEh', '/home/dev/project', '1.18.33', 1798159812619);
+('ses_d5553d6d1ffeE0KhuEJ5IsFdEh', NULL, '/home/dev/project', 'New session - 2026-12-25T00:48:59.182Z', '1.18.33', 1798159739182),
+('ses_d5552b7f4ffexYSlPPV41HwnLP', 'ses_d5553d6d1ffeE0KhuEJ5IsFdEh', '/home/dev/project', 'Greet (@general subagent)', '1.18.33', 1798159812619);
 CREATE TABLE message (id, session_id, time_created, time_updated, data);
 INSERT INTO message VALUES
 ('msg_2aaac2b30001h7uNioizfBISc9', 'ses_d5553d6d1ffeE0KhuEJ5IsFdEh', 1798159739696, 1798159759872, '{"role":"user","time":{"created":1798159739696},"agent":"build","model":{"providerID":"mock","modelID":"mock-model"},"summary":{"diffs":[]}}'),

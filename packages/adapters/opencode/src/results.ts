@@ -1,0 +1,50 @@
+// Parts of messages that have the same form in both versions of OpenCode.
+import { own, ownCount, type ResponseTokens, type SessionCalls } from '@aepkit/adapter-kit';
+
+const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
+const ABORTED =
+  /User aborted the command\n<\/\w+_metadata>$|^Tool execution (?:aborted|interrupted)$/;
+/** OpenCode calls a session so until the model or a person has named it. */
+const DEFAULT_TITLE = /^(?:New|Child) session - \d{4}-/;
+
+/** The prompt of the turn in which OpenCode compacts a session because a person has asked. */
+export const COMPACT_PROMPT = '/compact';
+
+/** How a tool call has ended. */
+export interface ToolResult {
+  readonly isError: boolean;
+  /** Its output, or the message of its error. */
+  readonly text: string;
+  readonly metadata: unknown;
+}
+
+/** Reports the end of a tool call. */
+export function endCall(calls: SessionCalls, id: string | undefined, result: ToolResult): void {
+  const { isError, text, metadata } = result;
+  // A failed command is no error for OpenCode. `exit` is null if the command was stopped, and
+  // missing for other tools.
+  const exit = own(metadata, 'exit');
+  if (!isError && (exit === undefined || exit === 0)) {
+    calls.endCall(id, 'completed', text);
+  } else if (typeof exit === 'number') {
+    calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
+  } else if (ABORTED.test(text)) {
+    calls.endCall(id, 'unfinished');
+  } else {
+    calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
+  }
+}
+
+/** OpenCode counts input without the cache, and output without reasoning. Ours include them. */
+export function readTokens(tokens: unknown, model: string | undefined): ResponseTokens {
+  const cacheRead = ownCount(own(tokens, 'cache'), 'read');
+  const cacheWrite = ownCount(own(tokens, 'cache'), 'write');
+  const input = ownCount(tokens, 'input') + cacheRead + cacheWrite;
+  const output = ownCount(tokens, 'output') + ownCount(tokens, 'reasoning');
+  return { model, input, output, cacheRead, cacheWrite };
+}
+
+/** Reports the title of a session as its name, unless it is a placeholder. */
+export function reportTitle(calls: SessionCalls, title: string | undefined): void {
+  if (title !== undefined && !DEFAULT_TITLE.test(title)) calls.named(title);
+}

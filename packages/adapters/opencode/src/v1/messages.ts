@@ -1,0 +1,58 @@
+// Reads the messages of OpenCode 1, both for the plugin and for transcripts.
+import { messageText, objects, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { endCall, readTokens } from '../results.js';
+
+/** Returns the text of a message, without what OpenCode has added. */
+export function textIn(parts: unknown): string | undefined {
+  return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
+}
+
+/** Returns whether a part of a message says that a person has asked for a compaction. */
+export function isCompactCommand(part: unknown): boolean {
+  return ownString(part, 'type') === 'compaction' && own(part, 'auto') === false;
+}
+
+/**
+ * Reports the end of a tool call, unless the call is still open. `part` is the part of a message
+ * that describes the call.
+ */
+export function endTool(calls: SessionCalls, part: unknown): void {
+  const state = own(part, 'state');
+  const status = ownString(state, 'status');
+  if (status !== 'completed' && status !== 'error') return;
+  endCall(calls, ownString(part, 'callID'), {
+    isError: status === 'error',
+    text: ownString(state, 'error') ?? ownString(state, 'output') ?? '',
+    metadata: own(state, 'metadata'),
+  });
+}
+
+/** What is known about a turn when a response of the model is complete. */
+export interface TurnState {
+  /** Latest text of the model. */
+  text?: string | undefined;
+  /** Id of the latest message in which a person has asked for a compaction. */
+  compactCommand?: string | undefined;
+}
+
+/** Reports the tokens of a complete response, and notes what it means for the turn. */
+export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState): void {
+  calls.usage(ownString(info, 'id'), readTokens(own(info, 'tokens'), ownString(info, 'modelID')));
+
+  const error = own(info, 'error');
+  if (error !== undefined) noteError(calls, error);
+  else if (ownString(info, 'finish') === 'tool-calls') calls.unfinished();
+  // `summary` marks the message that OpenCode writes when it compacts a session. That message is
+  // not an answer to the user.
+  else if (own(info, 'summary') !== true) calls.answered(turn.text);
+  else if (ownString(info, 'parentID') === turn.compactCommand) calls.answered();
+}
+
+/** Notes an error of OpenCode. An interruption is one of them. */
+export function noteError(calls: SessionCalls, error: JsonValue | undefined): void {
+  const name = ownString(error, 'name');
+  if (name === 'MessageAbortedError') calls.unfinished();
+  else calls.failed(ownString(own(error, 'data'), 'message'), name);
+}

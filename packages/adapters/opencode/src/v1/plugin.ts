@@ -1,0 +1,207 @@
+// The plugin for OpenCode 1.
+import { own, ownCount, ownString, type PluginHost } from '@aepkit/adapter-kit';
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+import { COMPACT_PROMPT, reportTitle } from '../results.js';
+import { MAX_ITEMS, type Session, Sessions } from '../sessions.js';
+import {
+  endResponse,
+  endTool,
+  isCompactCommand,
+  noteError,
+  textIn,
+  type TurnState,
+} from './messages.js';
+
+/** Types of events that are not reported as unknown, because they repeat what others say. */
+const IGNORED = /^(?:message\.|todo\.|session\.(?:created|status|diff)$)/;
+
+/** Object that OpenCode 1 passes to a plugin. */
+export interface PluginInput {
+  readonly directory: string;
+  /**
+   * We use the private `_client`, because the public methods cannot answer questions, or say why a
+   * call is denied.
+   */
+  readonly client: {
+    readonly _client: { post(request: { readonly url: string; readonly body: unknown }): unknown };
+  };
+}
+
+/** Handlers of a plugin, by the name of the hook. */
+export type PluginHooks = Readonly<
+  Record<string, (input?: unknown, output?: unknown) => Promise<void>>
+>;
+
+/**
+ * Returns the handlers for one folder. They leave out `chat.params` and `chat.headers`, which
+ * contain the API key of the provider.
+ */
+export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
+  const project = new Project(host, input);
+  const stopReplies = host.onReply((reply) => project.reply(reply));
+  return {
+    'chat.message': host.guard((_, output) =>
+      project.prompt(own(output, 'message'), own(output, 'parts')),
+    ),
+    'tool.execute.before': host.guard((call, output) =>
+      project.startTool(call, own(output, 'args')),
+    ),
+    event: host.guard((given) => project.event(own(given, 'event'))),
+    dispose: host.guard(() => {
+      stopReplies();
+      project.end();
+      return host.flush();
+    }),
+  };
+}
+
+type Handler = (session: Session<TurnState>, data: unknown) => void;
+
+/** Turns the events of one folder into hook calls. */
+class Project {
+  readonly #client: PluginInput['client'];
+  readonly #sessions: Sessions<TurnState>;
+  /** Prompts that were typed while the agent worked, by id of their message. */
+  readonly #queued = new BoundedMap<string>(MAX_ITEMS);
+  /** Ids of the responses of the model that have been reported. */
+  readonly #reported = new BoundedMap<true>(MAX_ITEMS);
+  /** Handlers of events, by type. */
+  readonly #handlers: Readonly<Record<string, Handler>> = {
+    'message.part.updated': (session, data) => this.#readPart(session, own(data, 'part')),
+    'message.updated': (session, data) => this.#readMessage(session, own(data, 'info')),
+    'permission.asked': (session, data) => this.#askPermission(session, data),
+    'permission.replied': (_, data) => this.#settle(data, ownString(data, 'reply') !== 'reject'),
+    'question.asked': (session, data) =>
+      this.#ask(session, data, 'question', { questions: own(data, 'questions') }),
+    'question.replied': (_, data) => this.#settle(data, true),
+    'question.rejected': (_, data) => this.#settle(data, false),
+    'session.updated': ({ calls }, data) =>
+      reportTitle(calls, ownString(own(data, 'info'), 'title')),
+    'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
+    'session.compacted': ({ calls }) => calls.report('PostCompact'),
+    'session.deleted': (session) => this.#sessions.end(session),
+    'session.idle': ({ calls, subagent }) => {
+      if (subagent === undefined) calls.endTurn();
+      else calls.report('SubagentStop');
+    },
+  };
+
+  constructor(host: PluginHost, { directory, client }: PluginInput) {
+    this.#client = client;
+    this.#sessions = new Sessions(host, directory, () => ({}));
+  }
+
+  prompt(message: unknown, parts: unknown): void {
+    const id = ownString(message, 'id');
+    const name = ownString(message, 'sessionID');
+    if (id === undefined || name === undefined) return;
+    const model = ownString(own(message, 'model'), 'modelID');
+    const { calls, subagent } = this.#sessions.findOrStart(name, model);
+    if (subagent !== undefined) {
+      calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
+    } else if (calls.isWorking) {
+      this.#queued.set(id, textIn(parts) ?? '');
+    } else {
+      calls.startTurn(id, textIn(parts));
+    }
+  }
+
+  startTool(call: unknown, input: JsonValue | undefined): void {
+    const session = ownString(call, 'sessionID');
+    const tool = ownString(call, 'tool');
+    this.#sessions.find(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
+    // With `task_id`, the agent continues a subagent. Another process may have started that
+    // subagent, so it can be unknown here.
+    if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), session);
+  }
+
+  event(event: unknown): void {
+    const type = ownString(event, 'type') ?? '';
+    const data = own(event, 'properties');
+    const item = own(data, 'part') ?? own(data, 'info');
+    if (type === 'session.created') {
+      this.#sessions.addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
+    }
+    // Older versions do not call `dispose`.
+    if (type === 'server.instance.disposed') this.end();
+
+    const session = this.#sessions.find(
+      ownString(data, 'sessionID') ?? ownString(item, 'sessionID'),
+    );
+    if (session === undefined) return;
+    if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
+    else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
+  }
+
+  /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
+  reply(reply: JsonValue): unknown {
+    const request = this.#sessions.findRequest(ownString(reply, 'request'));
+    if (request === undefined) return undefined;
+    const url = `/${request.kind}/${encodeURIComponent(request.id)}/reply`;
+    return this.#client._client.post({ url, body: own(reply, 'body') });
+  }
+
+  end(): void {
+    this.#sessions.endAll();
+  }
+
+  #readPart({ calls, state }: Session<TurnState>, part: unknown): void {
+    if (ownString(part, 'type') === 'tool') {
+      endTool(calls, part);
+    } else if (isCompactCommand(part) && !calls.isWorking) {
+      state.compactCommand = ownString(part, 'messageID') ?? '';
+      calls.startTurn(state.compactCommand, COMPACT_PROMPT);
+    } else if (own(part, 'time') !== undefined) {
+      // Only the parts of an answer have a time. Those of a prompt are not text of the model.
+      state.text = textIn([part]) ?? state.text;
+    }
+  }
+
+  #readMessage({ calls, state }: Session<TurnState>, info: unknown): void {
+    if (ownString(info, 'role') !== 'assistant') return;
+    const turn = ownString(info, 'parentID') ?? '';
+    // The model now answers a queued prompt, so the turn of that prompt starts.
+    if (this.#queued.has(turn)) {
+      calls.steer(turn, this.#queued.get(turn));
+      this.#queued.delete(turn);
+    }
+
+    const id = ownString(info, 'id') ?? '';
+    const isComplete = ownCount(own(info, 'time'), 'completed') > 0;
+    if (!isComplete || this.#reported.has(id)) return;
+    this.#reported.set(id, true);
+    endResponse(calls, info, state);
+    state.text = undefined;
+  }
+
+  #askPermission(session: Session<TurnState>, data: unknown): void {
+    const command = ownString(own(data, 'metadata'), 'command');
+    const patterns = [own(data, 'patterns')]
+      .flat()
+      .filter((pattern) => typeof pattern === 'string');
+    const permission = ownString(data, 'permission');
+    // The name of the permission serves as the reason. `bash` would only repeat the name of the
+    // tool.
+    const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
+    this.#ask(session, data, 'permission', { what: command ?? patterns.join('\n'), why });
+  }
+
+  #ask(
+    session: Session<TurnState>,
+    data: unknown,
+    kind: 'permission' | 'question',
+    members: Readonly<Record<string, JsonValue | undefined>>,
+  ): void {
+    const id = ownString(data, 'id');
+    if (id === undefined) return;
+    const call = ownString(own(data, 'tool'), 'callID');
+    const name = ownString(data, 'permission') ?? kind;
+    this.#sessions.ask(session, { id, kind, call, name }, { request_id: id, ...members });
+  }
+
+  #settle(data: unknown, allowed: boolean): void {
+    this.#sessions.settle(ownString(data, 'requestID'), { allowed });
+  }
+}

@@ -1,0 +1,80 @@
+// Reads the past sessions of OpenCode 1.
+import {
+  type DatabaseQueries,
+  type LineReader,
+  objects,
+  own,
+  ownCount,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/adapter-kit';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { COMPACT_PROMPT } from '../results.js';
+import { endResponse, endTool, isCompactCommand, textIn, type TurnState } from './messages.js';
+
+/**
+ * A row for each session without a parent. The others are subagents: `LINES` reads them with their
+ * parent.
+ */
+const SESSIONS = `
+  SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
+  FROM session JOIN message ON message.session_id = session.id
+  WHERE session.parent_id IS NULL
+  GROUP BY session.id`;
+
+/**
+ * A line for each message of a session and its subagents. A forked session starts with copied
+ * messages. They are older than the session, and are left out.
+ */
+const LINES = `
+  WITH RECURSIVE
+    root AS (SELECT id, directory, title, version, time_created FROM session WHERE id = ?),
+    family(id) AS (SELECT id FROM root UNION SELECT session.id FROM session JOIN family ON session.parent_id = family.id)
+  SELECT json_object(
+    'session', root.id, 'cwd', root.directory, 'title', root.title, 'version', root.version,
+    'model', message.data ->> '$.model.modelID', 'time', message.time_created, 'subagent', nullif(message.session_id, root.id),
+    'info', json_set(message.data, '$.id', message.id),
+    'parts', (SELECT json_group_array(json(data) ORDER BY id) FROM part WHERE message_id = message.id)
+  ) AS line
+  FROM root, message
+  WHERE message.session_id IN family AND message.time_created >= root.time_created
+  ORDER BY message.time_created, message.id`;
+
+/** Queries for the tables of OpenCode 1. */
+export const QUERIES_V1: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
+
+/** Creates the reader of the lines of one session. */
+export function createLineReaderV1(): LineReader {
+  const turn: TurnState = {};
+  return (calls, line) => readMessage(calls, line, turn);
+}
+
+/** Reports what a line means. Returns false if its form is unknown. */
+function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boolean {
+  const info = own(line, 'info');
+  const id = ownString(info, 'id');
+  if (id === undefined) return false;
+  const parts = objects(own(line, 'parts'));
+  const text = textIn(parts);
+  // Sets the time of the next report to `item.time[name]`.
+  const at = (item: unknown, name: string): SessionCalls =>
+    calls.at(ownCount(own(item, 'time'), name), ownString(line, 'subagent'));
+  if (ownString(info, 'role') === 'user') {
+    if (parts.some(isCompactCommand)) turn.compactCommand = id;
+    const prompt = turn.compactCommand === id ? COMPACT_PROMPT : text;
+    if (prompt !== undefined) at(info, 'created').startTurn(id, prompt);
+    return true;
+  }
+  for (const part of parts.filter(({ type }) => type === 'tool')) {
+    at(part.state, 'start').startCall(
+      ownString(part, 'callID'),
+      ownString(part, 'tool'),
+      own(part.state, 'input'),
+    );
+    endTool(at(part.state, 'end'), part);
+  }
+  turn.text = text;
+  if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(at(info, 'completed'), info, turn);
+  return true;
+}

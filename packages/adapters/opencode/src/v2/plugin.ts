@@ -1,0 +1,273 @@
+// The plugin for OpenCode 2. It runs in the server, which by default all terminals share.
+import { objects, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/adapter-kit';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+import { reportTitle } from '../results.js';
+import { MAX_ITEMS, type Session, Sessions } from '../sessions.js';
+import { Turns } from './turns.js';
+
+/** Types of events that are not reported as unknown, because they are details of known ones. */
+const IGNORED =
+  /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|status|synthetic|viewed)$)/;
+/** Events that show work in a session. */
+const STARTS = new Set(['session.inbox.enqueued', 'session.step.started']);
+
+/** Object that OpenCode 2 passes to a plugin. */
+export interface PluginContext {
+  readonly app?: { readonly version: string };
+  readonly location: { readonly directory: string };
+  readonly event: { subscribe(options: { readonly signal: AbortSignal }): AsyncIterable<unknown> };
+  readonly permission: {
+    reply(input: {
+      readonly sessionID: string;
+      readonly requestID: string;
+      readonly decision: string | undefined;
+      readonly message?: string;
+    }): unknown;
+  };
+}
+
+/** Follows the events of one folder. Returns the function that stops it. */
+export function startV2(
+  host: PluginHost,
+  context: PluginContext,
+): (() => Promise<void>) | undefined {
+  // OpenCode 1 calls this too, besides its own entry.
+  if (context.app === undefined || context.app.version.startsWith('1.')) return undefined;
+
+  const project = new Project(host, context);
+  const stopReplies = host.onReply((reply) => project.reply(reply));
+  const stop = new AbortController();
+  const read = host.guard((event: unknown) => project.event(event));
+  const follow = host.guard(async () => {
+    for await (const event of context.event.subscribe({ signal: stop.signal })) await read(event);
+  });
+  void follow();
+  return host.guard(() => {
+    stop.abort();
+    stopReplies();
+    project.end();
+    return host.flush();
+  });
+}
+
+/** What the events of a session have said so far. */
+interface State {
+  readonly turns: Turns;
+  model?: string | undefined;
+  /** Text of the model in the open step. */
+  text?: string | undefined;
+  /** Id of the latest compaction. */
+  compaction?: string | undefined;
+  /** Id of the latest tool call. */
+  call?: string | undefined;
+}
+
+type Handler = (session: Session<State>, data: unknown) => void;
+
+/** Turns the events of one folder into hook calls. */
+class Project {
+  readonly #context: PluginContext;
+  readonly #sessions: Sessions<State>;
+  /** Data of `session.created`, by id of the session. */
+  readonly #created = new BoundedMap<unknown>(MAX_ITEMS);
+  /** Prompts that the model has not read yet, by id. */
+  readonly #prompts = new BoundedMap<string>(MAX_ITEMS);
+  /** Open tool calls, by id. Name and input come in separate events. */
+  readonly #tools = new BoundedMap<{ name: string | undefined; command?: string | undefined }>(
+    MAX_ITEMS,
+  );
+  /** Handlers of events, by type. */
+  readonly #handlers: Readonly<Record<string, Handler>> = {
+    'session.inbox.enqueued': (session, data) => this.#enqueue(session, data),
+    'session.inbox.delivered': (session, data) => this.#deliver(session, data),
+    'session.step.started': startStep,
+    'session.text.ended': ({ state }, data) => {
+      state.text = ownString(data, 'text');
+    },
+    'session.step.ended': endStep,
+    'session.step.failed': endStep,
+    'session.tool.input.started': (_, data) => {
+      this.#tools.set(ownString(data, 'id') ?? '', { name: ownString(data, 'name') });
+    },
+    'session.tool.called': (session, data) => this.#startTool(session, data),
+    'session.tool.success': (session, data) => this.#endTool(session, data),
+    'session.tool.failed': (session, data) => this.#endTool(session, data),
+    'permission.asked': (session, data) => this.#askPermission(session, data),
+    'permission.replied': (_, data) => {
+      const allowed = ownString(data, 'reply') !== 'reject';
+      this.#sessions.settle(ownString(data, 'requestID'), { allowed });
+    },
+    'form.created': (session, data) => this.#askQuestions(session, own(data, 'form')),
+    'form.replied': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: true }),
+    'form.cancelled': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: false }),
+    'session.compaction.started': startCompaction,
+    'session.compaction.ended': endCompaction,
+    'session.compaction.failed': endCompaction,
+    'session.execution.succeeded': (session) => this.#idle(session, 'succeeded'),
+    'session.execution.failed': (session, data) =>
+      this.#idle(session, 'failed', own(data, 'error')),
+    'session.execution.interrupted': (session) => this.#idle(session, 'interrupted'),
+    'session.renamed': ({ calls }, data) => reportTitle(calls, ownString(data, 'title')),
+    'session.deleted': (session) => this.#sessions.end(session),
+  };
+
+  constructor(host: PluginHost, context: PluginContext) {
+    this.#context = context;
+    const createState = (calls: SessionCalls): State => ({ turns: new Turns(calls) });
+    this.#sessions = new Sessions(host, context.location.directory, createState);
+  }
+
+  event(event: unknown): void {
+    // The server has one stream for all folders. Events about a whole session name no folder.
+    const folder = ownString(own(event, 'location'), 'directory');
+    if (folder !== undefined && folder !== this.#context.location.directory) return;
+
+    const type = ownString(event, 'type') ?? '';
+    const data = own(event, 'data');
+    const id = ownString(own(data, 'form') ?? data, 'sessionID');
+    if (id === undefined) return;
+    if (type === 'session.created') {
+      this.#created.set(id, data);
+      this.#sessions.addSubagent(id, ownString(data, 'parentID'));
+    }
+
+    const session =
+      STARTS.has(type) && folder !== undefined
+        ? this.#sessions.findOrStart(id, modelIn(this.#created.get(id)))
+        : this.#sessions.find(id);
+    if (session === undefined) return;
+    if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
+    else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
+  }
+
+  /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
+  reply(reply: JsonValue): unknown {
+    const request = this.#sessions.findRequest(ownString(reply, 'request'));
+    if (request === undefined) return undefined;
+    const body = own(reply, 'body');
+    const message = ownString(body, 'message');
+    return this.#context.permission.reply({
+      sessionID: request.session,
+      requestID: request.id,
+      decision: ownString(body, 'reply'),
+      ...(message === undefined ? {} : { message }),
+    });
+  }
+
+  end(): void {
+    this.#sessions.endAll();
+  }
+
+  #enqueue({ state }: Session<State>, data: unknown): void {
+    const item = own(data, 'item');
+    const type = ownString(item, 'type');
+    const payload = own(item, 'payload');
+    if (type === 'synthetic') state.turns.notice(payload);
+    if (type === 'user') {
+      this.#prompts.set(ownString(data, 'inboxID') ?? '', ownString(payload, 'text') ?? '');
+    }
+  }
+
+  #deliver({ id: session, calls, subagent, state }: Session<State>, data: unknown): void {
+    const id = ownString(data, 'inboxID') ?? '';
+    const text = this.#prompts.get(id);
+    if (text === undefined) return;
+    this.#prompts.delete(id);
+    if (subagent === undefined) state.turns.prompt(id, text);
+    else {
+      calls.report('SubagentStart', { agent_type: ownString(this.#created.get(session), 'agent') });
+    }
+  }
+
+  #startTool({ id: session, calls, state }: Session<State>, data: unknown): void {
+    const id = ownString(data, 'id') ?? '';
+    const input = own(data, 'input');
+    const name = this.#tools.get(id)?.name;
+    this.#tools.set(id, { name, command: ownString(input, 'command') });
+    state.call = id;
+    calls.startCall(id, name, input);
+    // With `sessionID`, the agent continues a subagent, which an earlier process may have started.
+    if (name === 'subagent') this.#sessions.addSubagent(ownString(input, 'sessionID'), session);
+  }
+
+  #endTool({ state }: Session<State>, data: unknown): void {
+    const id = ownString(data, 'id') ?? '';
+    this.#tools.delete(id);
+    state.turns.endTool(id, data);
+  }
+
+  #askPermission(session: Session<State>, data: unknown): void {
+    const id = ownString(data, 'id');
+    if (id === undefined) return;
+    const call = ownString(own(data, 'source'), 'id');
+    const name = ownString(data, 'action') ?? 'permission';
+    const resources = [own(data, 'resources')].flat().filter((each) => typeof each === 'string');
+    // The resources of a shell command are its parts, without the operators between them.
+    const command = name === 'shell' ? this.#tools.get(call ?? '')?.command : undefined;
+    const what = command ?? resources.join('\n');
+    // The name of the action serves as the reason. `shell` would only repeat the name of the tool.
+    const why = name === 'shell' ? undefined : name.replaceAll('_', ' ');
+    this.#sessions.ask(
+      session,
+      { id, kind: 'permission', call, name },
+      { request_id: id, what, why },
+    );
+  }
+
+  /** A plugin cannot answer a form, so the hook call has no `request_id`. */
+  #askQuestions(session: Session<State>, form: unknown): void {
+    const id = ownString(form, 'id');
+    if (id === undefined) return;
+    // The form of an MCP server does not name its call.
+    const call = ownString(own(own(form, 'metadata'), 'tool'), 'id') ?? session.state.call;
+    const questions = objects(own(form, 'fields')).map(toQuestion);
+    this.#sessions.ask(session, { id, kind: 'question', call, name: 'question' }, { questions });
+  }
+
+  #idle(session: Session<State>, outcome: string, error?: unknown): void {
+    const { id, calls, subagent, state } = session;
+    if (subagent === undefined) {
+      state.turns.idle(outcome, error);
+      return;
+    }
+    calls.report('SubagentStop');
+    const parent = ownString(this.#created.get(id), 'parentID');
+    if (outcome === 'interrupted') this.#sessions.find(parent)?.state.turns.giveUpOn(id);
+  }
+}
+
+function startStep({ state }: Session<State>, data: unknown): void {
+  state.model = modelIn(data);
+  state.text = undefined;
+  state.turns.startStep(ownString(data, 'assistantMessageID') ?? '');
+}
+
+function endStep({ state: { turns, model, text } }: Session<State>, data: unknown): void {
+  turns.endStep({ id: ownString(data, 'assistantMessageID'), model, text, end: data });
+}
+
+function startCompaction({ state }: Session<State>, data: unknown): void {
+  state.compaction = ownString(data, 'inputID');
+  state.turns.startCompaction(state.compaction ?? '', ownString(data, 'reason'));
+}
+
+function endCompaction({ state }: Session<State>, data: unknown): void {
+  state.turns.endCompaction({ id: state.compaction, model: modelIn(data), end: data });
+}
+
+function modelIn(data: unknown): string | undefined {
+  return ownString(own(data, 'model'), 'id');
+}
+
+/** Returns the field of a form as a question of OpenCode 1. */
+function toQuestion(field: JsonObject): JsonObject {
+  const header = ownString(field, 'title') ?? ownString(field, 'key') ?? '';
+  return {
+    header,
+    question: ownString(field, 'description') ?? header,
+    options: objects(field.options),
+    multiple: field.type === 'multiselect',
+  };
+}

@@ -1,0 +1,101 @@
+// Reads the past sessions of OpenCode 2.
+import {
+  type DatabaseQueries,
+  type LineReader,
+  messageText,
+  objects,
+  own,
+  ownCount,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/adapter-kit';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { type Step, Turns } from './turns.js';
+
+/** A row for each session without a parent. `LINES` reads the others, which are subagents. */
+const SESSIONS = `
+  SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
+  FROM session_v2 AS session JOIN session_message AS message ON message.session_id = session.id
+  WHERE session.parent_id IS NULL
+  GROUP BY session.id`;
+
+/**
+ * A line for each message of a session and its subagents. A forked session starts with copied
+ * messages. They are older than the session, and are left out.
+ */
+const LINES = `
+  WITH RECURSIVE
+    root AS (SELECT id, directory, title, version, model, time_created FROM session_v2 WHERE id = ?),
+    family(id) AS (SELECT id FROM root UNION SELECT child.id FROM session_v2 AS child JOIN family ON child.parent_id = family.id)
+  SELECT json_object(
+    'session', root.id, 'cwd', root.directory, 'title', root.title, 'version', root.version,
+    'model', root.model ->> 'id', 'time', message.time_created, 'subagent', nullif(message.session_id, root.id),
+    'message', json_set(message.data, '$.id', message.id, '$.type', message.type)
+  ) AS line
+  FROM root, session_message AS message
+  WHERE message.session_id IN family AND message.time_created >= root.time_created
+  ORDER BY message.time_created, message.seq`;
+
+/** Queries for the tables of OpenCode 2. */
+export const QUERIES_V2: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
+
+/** Sets the time of the next report to `item.time[name]`. */
+type SetTime = (item: unknown, name: string) => SessionCalls;
+
+/** Creates the reader of the lines of one session. */
+export function createLineReaderV2(): LineReader {
+  // A subagent starts no turn, so all of them can share one object.
+  let known: { readonly own: Turns; readonly subagents: Turns } | undefined;
+  return (calls, line) => {
+    const message = own(line, 'message');
+    if (ownString(message, 'id') === undefined) return false;
+    known ??= { own: new Turns(calls), subagents: new Turns(calls) };
+    const subagent = ownString(line, 'subagent');
+    const at: SetTime = (item, name) => calls.at(ownCount(own(item, 'time'), name), subagent);
+    at(message, 'created');
+    readMessage(subagent === undefined ? known.own : known.subagents, message, at);
+    return true;
+  };
+}
+
+function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime): void {
+  const id = ownString(message, 'id') ?? '';
+  const step = { id, model: ownString(own(message, 'model'), 'id'), end: message };
+  switch (ownString(message, 'type')) {
+    case 'user':
+      return turns.prompt(id, ownString(message, 'text'));
+    case 'synthetic':
+      return turns.notice(message);
+    case 'assistant':
+      return readStep(turns, step, at);
+    case 'compaction':
+      turns.startCompaction(id, ownString(message, 'reason'));
+      if (ownString(message, 'status') !== 'running') turns.endCompaction(step);
+      return;
+    case 'idle':
+      return turns.idle(ownString(message, 'outcome'), own(message, 'error'));
+    default:
+    // The others say nothing about turns, such as a change of the model.
+  }
+}
+
+function readStep(turns: Turns, step: Step, at: SetTime): void {
+  const message = step.end;
+  const content = objects(own(message, 'content'));
+  turns.startStep(step.id ?? '');
+  for (const tool of content.filter(({ type }) => type === 'tool')) {
+    const id = ownString(tool, 'id');
+    at(tool, 'created').startCall(id, ownString(tool, 'name'), own(tool.state, 'input'));
+    at(tool, 'completed');
+    const status = ownString(tool.state, 'status');
+    if (status === 'completed' || status === 'error') turns.endTool(id, tool.state);
+  }
+  if (ownCount(own(message, 'time'), 'completed') === 0) return;
+
+  at(message, 'completed');
+  const text = messageText(content.filter(({ type }) => type === 'text').slice(-1));
+  turns.endStep({ ...step, text });
+  // If a person rejects a call, OpenCode stops without a message `idle`.
+  if (ownString(own(message, 'error'), 'type') === 'aborted') turns.idle('interrupted');
+}

@@ -1,0 +1,114 @@
+// Makes turns of the messages of OpenCode 2, both for the plugin and for transcripts.
+import { messageText, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
+import { BoundedMap } from '@aepkit/utils';
+
+import { COMPACT_PROMPT, endCall, readTokens } from '../results.js';
+import { MAX_ITEMS } from '../sessions.js';
+
+/** A response of the model, or a compaction. */
+export interface Step {
+  readonly id: string | undefined;
+  readonly model: string | undefined;
+  readonly text?: string | undefined;
+  /** The message or the event with its `tokens`, `finish` and `error`. */
+  readonly end: unknown;
+}
+
+/**
+ * The turns of one session. OpenCode calls itself idle while a subagent works in the background.
+ * Here the turn lasts until the agent has read the notices of its subagents.
+ */
+export class Turns {
+  readonly #calls: SessionCalls;
+  /** Ids of the subagents whose notice has not come yet. */
+  readonly #background = new BoundedMap<true>(MAX_ITEMS);
+  /** Description of the latest notice that no step has followed. */
+  #notice: string | undefined;
+  #isCompacting = false;
+  #isIdle = true;
+
+  /** For the session of a subagent, `calls` must be set to that subagent before each method. */
+  constructor(calls: SessionCalls) {
+    this.#calls = calls;
+  }
+
+  /** The model gets a prompt of a person. */
+  prompt(id: string, text: string | undefined): void {
+    this.#isIdle = false;
+    this.#calls.steer(id, text);
+  }
+
+  /** OpenCode has a notice for the model, such as the result of a subagent. */
+  notice(message: unknown): void {
+    this.#notice = ownString(message, 'description');
+    this.#background.delete(ownString(own(message, 'metadata'), 'childID') ?? '');
+  }
+
+  /** The model starts a response. If no turn is open, a notice has made it continue. */
+  startStep(id: string): void {
+    if (!this.#calls.isWorking) this.#calls.startNoticeTurn(id, this.#notice);
+    this.#calls.unfinished();
+    this.#notice = undefined;
+    this.#isIdle = false;
+  }
+
+  /** A tool call has ended. `state` has its `content`, `metadata` and `error`. */
+  endTool(id: string | undefined, state: unknown): void {
+    const error = own(state, 'error');
+    const metadata = own(state, 'metadata');
+    const text = ownString(error, 'message') ?? messageText(own(state, 'content')) ?? '';
+    if (ownString(error, 'type') === 'permission.rejected') this.#calls.endCall(id, 'denied');
+    else endCall(this.#calls, id, { isError: error !== undefined, text, metadata });
+
+    const subagent = ownString(metadata, 'sessionID');
+    const isInBackground = error === undefined && ownString(metadata, 'status') === 'running';
+    if (subagent !== undefined && isInBackground) this.#background.set(subagent, true);
+  }
+
+  /** A response of the model has ended. */
+  endStep({ id, model, text, end }: Step): void {
+    this.#calls.usage(id, readTokens(own(end, 'tokens'), model));
+    const error = own(end, 'error');
+    if (error !== undefined) this.#noteError(error);
+    else if (ownString(end, 'finish') === 'tool-calls') this.#calls.unfinished();
+    else this.#calls.answered(text);
+  }
+
+  /** A compaction starts. One that a person has asked for is a turn. */
+  startCompaction(id: string, reason: string | undefined): void {
+    this.#isCompacting = reason === 'manual' && !this.#calls.isWorking;
+    if (this.#isCompacting) this.#calls.startTurn(id, COMPACT_PROMPT);
+  }
+
+  /** A compaction has ended. */
+  endCompaction({ id, model, end }: Step): void {
+    this.#calls.usage(id, readTokens(own(end, 'tokens'), model));
+    const error = own(end, 'error');
+    if (error === undefined) this.#calls.report('PostCompact', {}, id);
+    if (!this.#isCompacting) return;
+    if (error === undefined) this.#calls.answered();
+    else this.#noteError(error);
+  }
+
+  /** OpenCode has stopped working. `outcome` is `succeeded`, `failed` or `interrupted`. */
+  idle(outcome: string | undefined, error?: unknown): void {
+    this.#isIdle = true;
+    if (outcome === 'failed') this.#noteError(error);
+    if (outcome === 'interrupted') this.#calls.unfinished();
+    if (outcome !== 'succeeded') this.#background.clear();
+    if (this.#background.size === 0) this.#calls.endTurn();
+  }
+
+  /** A subagent was interrupted, so the turn cannot count on its notice. */
+  giveUpOn(subagent: string): void {
+    if (!this.#background.has(subagent)) return;
+    this.#background.delete(subagent);
+    if (this.#isIdle) this.idle('succeeded');
+  }
+
+  #noteError(error: unknown): void {
+    const type = ownString(error, 'type');
+    if (type === 'aborted') this.#calls.unfinished();
+    else this.#calls.failed(ownString(error, 'message'), type);
+  }
+}
