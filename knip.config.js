@@ -55,7 +55,7 @@ export default {
     }),
     'tools/bench': workspace({ entry: ['*.mjs', 'lib/{ingest-server,sse-reader}.mjs'] }),
     'tools/e2e': {
-      entry: ['run.mjs', 'scenarios/*.mjs', 'lib/agents/opencode-recorder.mjs'],
+      entry: ['run.mjs', 'scenarios/*.mjs', 'lib/reaper.mjs', 'lib/agents/opencode-recorder.mjs'],
       project: ['**/*.mjs'],
     },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),

@@ -52,7 +52,10 @@ async function main() {
     for (const { name, scenario } of cases) console.log(`${name.padEnd(48)} ${scenario.expects}`);
     return;
   }
-  if (spawnSync('tmux', ['-V']).status !== 0) throw new Error('the agents run in tmux. Install it');
+  if (spawnSync('tmux', ['-V']).status !== 0) {
+    console.log('skipping all cases: the agents run in tmux. Install it');
+    return summarize(cases.map(() => 'skip'));
+  }
 
   const paths = await installAgents(cases, flags);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
@@ -77,14 +80,23 @@ async function installAgents(cases, { latest }) {
 async function playAll(cases, paths, flags) {
   const verdicts = [];
   const queue = cases.values();
+
+  async function playAndReport(next) {
+    const start = performance.now();
+    const path = paths.get(next.agent.package);
+    const result = await play(next, { path, isTraced: flags.trace });
+    if (!interruption.signal.aborted) report(next, result, performance.now() - start, flags);
+    return result.verdict;
+  }
+
   async function work() {
     for (const next of queue) {
-      const start = performance.now();
-      const path = paths.get(next.agent.package);
-      const result = await play(next, { path, isTraced: flags.trace });
+      let verdict = await playAndReport(next);
+      // That verdict is about the agent, which can lose a key on a busy machine. A fault of aepkit
+      // never gets a second attempt.
+      if (verdict === 'BROKEN') verdict = await playAndReport(next);
       if (interruption.signal.aborted) return;
-      verdicts.push(result.verdict);
-      report(next, result, performance.now() - start, flags);
+      verdicts.push(verdict);
     }
   }
   await Promise.all(Array.from({ length: Number(flags.jobs) }, work));

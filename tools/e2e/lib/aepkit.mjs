@@ -9,6 +9,7 @@ import { createClient } from '@aepkit/api/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 
 import { write } from './files.mjs';
+import { findFreePort } from './ports.mjs';
 import { AGENT_PATIENCE_MS, poll } from './wait.mjs';
 
 const AEP = fileURLToPath(new URL('bin/aep.js', import.meta.resolve('@aepkit/cli/package.json')));
@@ -19,6 +20,7 @@ export function createAepkit({ env, cwd, log }) {
   const data = join(env.HOME, '.local/share/aepkit');
   let collector;
   let client;
+  let port;
 
   /** Runs a command, and returns `{ code, stdout, stderr }`. Never rejects. */
   const run = (...words) =>
@@ -77,7 +79,7 @@ export function createAepkit({ env, cwd, log }) {
     /** Starts the collector, with further flags if there are any. */
     async start(...flags) {
       // After a restart, an open page has to find the collector again.
-      const port = aep.url === undefined ? '0' : new URL(aep.url).port;
+      port ??= String(await findFreePort());
       const words = [AEP, 'collector', '--port', port, '--capture', 'redacted', ...flags];
       const child = spawn(process.execPath, words, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
       collector = { child, exited: once(child, 'exit') };

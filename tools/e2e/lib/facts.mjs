@@ -22,6 +22,7 @@ export async function readFacts(aep, id) {
     sessions: sessions.length,
     state: session.state,
     name: session.name,
+    folder: session.folder,
     title: session.turn?.prompt ?? null,
     doing: session.doing?.text ?? null,
     questions: requests.filter((each) => each.sessionId === sessionId).length,

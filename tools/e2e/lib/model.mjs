@@ -18,7 +18,8 @@ import { text as readText } from 'node:stream/consumers';
 /** Use this as the prompt of a script that answers the agent's request for a summary. */
 export const COMPACTION = Symbol('compaction');
 
-const COMPACTION_REQUEST = /detailed summary of (the|this) conversation|CHECKPOINT COMPACTION/i;
+const COMPACTION_REQUEST =
+  /detailed summary of (the|this) conversation|CHECKPOINT COMPACTION|anchored summary|summarize the conversation above/i;
 const TITLE = 'Some work';
 const USAGE = { input: 1000, cached: 0, output: 100 };
 const LIMITS = { fiveHours: 42, week: 17 };
@@ -92,7 +93,9 @@ export async function startModel() {
 
 /** Agents ask for the title of a session in a request without tools. */
 function titleFor(request) {
-  return request.includes('You are a title generator') ? TITLE : JSON.stringify({ title: TITLE });
+  return /You are a title generator|Reply with a title for it/.test(request)
+    ? TITLE
+    : JSON.stringify({ title: TITLE });
 }
 
 /** Finds the latest prompt that has a script, and counts the model's answers since. */

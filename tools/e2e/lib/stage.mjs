@@ -4,25 +4,16 @@
 // - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
 // - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
 //   It goes on nevertheless, so that one run shows all faults and checks the whole oracle.
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { createAepkit } from './aepkit.mjs';
 import { readFacts } from './facts.mjs';
 import { write } from './files.mjs';
+import { createHome, removeHome } from './homes.mjs';
 import { describeDifference, matches } from './match.mjs';
 import { startModel } from './model.mjs';
 import { openWindow } from './page.mjs';
-import { endProcesses } from './processes.mjs';
 import { openTerminal } from './terminal.mjs';
 import { createTrace } from './trace.mjs';
 import { addHook } from './user-hooks.mjs';
@@ -39,8 +30,7 @@ while [ -e "$0" ] && [ ! -e "$0.finish" ]; do sleep 0.3; done`;
 
 /** Creates the stage. Nothing runs before `open`. `close` ends and removes everything. */
 export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) {
-  // The name is short, because the path of a socket has a limit of about 100 bytes.
-  const home = realpathSync(mkdtempSync(join(tmpdir(), 'e2e-')));
+  const home = createHome();
   const project = join(home, 'shop');
   const temporary = join(home, 'tmp');
   const env = {
@@ -74,6 +64,12 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     return false;
   }
 
+  async function installHooks() {
+    const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
+    const { code, stderr } = await aep.run('hooks', 'install', agent.aepName, ...flags);
+    if (code !== 0) throw new Error(`aep hooks install: ${stderr}`);
+  }
+
   const t = {
     agent,
     aep,
@@ -87,7 +83,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       mkdirSync(temporary, { mode: 0o700 });
       for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
       t.model = await startModel();
-      const ownEnv = agent.configure({ home, project, modelUrl: t.model.url });
+      const ownEnv = await agent.configure({ home, project, modelUrl: t.model.url });
       agentEnv = { ...env, ...ownEnv };
       writeFileSync(notifications, '');
       aep.configure({
@@ -95,9 +91,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
         ...scenario.settings,
       });
       await aep.start();
-      const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
-      const { code, stderr } = await aep.run('hooks', 'install', agent.aepName, ...flags);
-      if (code !== 0) throw new Error(`aep hooks install: ${stderr}`);
+      if (!scenario.withoutHooks) await installHooks();
       trace.start(agent);
       await scenario.prepare?.(t);
       await t.startAgent({ mode: scenario.mode });
@@ -106,9 +100,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     async close() {
       trace.stop();
       await t.page?.close();
-      await endProcesses(home);
+      await removeHome(home);
       t.model?.close();
-      rmSync(home, { recursive: true, force: true, maxRetries: 5 });
     },
 
     // The project folder.
@@ -123,10 +116,10 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     // What a person does and sees in the terminal.
 
-    async startAgent(options = {}) {
+    async startAgent({ cwd = project, ...options } = {}) {
       const command = agent.command(options);
       const socket = join(home, `tmux${terminals++}`);
-      t.terminal = await openTerminal({ command, cwd: project, env: agentEnv, socket, log });
+      t.terminal = await openTerminal({ command, cwd, env: agentEnv, socket, log });
       trace.follow(t.terminal.pid);
       if (terminals === 1) await agent.greet?.(t.terminal);
       await t.terminal.waitFor(agent.screen.ready);

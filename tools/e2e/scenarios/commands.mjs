@@ -6,12 +6,14 @@ import { FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
 export const scenarios = [
   {
     name: 'compact',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'opencode', 'opencode2'],
     expects: 'The session works during /compact, and waits afterwards.',
     async run(t) {
       await steps.firstTurn(t);
       const hold = gate();
-      t.model.script(COMPACTION, [{ text: '<summary>Twelve orders.</summary>', hold }]);
+      // Claude Code wants the tags, and OpenCode 2 the heading.
+      const text = '<summary>\n## Objective\n- Count the orders.\n</summary>';
+      t.model.script(COMPACTION, [{ text, hold }]);
       await t.say('/compact');
       await steps.reached(hold);
       await t.agree('during /compact', WORKING);
@@ -49,7 +51,7 @@ export const scenarios = [
   },
   {
     name: 'resume',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'opencode'],
     expects: 'A session ends with its agent, and goes on when it is resumed.',
     async run(t) {
       await steps.firstTurn(t);

@@ -7,12 +7,12 @@ import { until } from '../lib/wait.mjs';
 export const scenarios = [
   {
     name: 'prompt-during-call',
-    agents: ['claude'],
+    agents: ['claude', 'opencode', 'opencode2'],
     expects: 'A prompt that is typed during a turn is stored once.',
     async run(t) {
       await steps.startBuilding(t);
       await t.say('Also feed the zebra');
-      await t.terminal.waitFor(/queued|submitted after|send now/i);
+      await t.terminal.waitFor(t.agent.screen.queued);
       t.finish('build.sh');
       await t.idle('The build is over.');
       await until('the model has the second prompt', () => t.model.hasRead('feed the zebra'));

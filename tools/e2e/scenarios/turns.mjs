@@ -5,7 +5,7 @@ import { FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
 export const scenarios = [
   {
     name: 'plain-turn',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'opencode', 'opencode2'],
     expects: 'A turn works, finishes, and its answer and tokens are stored.',
     async run(t) {
       const answer = 'There are twelve mangos.';
@@ -36,7 +36,7 @@ export const scenarios = [
   },
   {
     name: 'api-error',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'opencode', 'opencode2'],
     expects: 'An error of the API fails the turn, and the next turn works.',
     async run(t) {
       await steps.failTurn(t);

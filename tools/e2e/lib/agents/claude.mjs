@@ -51,6 +51,7 @@ export const claude = {
     asks: /Do you want to /,
     waits: /Do you want to /,
     interrupted: /Interrupted/,
+    queued: /queued|submitted after|send now/i,
     compacted: /Compacted/,
     renamed: /renamed to/i,
   },

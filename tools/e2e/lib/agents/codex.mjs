@@ -67,6 +67,7 @@ export const codex = {
     asks: /Would you like to /,
     waits: /Would you like to |Running/,
     interrupted: /interrupted/i,
+    queued: /queued|submitted after|send now/i,
     compacted: /Context compacted/,
     renamed: /· billing-fix|renamed to/i,
   },

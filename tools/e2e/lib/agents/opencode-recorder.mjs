@@ -21,6 +21,8 @@ export default {
   }),
 
   setup(context) {
+    // OpenCode 1 calls this too.
+    if (context.location === undefined) return undefined;
     const stop = new AbortController();
     record('setup', { location: context.location });
     void (async () => {

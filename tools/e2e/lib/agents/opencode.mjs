@@ -2,7 +2,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { writeJson } from '../files.mjs';
-import { until } from '../wait.mjs';
+import { findFreePort } from '../ports.mjs';
 
 /** OpenCode 1. */
 export const opencode = {
@@ -30,7 +30,12 @@ export const opencode = {
       },
       permission: { bash: { '*': 'ask', 'sh build.sh': 'allow', 'echo *': 'allow' } },
     });
+    // Animations and the built-in list of models cost more processor time than a whole turn.
+    writeJson(join(home, '.local/state/opencode/kv.json'), { animations_enabled: false });
+    writeJson(join(home, 'models.json'), {});
     return {
+      OPENCODE_MODELS_PATH: join(home, 'models.json'),
+      OPENCODE_DISABLE_FFF: '1',
       OPENCODE_DISABLE_AUTOUPDATE: '1',
       OPENCODE_DISABLE_DEFAULT_PLUGINS: '1',
       OPENCODE_DISABLE_LSP_DOWNLOAD: '1',
@@ -48,27 +53,36 @@ export const opencode = {
 
   command: ({ resume }) => ['opencode', ...(resume ? ['--session', resume] : [])],
 
-  run: (command) => ({ name: 'bash', input: { command, description: 'Run a step' } }),
+  run: (command) => ({ name: 'bash', input: { command } }),
   // The settings decide which commands need permission, not the call.
   runAsking: (command) => opencode.run(command),
+
+  ask: (questions) => ({ name: 'question', input: { questions } }),
+  delegate: (prompt) => ({
+    name: 'task',
+    input: { description: 'Audit', prompt, subagent_type: 'general' },
+  }),
 
   screen: {
     ready: /mock-model/,
     busy: /esc (again to )?interrupt/i,
     asks: /Permission required/,
     waits: /Permission required/,
-    interrupted: /interrupted/i,
-    compacted: /Compaction/,
+    // Version 1 shows nothing after a rejection, besides the last line of a turn.
+    interrupted: /interrupted|▣ +Build/,
+    compacted: /Compaction ·/,
+    queued: /QUEUED/,
+    choice: /enter submit/,
   },
   keys: {
     yes: () => 'Enter',
     no: () => 'Escape',
-    interrupt: (terminal) =>
-      until('Esc interrupts', async () => {
-        // Only a second Esc within a few seconds counts. Pressed together, they are one key.
-        await terminal.press('Escape');
-        return !(await terminal.has(opencode.screen.busy));
-      }),
+    // Only a second Esc within a few seconds counts.
+    async interrupt(terminal) {
+      await terminal.waitFor(opencode.screen.busy);
+      await terminal.pressUntil('Escape', () => terminal.has(/esc again/));
+      await terminal.pressUntil('Escape', async () => !(await terminal.has(opencode.screen.busy)));
+    },
   },
   quit: '/exit',
 };
@@ -79,4 +93,25 @@ export const opencode2 = {
   name: 'opencode2',
   package: '@opencode/cli',
   version: '2.2.5',
+
+  async configure(options) {
+    // The service has a fixed port by default, which a service of the user may have.
+    writeJson(join(options.home, '.config/opencode/service.json'), { port: await findFreePort() });
+    writeJson(join(options.home, '.config/opencode/cli.json'), { animations: false });
+    return opencode.configure(options);
+  },
+
+  screen: {
+    ...opencode.screen,
+    interrupted: /interrupted/,
+    // It shows a queued prompt as any other, so look for the empty input box.
+    queued: /(┃ *\n *){3}┃ +Build · mock-model mock/,
+  },
+
+  run: (command) => ({ name: 'shell', input: { command } }),
+  runAsking: (command) => opencode2.run(command),
+  delegate: (prompt, options) => ({
+    name: 'subagent',
+    input: { description: 'Audit', prompt, agent: 'general', ...options },
+  }),
 };

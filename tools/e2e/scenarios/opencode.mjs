@@ -1,0 +1,146 @@
+import { gate } from '../lib/model.mjs';
+import * as steps from '../lib/steps.mjs';
+import { ASKING, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
+
+const agents = ['opencode', 'opencode2'];
+const OPTIONS = [
+  { label: 'Northland', description: 'Cheaper' },
+  { label: 'Westland', description: 'Closer' },
+];
+
+/** The agent asks which region to take. */
+async function startChoice(t, prompt, answer) {
+  const questions = [{ question: 'Which region?', header: 'Region', options: OPTIONS }];
+  await t.say(prompt, [{ calls: [t.agent.ask(questions)] }, { text: answer }]);
+  await t.dialog(t.agent.screen.choice);
+  await t.agree('at the question', ASKING);
+}
+
+/** What only OpenCode does, or does in its own way. */
+export const scenarios = [
+  {
+    name: 'questions-of-opencode',
+    agents,
+    expects:
+      'A question closes when it is answered or dismissed. Version 1 takes it from elsewhere.',
+    async run(t) {
+      const { choice } = t.agent.screen;
+      await startChoice(t, 'Move the shop', 'The shop has moved.');
+      const question = await t.question();
+      const isOffered = question.data.respond_via.includes('control');
+      t.expectNow('aepkit offers to answer', isOffered, t.agent.name === 'opencode');
+      if (isOffered) {
+        const [field] = question.data.fields;
+        await t.respond(question, '--values', JSON.stringify({ [field.id]: field.choices[1].id }));
+        await t.expect('the model has it', () => t.model.hasRead('\\"=\\"Westland'), true);
+      } else {
+        await t.yes(choice);
+      }
+      await t.idle('The shop has moved.');
+      await t.agree('after the answer', { ...FINISHED, calls: ['completed'] });
+
+      await startChoice(t, 'Move the depot', 'The depot has moved.');
+      await t.no(choice);
+      await t.agree('after Esc', { ...IDLE, turns: ['finished', 'cancelled'] });
+    },
+  },
+  {
+    name: 'two-calls-of-opencode-ask',
+    agents,
+    expects: 'Each of two calls gets its own answer from elsewhere. Deny ends the turn.',
+    async run(t) {
+      await steps.proposeCommand(t, 'touch first.txt', 'touch second.txt');
+      await t.agree('at the prompts', { ...ASKING, questions: 2 });
+      await t.respond(await t.question('first.txt'), '--option', 'allow');
+      await t.agree('after the first answer', { ...ASKING, calls: ['completed', 'running'] });
+      await t.respond(await t.question('second.txt'), '--option', 'deny');
+      await t.agree('at the end', { ...steps.CANCELLED, calls: ['completed', 'denied'] });
+      await t.terminal.waitForNo(t.agent.screen.asks);
+      const files = { first: t.exists('first.txt'), second: t.exists('second.txt') };
+      t.expectNow('files', files, { first: true, second: false });
+    },
+  },
+  {
+    name: 'subagent-and-title-of-opencode',
+    agents,
+    expects: 'A subagent asks and works in the session of its parent, which has the only title.',
+    async run(t) {
+      const prompt = 'Look at all invoices';
+      t.model.script(prompt, [
+        { calls: [t.agent.runAsking('touch audit.txt')] },
+        { text: 'Fine.' },
+      ]);
+      await t.say('Start an audit', [
+        { calls: [t.agent.delegate(prompt)] },
+        { text: 'It is back.' },
+      ]);
+      await t.dialog();
+      await t.agree('at the prompt', { ...ASKING, sessions: 1 });
+      await t.respond(await t.question('audit.txt'), '--option', 'allow');
+      await t.goesOn('the turn ends in the terminal', 'It is back.');
+      const calls = ['completed', 'completed'];
+      const end = { ...FINISHED, sessions: 1, calls, answer: 'It is back.', outputTokens: 400 };
+      await t.agree('at the end', { ...end, name: 'Some work' });
+    },
+  },
+  {
+    name: 'background-subagent-of-opencode',
+    agents: ['opencode2'],
+    expects: 'The turn lasts until the agent has read the notice of its subagent.',
+    async run(t) {
+      const hold = gate();
+      const prompt = 'Look at all invoices';
+      t.model.script(prompt, [{ text: 'They are fine.', hold }]);
+      await t.say('Start an audit', [
+        { calls: [t.agent.delegate(prompt, { background: true })] },
+        { text: 'The audit has started.' },
+        { text: 'The audit is back.' },
+      ]);
+      await steps.reached(hold);
+      await t.idle('The audit has started.');
+      await t.keeps('while the subagent works', WORKING);
+      hold.open();
+      await t.idle('The audit is back.');
+      await t.agree('at the end', { ...FINISHED, answer: 'The audit is back.' });
+    },
+  },
+  {
+    name: 'service-of-opencode',
+    agents: ['opencode2'],
+    expects: 'A turn outlives its terminal. Another folder in the service has its own session.',
+    async run(t) {
+      await steps.startBuilding(t);
+      const first = await t.sessionId();
+      await t.terminal.hangUp();
+
+      t.write('../depot/README');
+      await t.startAgent({ cwd: t.path('../depot') });
+      await steps.firstTurn(t);
+      await t.agree('the second folder', { sessions: 2, folder: '~/depot', outputTokens: 100 });
+      await t.agree('without its terminal', { ...WORKING, folder: '~/shop' }, first);
+      t.finish('build.sh');
+      await t.agree('at the end', { ...FINISHED, answer: 'The build is over.' }, first);
+    },
+  },
+  {
+    name: 'past-of-opencode',
+    agents,
+    withoutHooks: true,
+    expects: 'An import reads the turns from before aepkit was connected.',
+    async run(t) {
+      await t.say('Check the shop', [{ calls: [t.agent.run('echo one')] }, { text: 'Checked.' }]);
+      await t.idle('Checked.');
+      await steps.failTurn(t);
+      await t.say('Count the orders', [{ calls: [t.agent.run('echo two')] }, { text: 'Twelve.' }]);
+      await t.idle('Twelve.');
+      t.expectNow('aep import', (await t.aep.run('import', '--from', 'opencode')).code, 0);
+      await t.agree('after the import', {
+        name: 'Some work',
+        prompts: ['Check the shop', 'Count the invoices', 'Count the orders'],
+        turns: ['finished', 'failed', /./],
+        calls: ['completed'],
+        outputTokens: 400,
+      });
+    },
+  },
+];
