@@ -1,0 +1,43 @@
+// Runs suites of tests one after the other, and ends with one line that sums their counts.
+//
+// Each argument is an npm script, with its arguments if it has any. A suite prints
+// `tests: N passed, N failed` or `tests: N passed, N failed, N skipped`.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+
+const COUNTS = /^tests: (\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
+
+const total = { passed: 0, failed: 0, skipped: 0 };
+for (const suite of process.argv.slice(2)) {
+  const { passed, failed, skipped } = await runSuite(suite);
+  total.passed += passed;
+  total.failed += failed;
+  total.skipped += skipped;
+}
+console.log(`tests: ${describe(total)}`);
+process.exitCode = total.failed > 0 ? 1 : 0;
+
+async function runSuite(suite) {
+  const [script, ...words] = suite.split(' ');
+  const child = spawn('npm', ['run', script, '--', ...words], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let counts;
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    const [, passed, failed, skipped = 0] = COUNTS.exec(line) ?? [];
+    if (passed === undefined) console.log(line);
+    else counts = { passed: Number(passed), failed: Number(failed), skipped: Number(skipped) };
+  });
+  const [code] = await once(child, 'close');
+
+  // A suite can fail without a failed test, as in the build or the linter.
+  counts ??= { passed: 0, failed: 1, skipped: 0 };
+  if (code !== 0) counts.failed ||= 1;
+  console.log(`suite ${script}: ${describe(counts)}`);
+  return counts;
+}
+
+function describe({ passed, failed, skipped }) {
+  return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
+}
