@@ -64,17 +64,21 @@ function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime):
   const step = { id, model: ownString(own(message, 'model'), 'id'), end: message };
   switch (ownString(message, 'type')) {
     case 'user':
-      return turns.prompt(id, ownString(message, 'text'));
+      turns.prompt(id, ownString(message, 'text'));
+      break;
     case 'synthetic':
-      return turns.notice(message);
+      turns.notice(message);
+      break;
     case 'assistant':
-      return readStep(turns, step, at);
+      readStep(turns, step, at);
+      break;
     case 'compaction':
       turns.startCompaction(id, ownString(message, 'reason'));
       if (ownString(message, 'status') !== 'running') turns.endCompaction(step);
-      return;
+      break;
     case 'idle':
-      return turns.idle(ownString(message, 'outcome'), own(message, 'error'));
+      turns.idle(ownString(message, 'outcome'), own(message, 'error'));
+      break;
     default:
     // The others say nothing about turns, such as a change of the model.
   }
