@@ -1545,6 +1545,16 @@ importers:
         specifier: workspace:*
         version: link:../../../tools/testkit
 
+  packages/quic:
+    dependencies:
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+
   packages/redaction:
     dependencies:
       '@aepkit/envelope':
@@ -1712,6 +1722,9 @@ importers:
 
   packages/weida:
     dependencies:
+      '@aepkit/quic':
+        specifier: workspace:^
+        version: link:../quic
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils

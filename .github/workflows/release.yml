@@ -14,7 +14,9 @@ jobs:
   publish:
     needs: test
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    # The QUIC module is built from Debian's packages, as in the tests.
+    container: node:24-bookworm
+    timeout-minutes: 30
     permissions:
       contents: read
       # Signs the provenance of the packages.
@@ -23,9 +25,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 24
+      # In a container, the clone belongs to another user.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm run build:quic
       - name: Publish with changesets
         run: |
           npm config set //registry.npmjs.org/:_authToken "$NPM_TOKEN"

@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 
 import { getPackages } from '@manypkg/get-packages';
 
+import { isCurrent } from '../../packages/quic/scripts/sources.mjs';
 import { copyForRelease } from './release-copy.mjs';
 
 const git = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
@@ -30,6 +31,14 @@ function checkCommit(tag) {
   if (git('tag', '--points-at', 'HEAD', tag) === '') {
     throw new Error(`links in the packages lead to the tag ${tag}. Create and push it first`);
   }
+}
+
+/** Git does not have the QUIC module, and a package without it would be useless. */
+function checkQuic(isDryRun) {
+  if (isCurrent()) return;
+  const problem = 'the QUIC module is missing, or older than its sources. Run npm run build:quic';
+  if (!isDryRun) throw new Error(problem);
+  console.error(`warning: ${problem}`);
 }
 
 function changeset(args, cwd, env = {}) {
@@ -69,6 +78,7 @@ async function release() {
   const workspace = await getPackages(process.cwd());
   const cli = workspace.packages.find(({ packageJson }) => packageJson.name === '@aepkit/cli');
   const tag = `v${cli.packageJson.version}`;
+  checkQuic(isDryRun);
   if (!isDryRun) checkCommit(tag);
 
   const copy = mkdtempSync(join(tmpdir(), 'aepkit-release-'));

@@ -1,3 +1,4 @@
+import { hasQuic } from '@aepkit/testkit/quic';
 import { describe, expect, inject, it } from 'vitest';
 
 import { NODES } from '../src/nodes.js';
@@ -13,7 +14,8 @@ describe.each(NODES)('packages on Node $major', ({ major, path }) => {
     it.skip(`Node ${major} does not run on this machine (on Linux, Node 26 needs libatomic)`);
     return;
   }
-  it.each(packages)('$name works if it is installed alone', async (each) => {
+  it.for(packages)('$name works if it is installed alone', async (each, { skip }) => {
+    skip(each.name === '@aepkit/quic' && !hasQuic, 'needs npm run build:quic');
     const tried = await tryOn(lab, each, { node: path });
     expect(Object.keys(tried.entries)).toEqual(
       each.entries.map((entry) => specifier(each.name, entry)),

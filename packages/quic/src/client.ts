@@ -1,0 +1,88 @@
+import { randomBytes } from 'node:crypto';
+import { isIP } from 'node:net';
+
+import { checkInteger } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+import type { QuicConnection } from './connection.js';
+import { checkAlpn, Endpoint } from './endpoint.js';
+import { QuicError } from './errors.js';
+import type { Identity } from './identity.js';
+import { type Limits, toLimits } from './limits.js';
+import { type Address, SECRET_BYTES } from './quinn.js';
+import { connectSocket } from './socket.js';
+
+/** Options of {@link QuicClient}. */
+export interface ClientOptions extends Partial<Limits> {
+  /** Name of the application protocol. A server with another one fails the handshake. */
+  readonly alpn: string;
+  /** Decides during the handshake whether the key of a server is right. Only `true` accepts it. */
+  readonly isTrusted: (fingerprint: string) => boolean;
+  /** Default: the client has no key. */
+  readonly identity?: Identity | undefined;
+}
+
+/**
+ * Opens connections. All its connections to one address share a socket and an instance of the
+ * module, which end with the last of them.
+ */
+export class QuicClient {
+  readonly #options: ClientOptions;
+  readonly #limits: Limits;
+  readonly #endpoints = new Map<string, Promise<Endpoint>>();
+
+  /** @throws `RangeError` for an invalid option */
+  constructor(options: ClientOptions) {
+    checkAlpn(options.alpn);
+    this.#options = options;
+    this.#limits = toLimits(options);
+  }
+
+  /**
+   * Connects to a UDP port of an IP address. A server checks the key of a client last, so it can
+   * still close the new connection with `untrusted`.
+   *
+   * @param signal ends the handshake with `unreachable`
+   * @throws {@link QuicError} `unreachable`, `untrusted`, `wrong-alpn`, `unavailable` and others;
+   *   `RangeError` for an invalid address
+   */
+  async connect(address: string, port: number, signal?: AbortSignal): Promise<QuicConnection> {
+    if (isIP(address) === 0) throw new RangeError('address must be an IP address');
+    checkInteger('port', port, 1, 65_535);
+    const endpoint = await this.#getEndpoint({ address, port });
+    return endpoint.dial({ address, port }, signal);
+  }
+
+  #getEndpoint(remote: Address): Promise<Endpoint> {
+    const key = `${remote.address} ${remote.port}`;
+    const known = this.#endpoints.get(key);
+    if (known !== undefined) return known;
+
+    const remove = (): void => void this.#endpoints.delete(key);
+    const endpoint = this.#createEndpoint(remote, remove);
+    endpoint.catch(remove);
+    this.#endpoints.set(key, endpoint);
+    return endpoint;
+  }
+
+  async #createEndpoint({ address, port }: Address, onClose: () => void): Promise<Endpoint> {
+    const socket = await connectSocket(address, port).catch((cause: unknown) => {
+      throw new QuicError(
+        'unreachable',
+        `cannot send to ${address} (${errorCode(cause) ?? 'error'}). Check the address and the network`,
+        { cause },
+      );
+    });
+    const { alpn, identity, isTrusted } = this.#options;
+    return new Endpoint(socket, {
+      isServer: false,
+      alpn,
+      identity,
+      needsClientKey: false,
+      isTrusted,
+      limits: this.#limits,
+      secret: randomBytes(SECRET_BYTES),
+      onClose,
+    });
+  }
+}

@@ -1,0 +1,63 @@
+import { CodedError } from '@aepkit/utils';
+
+/** Why an operation failed. The README explains each code. */
+export type QuicErrorCode = keyof typeof MESSAGES;
+
+/** The default message of each code. */
+const MESSAGES = {
+  unavailable: 'QUIC is not built in this clone. Run npm run build:quic',
+  'invalid-identity': 'the key cannot be used. Create a new one',
+  unreachable: 'no server answers at this address. Start it, or check address and firewall',
+  untrusted: 'the key of the peer is not trusted. Check its fingerprint',
+  'wrong-alpn': 'the peer speaks another protocol. Check the port',
+  closed: 'the connection was closed. Connect again',
+  lost: 'the peer no longer answers. Check that it runs, and the network',
+  'protocol-error': 'one side broke the rules of QUIC or TLS. Check the program of the peer',
+  internal: 'the QUIC module has failed, and was started again. Connect again',
+  reset: 'the sender gave up the stream',
+  stopped: 'the receiver does not want the rest of the stream',
+};
+
+/** The error of this package. */
+export class QuicError extends CodedError<QuicErrorCode> {
+  override readonly name = 'QuicError';
+  /** For `closed`, `reset` and `stopped`: the number that the application gave as its reason. */
+  readonly applicationCode: number | undefined;
+
+  constructor(
+    code: QuicErrorCode,
+    message?: string,
+    options: { cause?: unknown; applicationCode?: number } = {},
+  ) {
+    super(code, message ?? MESSAGES[code], options);
+    this.applicationCode = options.applicationCode;
+  }
+}
+
+/** Codes of RFC 9000 §20.1. */
+const NO_ERROR = 0;
+const CONNECTION_REFUSED = 2;
+/** The code of a TLS alert is this plus its number (RFC 9001 §4.8). */
+const FIRST_ALERT = 256;
+/** Alerts of RFC 8446 §6. The first ones reject a certificate or a signature. */
+const KEY_ALERTS = new Set([42, 43, 44, 45, 46, 48, 49, 51, 116]);
+const NO_APPLICATION_PROTOCOL = 120;
+
+/** Creates the error for a code of QUIC itself, which this side or the peer has sent. */
+export function fromTransportCode(code: number, sender: 'local' | 'peer'): QuicError {
+  const alert = code - FIRST_ALERT;
+  if (code === NO_ERROR) return new QuicError('closed');
+  if (code === CONNECTION_REFUSED) {
+    return new QuicError('unreachable', 'the server is full or closing. Try later');
+  }
+  if (alert === NO_APPLICATION_PROTOCOL) return new QuicError('wrong-alpn');
+  if (!KEY_ALERTS.has(alert)) {
+    return new QuicError('protocol-error', `${MESSAGES['protocol-error']} (code ${code})`);
+  }
+  return sender === 'local'
+    ? new QuicError('untrusted')
+    : new QuicError(
+        'untrusted',
+        'the peer does not trust our key, or we have none. Give it the fingerprint of our key',
+      );
+}

@@ -1,0 +1,111 @@
+import {
+  createHash,
+  createPrivateKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomUUID,
+  X509Certificate,
+} from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { link, readFile, rm, writeFile } from 'node:fs/promises';
+
+import { errorCode } from '@aepkit/utils/files';
+
+import { selfSign } from './certificate.js';
+import { QuicError } from './errors.js';
+
+/** A key by which peers know a program. Logging it does not show the private key. */
+export interface Identity {
+  /** `sha256:` and 64 hex digits: the hash of the public key (SPKI). Give it to your peers. */
+  readonly fingerprint: string;
+  readonly privateKey: KeyObject;
+  readonly certificate: X509Certificate;
+}
+
+/** Returns whether a value has the form of {@link Identity.fingerprint}. */
+export function isFingerprint(value: unknown): boolean {
+  return typeof value === 'string' && /^sha256:[0-9a-f]{64}$/.test(value);
+}
+
+/** Returns the fingerprint of a public key (SPKI as DER). */
+export function toFingerprint(publicKey: Uint8Array): string {
+  return `sha256:${createHash('sha256').update(publicKey).digest('hex')}`;
+}
+
+const generateKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+
+/**
+ * Creates an identity.
+ *
+ * @param pem a private key, and optionally its certificate. Only P-256 and Ed25519 keys need none.
+ *   Default: a new P-256 key
+ * @throws {@link QuicError} `invalid-identity`
+ */
+export function createIdentity(pem?: string): Identity {
+  const { privateKey, certificate = selfSign(privateKey) } =
+    pem === undefined ? { privateKey: generateKey(), certificate: undefined } : parsePem(pem);
+  if (!certificate.checkPrivateKey(privateKey)) {
+    throw new QuicError(
+      'invalid-identity',
+      'the certificate belongs to another key. Replace or remove it',
+    );
+  }
+  const publicKey = certificate.publicKey.export({ type: 'spki', format: 'der' });
+  return { fingerprint: toFingerprint(publicKey), privateKey, certificate };
+}
+
+function parsePem(pem: string): {
+  privateKey: KeyObject;
+  certificate: X509Certificate | undefined;
+} {
+  try {
+    const hasCertificate = pem.includes('-----BEGIN CERTIFICATE-----');
+    const certificate = hasCertificate ? new X509Certificate(pem) : undefined;
+    return { privateKey: createPrivateKey(pem), certificate };
+  } catch (cause) {
+    throw new QuicError(
+      'invalid-identity',
+      'the key must be a private key in PEM format, without a password',
+      { cause },
+    );
+  }
+}
+
+/**
+ * Reads an identity from a PEM file, as {@link createIdentity} describes it.
+ *
+ * @param options.create if the file is missing, creates it with a new key that only its owner can
+ *   read. Default: false
+ * @throws {@link QuicError} `invalid-identity`
+ */
+export async function loadIdentity(
+  path: string,
+  options: { readonly create?: boolean | undefined } = {},
+): Promise<Identity> {
+  let pem: string;
+  try {
+    if (options.create === true && !existsSync(path)) await createKeyFile(path);
+    pem = await readFile(path, 'utf8');
+  } catch (cause) {
+    throw new QuicError(
+      'invalid-identity',
+      `cannot open the key file ${path} (${errorCode(cause) ?? 'error'}). Check its path and permissions`,
+      { cause },
+    );
+  }
+  return createIdentity(pem);
+}
+
+/** Programs that start together must get the same key. Unlike a rename, a link replaces nothing. */
+async function createKeyFile(path: string): Promise<void> {
+  const temporary = `${path}.${randomUUID()}`;
+  const pem = generateKey().export({ type: 'pkcs8', format: 'pem' });
+  try {
+    await writeFile(temporary, pem, { flag: 'wx', mode: 0o600, flush: true });
+    await link(temporary, path);
+  } catch (error) {
+    if (errorCode(error) !== 'EEXIST') throw error;
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}

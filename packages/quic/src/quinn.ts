@@ -1,0 +1,274 @@
+// Runs the WebAssembly module. rust/src describes its exports.
+import { randomFillSync } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+
+import { QuicError } from './errors.js';
+import { type Identity, toFingerprint } from './identity.js';
+import type { Limits } from './limits.js';
+
+// The types of Node.js lack it.
+declare const WebAssembly: {
+  Module: new (bytes: Uint8Array) => object;
+  Instance: new (module: object, imports: object) => { exports: unknown };
+};
+
+const MODULE_FILE = new URL('../wasm/quinn.wasm', import.meta.url);
+/** Size of the buffer through which all bytes pass. */
+export const BUFFER_BYTES = 65_536;
+/** Size of {@link QuinnOptions.secret}. */
+export const SECRET_BYTES = 40;
+/** The module counts with 32 bits. */
+const MAX_COUNT = 2 ** 31 - 1;
+
+// Numbers of WASI.
+const SUCCESS = 0;
+const BAD_FILE = 8;
+const WALL_CLOCK = 0;
+/** The monotonic clock starts far from 0, because quinn subtracts from it. */
+const CLOCK_START_MS = 1e9;
+
+/** `Kind` in rust/src/host.rs has the same order. */
+const EVENTS = [
+  'connected',
+  'capacity',
+  'readable',
+  'writable',
+  'acknowledged',
+  'stopped',
+  'ended',
+  'reset',
+  'closed',
+  'peer-error',
+  'local-error',
+  'timed-out',
+  'forgotten',
+  'drained',
+] as const;
+
+/** Something that has happened to a connection or a stream. A missing number is -1. */
+export interface QuinnEvent {
+  readonly kind: (typeof EVENTS)[number] | undefined;
+  readonly stream: number;
+  readonly code: number;
+}
+
+/** An IP address with a UDP port. */
+export interface Address {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The functions of the module. */
+export type ExportName =
+  | 'buffer'
+  | 'configure'
+  | 'start'
+  | 'limit'
+  | 'remote'
+  | 'connect'
+  | 'receive'
+  | 'poll'
+  | 'flush'
+  | 'forget'
+  | 'peer_key'
+  | 'close_connection'
+  | `${'open' | 'accept' | 'read' | 'write' | 'reset' | 'stop'}_stream`;
+
+type Exports = Record<ExportName, (...numbers: number[]) => number> & {
+  readonly memory: { readonly buffer: ArrayBuffer };
+};
+
+/** Options of {@link Quinn}. */
+export interface QuinnOptions {
+  readonly isServer: boolean;
+  readonly alpn: string;
+  readonly identity: Identity | undefined;
+  readonly needsClientKey: boolean;
+  readonly isTrusted: (fingerprint: string) => boolean;
+  readonly limits: Limits;
+  /** Authenticates connection ids and stateless resets (RFC 9000 §10.3). */
+  readonly secret: Uint8Array;
+}
+
+/** What the module needs from its endpoint. Neither function may call the module. */
+interface Host {
+  send(datagram: Uint8Array, to: Address): void;
+  /** Called once. The instance does nothing afterwards. */
+  onPanic(cause: unknown): void;
+}
+
+let compiled: object | undefined;
+
+/** Returns whether the WebAssembly module exists. Only a clone of the repository can lack it. */
+export function isAvailable(): boolean {
+  return existsSync(MODULE_FILE);
+}
+
+function compile(): object {
+  if (!isAvailable()) throw new QuicError('unavailable');
+  return new WebAssembly.Module(readFileSync(MODULE_FILE));
+}
+
+/** One instance of the module, which has the state of all connections of a socket. */
+export class Quinn {
+  readonly #host: Host;
+  readonly #options: QuinnOptions;
+  readonly #exports: Exports;
+  readonly #bufferAt: number;
+  #memory: Buffer = Buffer.alloc(0);
+  #events: QuinnEvent[] = [];
+  #remote: Address | undefined;
+  #destination: Address = { address: '', port: 0 };
+  #hasPanicked = false;
+
+  /** @throws {@link QuicError} `unavailable` or `invalid-identity` */
+  constructor(options: QuinnOptions, host: Host) {
+    this.#host = host;
+    this.#options = options;
+    compiled ??= compile();
+    this.#exports = new WebAssembly.Instance(compiled, this.#imports()).exports as Exports;
+    this.#bufferAt = this.#exports.buffer();
+    this.#configure();
+    this.#start();
+  }
+
+  /** Calls a function of the module. Returns -1 if the module has panicked, now or earlier. */
+  call(name: ExportName, a = 0, b = 0, c = 0, d = 0): number {
+    if (this.#hasPanicked) return -1;
+    try {
+      return this.#exports[name](a, b, c, d);
+    } catch (cause) {
+      // The call has ended halfway, so the state of the instance can no longer be trusted.
+      this.#hasPanicked = true;
+      this.#events = [];
+      this.#host.onPanic(cause);
+      return -1;
+    }
+  }
+
+  /** Returns the events that the calls since the last time have reported. */
+  takeEvents(): readonly QuinnEvent[] {
+    const events = this.#events;
+    this.#events = [];
+    return events;
+  }
+
+  /** Copies bytes into the buffer, and returns their number. */
+  put(bytes: Uint8Array): number {
+    this.#view().set(bytes, this.#bufferAt);
+    return bytes.length;
+  }
+
+  /** Returns a copy of the first bytes of the buffer. */
+  take(length: number): Buffer {
+    return this.#copy(this.#bufferAt, length);
+  }
+
+  /** Sets the address for `connect` and `receive`. Returns false if QUIC cannot use it. */
+  setRemote(remote: Address): boolean {
+    const { address, port } = remote;
+    if (port === this.#remote?.port && address === this.#remote.address) return true;
+    // A forged datagram can come from port 0, and sending to that port throws.
+    const isValid = port > 0 && this.call('remote', this.put(Buffer.from(address)), port) === 1;
+    if (isValid) this.#remote = remote;
+    return isValid;
+  }
+
+  /** Lets a server accept new clients up to its limits, or none. */
+  setAccepting(isAccepting: boolean): void {
+    const { maxConnections, maxHandshakes, retryAboveHandshakes } = this.#options.limits;
+    const counts = [isAccepting ? maxConnections : 0, maxHandshakes, retryAboveHandshakes];
+    this.call('limit', ...counts.map((count) => Math.min(count, MAX_COUNT)));
+  }
+
+  #configure(): void {
+    const { isServer, limits } = this.#options;
+    const keepAliveMs = Math.min(limits.keepAliveMs, Math.ceil(limits.idleTimeoutMs / 3));
+    const toTimer = (ms: number): number => (ms === Infinity ? 0 : ms);
+    this.#exports.configure(
+      limits.maxConcurrentUniStreams,
+      limits.maxConcurrentBidiStreams,
+      limits.streamReceiveWindowBytes,
+      limits.connectionReceiveWindowBytes,
+      toTimer(limits.idleTimeoutMs),
+      toTimer(isServer ? Infinity : keepAliveMs),
+    );
+  }
+
+  #start(): void {
+    const { isServer, needsClientKey, alpn, identity, secret } = this.#options;
+    const parts = [
+      Buffer.from(alpn),
+      identity?.certificate.raw ?? Buffer.alloc(0),
+      identity?.privateKey.export({ type: 'pkcs8', format: 'der' }) ?? Buffer.alloc(0),
+    ];
+    this.put(Buffer.concat([secret, ...parts]));
+    const lengths = parts.map(({ length }) => length);
+    if (this.#exports.start(Number(isServer), Number(needsClientKey), ...lengths) === 0) {
+      throw new QuicError(
+        'invalid-identity',
+        'TLS cannot use this key or its certificate. Use a P-256 or Ed25519 key without one',
+      );
+    }
+  }
+
+  /** Returns the memory of the module. An old view is empty after the memory has grown. */
+  #view(): Buffer {
+    if (this.#memory.length === 0) this.#memory = Buffer.from(this.#exports.memory.buffer);
+    return this.#memory;
+  }
+
+  /** Addresses from 2 GiB on arrive as negative numbers, which `>>> 0` corrects. */
+  #copy(at: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    this.#view().copy(bytes, 0, at >>> 0, (at >>> 0) + length);
+    return bytes;
+  }
+
+  #isTrusted(publicKey: Uint8Array): boolean {
+    try {
+      // Only `true` counts, so that a promise of an async function lets nobody in.
+      const result: unknown = this.#options.isTrusted(toFingerprint(publicKey));
+      return result === true;
+    } catch {
+      // An error that passed through the module would end all its connections.
+      return false;
+    }
+  }
+
+  /** Returns everything that the module can reach. It has no files, variables or output. */
+  #imports(): object {
+    return {
+      host: {
+        destination: (at: number, length: number, port: number) => {
+          this.#destination = { address: this.#copy(at, length).toString(), port };
+        },
+        datagram: (at: number, length: number) =>
+          this.#host.send(this.#copy(at, length), this.#destination),
+        event: (kind: number, stream: number, code: number) =>
+          this.#events.push({ kind: EVENTS[kind], stream, code }),
+        is_trusted: (at: number, length: number) => Number(this.#isTrusted(this.#copy(at, length))),
+      },
+      wasi_snapshot_preview1: {
+        clock_time_get: (clock: number, _precision: bigint, at: number) => {
+          const ms = clock === WALL_CLOCK ? Date.now() : CLOCK_START_MS + performance.now();
+          this.#view().writeBigUInt64LE(BigInt(Math.round(ms * 1e6)), at >>> 0);
+          return SUCCESS;
+        },
+        random_get: (at: number, length: number) => {
+          this.#view().set(randomFillSync(new Uint8Array(length)), at >>> 0);
+          return SUCCESS;
+        },
+        environ_sizes_get: (countAt: number, sizeAt: number) => {
+          for (const at of [countAt, sizeAt]) this.#view().writeUInt32LE(0, at >>> 0);
+          return SUCCESS;
+        },
+        environ_get: () => SUCCESS,
+        fd_write: () => BAD_FILE,
+        proc_exit: (code: number) => {
+          throw new Error(`the module has exited with code ${code}`);
+        },
+      },
+    };
+  }
+}

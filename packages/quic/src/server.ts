@@ -1,0 +1,86 @@
+import { hkdfSync } from 'node:crypto';
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+
+import { checkInteger } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+import type { QuicConnection } from './connection.js';
+import { checkAlpn, Endpoint } from './endpoint.js';
+import { QuicError } from './errors.js';
+import type { Identity } from './identity.js';
+import { type Limits, toLimits } from './limits.js';
+import { type Address, SECRET_BYTES } from './quinn.js';
+import { bindSocket } from './socket.js';
+
+/** Options of {@link listen}. */
+export interface ListenOptions extends Partial<Limits> {
+  /** IP address. Default: `127.0.0.1`. */
+  readonly address?: string | undefined;
+  /** UDP port. Default: any free port. */
+  readonly port?: number | undefined;
+  /** Name of the application protocol. A client with another one fails the handshake. */
+  readonly alpn: string;
+  readonly identity: Identity;
+  /**
+   * Decides during the handshake whether the key of a client may connect. Only `true` lets it in.
+   * Default: every client may connect, also without a key.
+   */
+  readonly isTrusted?: ((fingerprint: string) => boolean) | undefined;
+  /** Called after each successful handshake. It must not throw. */
+  readonly onConnection: (connection: QuicConnection) => void;
+  /** Called with `internal` if the module has failed. The server then continues with a new one. */
+  readonly onError?: ((error: QuicError) => void) | undefined;
+}
+
+/** A server that listens. */
+export interface QuicServer {
+  /** Its IP address. */
+  readonly address: string;
+  /** Its UDP port. */
+  readonly port: number;
+  /** Refuses new clients, and frees the port as soon as all its connections are closed. */
+  close(): void;
+}
+
+/**
+ * Starts a server.
+ *
+ * @throws {@link QuicError} `unavailable` or `invalid-identity`; `RangeError` for an invalid option
+ */
+export async function listen(options: ListenOptions): Promise<QuicServer> {
+  const { address = '127.0.0.1', port = 0, isTrusted } = options;
+  if (isIP(address) === 0) throw new RangeError('address must be an IP address');
+  checkInteger('port', port, 0, 65_535);
+  checkAlpn(options.alpn);
+  const limits = toLimits(options);
+
+  const socket = await bindSocket(address, port).catch((cause: unknown) => {
+    throw new QuicError(
+      'unavailable',
+      `cannot listen at UDP port ${port} of ${address} (${errorCode(cause) ?? 'error'}). Choose another address or port`,
+      { cause },
+    );
+  });
+  const bound = socket.address();
+  const endpoint = new Endpoint(socket, {
+    ...options,
+    isServer: true,
+    needsClientKey: isTrusted !== undefined,
+    isTrusted: isTrusted ?? (() => true),
+    limits,
+    secret: deriveSecret(options.identity, bound),
+  });
+  return { address: bound.address, port: bound.port, close: () => endpoint.stopListening() };
+}
+
+/**
+ * A restarted server gets the same secret, so its old clients learn of the restart with their next
+ * packet. Another server with the same key must get another secret, or an attacker could use it to
+ * end the connections of this one (RFC 9000 §21.11).
+ */
+function deriveSecret({ privateKey }: Identity, { address, port }: Address): Uint8Array {
+  const key = privateKey.export({ type: 'pkcs8', format: 'der' });
+  const place = JSON.stringify([hostname(), address, port]);
+  return new Uint8Array(hkdfSync('sha256', key, 'aepkit quic reset', place, SECRET_BYTES));
+}

@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { describeQuic } from '@aepkit/testkit/quic';
+import { expect, it } from 'vitest';
+
+import { isCurrent, OUTPUT } from '../scripts/sources.mjs';
+
+describeQuic('the WebAssembly module', () => {
+  it('module was built from the current sources. If not, run npm run build:quic', () => {
+    expect(isCurrent()).toBe(true);
+  });
+
+  it('module comes with the licence of every crate', () => {
+    const { crates } = JSON.parse(readFileSync(join(OUTPUT, 'build.json'), 'utf8'));
+    const notices = readFileSync(join(OUTPUT, 'licenses.txt'), 'utf8').split('\n');
+    expect(crates).toContainEqual(expect.stringMatching(/^quinn-proto \d/));
+    expect(crates.filter((crate) => !notices.includes(crate))).toEqual([]);
+  });
+});
