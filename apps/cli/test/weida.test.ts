@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 
 import { tempDir } from '@aepkit/testkit';
+import { describeQuic, hasQuic } from '@aepkit/testkit/quic';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { aepIn } from './support.js';
@@ -66,3 +67,27 @@ it('aep weida serve removes its socket at Ctrl-C, and a request then says what t
     stderr: expect.stringContaining('Start it'),
   });
 });
+
+describeQuic('aep weida over QUIC', () => {
+  it('aep weida serve takes a push from the key that it pins, and from no other client', async () => {
+    const key = home.file('client.pem');
+    const fingerprint = (await aep.run(['weida', 'key', key])).stdout.trim();
+    const flags = ['--pull', '/jobs', '--json', '--clients', fingerprint];
+    const quic = aep.start(['weida', 'serve', 'weida://127.0.0.1:0', ...flags]);
+    const [, address = ''] = await quic.output(/listening at (\S+)\n/);
+    const push = (...args: string[]) => aep.run(['weida', 'push', address, '/jobs', ...args]);
+    expect(await Promise.all([push('a', '--key', key), push('b')])).toMatchObject([
+      { code: 0 },
+      { code: 3, stderr: expect.stringContaining('untrusted') },
+    ]);
+    const { code, stdout } = await quic.stop('SIGINT');
+    expect([code, JSON.parse(stdout)]).toMatchObject([0, { fingerprint, payload: 'a' }]);
+  });
+});
+
+if (!hasQuic) {
+  it('weida:// names the command that builds QUIC', async () => {
+    const { stderr } = await aep.run(['weida', 'serve', 'weida://127.0.0.1:0', '--echo', '/echo']);
+    expect(stderr).toContain('npm run build:quic');
+  });
+}

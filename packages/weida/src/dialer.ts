@@ -1,10 +1,10 @@
 import { backgroundTimers, delay, systemTimers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
-import { APPLICATION_CODE } from '@aepkit/weida-codec';
+import { APPLICATION_CODE, dispatch } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';
 import { respond, Session, type Transfer } from './session.js';
-import type { Link, Transport } from './transport/link.js';
+import type { Connector, Link, StreamUse } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import type { Cancellation } from './waiting.js';
 
@@ -38,7 +38,7 @@ const TEMPORARY: readonly WeidaErrorCode[] = [
 export class Dialer {
   /** Why there is no connection. */
   lastError: WeidaError | undefined;
-  readonly #transport: Transport;
+  readonly #connector: Connector;
   readonly #path: string;
   readonly #onTransfer: ((transfer: Transfer) => void) | undefined;
   readonly #closed = new AbortController();
@@ -52,8 +52,8 @@ export class Dialer {
    * @param onTransfer called with each message that the server sends for this path. Default: reject
    *   them
    */
-  constructor(transport: Transport, path: string, onTransfer?: (transfer: Transfer) => void) {
-    this.#transport = transport;
+  constructor(connector: Connector, path: string, onTransfer?: (transfer: Transfer) => void) {
+    this.#connector = connector;
     this.#path = path;
     this.#onTransfer = onTransfer;
   }
@@ -69,7 +69,7 @@ export class Dialer {
   shouldRetry(error: WeidaError): boolean {
     return (
       !this.isClosed &&
-      this.#transport.settings.options.reconnect !== false &&
+      this.#connector.settings.options.reconnect !== false &&
       (TEMPORARY.includes(error.code) || error.cause === 'timeout')
     );
   }
@@ -82,12 +82,19 @@ export class Dialer {
 
   /**
    * Opens a stream. Tries until the call is canceled, which is safe because nothing was sent yet.
+   *
+   * @param prepare runs first on each connection that is tried
    */
-  async open(cancellation: Cancellation): Promise<{ session: Session; stream: Stream }> {
+  async open(
+    cancellation: Cancellation,
+    use: StreamUse,
+    prepare?: (session: Session) => Promise<void>,
+  ): Promise<{ session: Session; stream: Stream }> {
     for (;;) {
       try {
         const session = await cancellation.race(this.session());
-        return { session, stream: await session.link.open(cancellation) };
+        if (prepare !== undefined) await cancellation.race(prepare(session));
+        return { session, stream: await session.link.open(cancellation, use) };
       } catch (error) {
         if (!this.shouldRetry(toWeidaError(error))) throw error;
         await cancellation.race(delay(backgroundTimers, OPEN_RETRY_MS));
@@ -106,7 +113,7 @@ export class Dialer {
   }
 
   async #connect(): Promise<Session> {
-    const { options } = this.#transport.settings;
+    const { options } = this.#connector.settings;
     try {
       // If the server said that it restarts, skip the delay. Do so only once, so that it cannot
       // cause a busy loop.
@@ -118,7 +125,7 @@ export class Dialer {
         await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
       }
 
-      const link = await this.#transport.connect();
+      const link = await this.#connector.connect(this.#closed.signal);
       const session = await this.#start(link);
       const startedAt = performance.now();
       void session.ended.then((reason) => {
@@ -138,7 +145,12 @@ export class Dialer {
     this.#links.add(link);
     void link.closed().then(() => this.#links.delete(link));
     const onTransfer = (transfer: Transfer): void => {
-      if (this.#onTransfer !== undefined && transfer.header.endpoint === this.#path) {
+      const isOurs = this.#onTransfer !== undefined && transfer.header.endpoint === this.#path;
+      if (transfer.stream.role === 'initiating') {
+        // A client takes no requests.
+        const decision = dispatch('bidi', isOurs ? 'subscriber' : undefined);
+        if (decision.action === 'reject') respond(transfer, decision.reply, decision.stop);
+      } else if (isOurs) {
         this.#onTransfer(transfer);
       } else {
         respond(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
@@ -166,7 +178,7 @@ export class Dialer {
     this.#failures++;
     this.lastError = error;
     if (!this.isClosed) {
-      this.#transport.settings.options.onStatus?.({
+      this.#connector.settings.options.onStatus?.({
         type: 'disconnected',
         path: this.#path,
         error,

@@ -4,15 +4,21 @@ import {
   type CreditFrame,
   dispatch,
   type Registration,
+  type StreamRole,
   type SubscriptionFrame,
   SubscriptionTable,
+  type TransferKind,
 } from '@aepkit/weida-codec';
 
 import { ByteBudget } from './byte-budget.js';
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
-import type { Settings } from './options.js';
+import type { Caller, Settings } from './options.js';
 import { checkPath } from './payload.js';
 import { respond, type Session, type SessionHandler, type Transfer } from './session.js';
+import type { PeerIdentity } from './transport/link.js';
+
+/** Only QUIC says whether a message is a request. On other streams, the path decides. */
+const QUIC_KINDS: Partial<Record<StreamRole, TransferKind>> = { uni: 'uni', initiating: 'bidi' };
 
 /**
  * The handler at a path of a server. Its pattern says what it does: reply to requests, pull
@@ -89,8 +95,7 @@ export class Endpoints implements SessionHandler {
   onTransfer(transfer: Transfer): void {
     const path = transfer.header.endpoint ?? '';
     const endpoint = this.#endpoints.get(path);
-    // Both of our transports are `local`. The other kinds are streams of QUIC.
-    const decision = dispatch('local', endpoint?.pattern, {
+    const decision = dispatch(QUIC_KINDS[transfer.stream.role] ?? 'local', endpoint?.pattern, {
       authorization: this.#authorization(transfer.session, path),
     });
     if (decision.action === 'accept') {
@@ -99,8 +104,8 @@ export class Endpoints implements SessionHandler {
     }
 
     respond(transfer, decision.reply, decision.code);
-    // If the pattern of the path has no replies, a socket cannot carry the error to the sender. So
-    // report the loss on this side (OPEN-27).
+    // Without a reply, the sender may not learn of the error. A socket cannot carry it (OPEN-27),
+    // and QUIC may have acknowledged the message (weida §9.2). So report the loss on this side.
     if (decision.reply === undefined) {
       const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
       this.settings.options.onError?.(fromWire('application', decision.code, message));
@@ -161,19 +166,24 @@ export class Endpoints implements SessionHandler {
   }
 
   /**
-   * If `authorize` throws or returns an unknown value, access is rejected. It gets no process id,
-   * because the system reuses those (weida §9.4).
+   * If `authorize` throws or returns an unknown value, access is rejected. It gets only what is
+   * proved: no process id and no IP address, because those are reused (weida §9.4).
    */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
     const { authorize } = this.settings.options;
     if (authorize === undefined) return 'allowed';
     try {
-      const user = identity === undefined ? undefined : { uid: identity.uid, gid: identity.gid };
-      const result = authorize(user, path);
+      const result = authorize(identity && toCaller(identity), path);
       return result === 'allowed' || result === 'hidden' ? result : 'rejected';
     } catch (error) {
       this.settings.options.onError?.(toWeidaError(error));
       return 'rejected';
     }
   }
+}
+
+function toCaller(peer: PeerIdentity): Caller {
+  return peer.uid === undefined
+    ? { fingerprint: peer.fingerprint }
+    : { uid: peer.uid, gid: peer.gid };
 }

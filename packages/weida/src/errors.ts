@@ -29,6 +29,7 @@ const MESSAGES = {
   'no-reply': 'the server took the request but sent no reply. Check its handler',
   'connection-lost': 'the connection ended early. Check that the other side still runs',
   unreachable: 'no server listens at this address. Start it, or check the address',
+  untrusted: 'one side does not trust the key of the other. Check the fingerprints',
   unavailable: 'this address cannot be used here. Choose another one',
   timeout: 'the transfer made no progress. Check the other side, or raise idleTimeoutMs',
   'too-large': 'the payload is too large. Send less, or raise the limit',

@@ -1,16 +1,21 @@
 // In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md. From the bottom up: a
 // transport makes links (connections), a link carries streams, and a session speaks the protocol on
 // a link. Each message has a stream of its own, and is then called a transfer.
+export { createIdentity, loadIdentity } from '@aepkit/quic';
+
 export { WeidaError } from './errors.js';
 export { connect } from './peer.js';
 export { serve } from './server.js';
 export { unixAddress } from './transport/address.js';
+
+export type { Identity } from '@aepkit/quic';
 
 export type { WeidaErrorCode } from './errors.js';
 export type { Messages } from './inbox.js';
 export type { Message, ReadOptions } from './message.js';
 export type {
   Authorize,
+  Caller,
   CommonOptions,
   ConnectOptions,
   Limits,
@@ -18,9 +23,10 @@ export type {
   Status,
 } from './options.js';
 export type { Metadata, Payload } from './payload.js';
-export type { CallOptions, Peer, PushOptions } from './peer.js';
+export type { CallOptions, Peer } from './peer.js';
 export type { Publisher } from './publisher.js';
 export type { IncomingRequest, RequestHandler } from './replier.js';
+export type { ReportOptions } from './reports.js';
 export type { Server } from './server.js';
 export type { Subscription } from './subscription.js';
-export type { PeerIdentity } from './transport/link.js';
+export type { PeerIdentity, QuicPeer, UnixPeer } from './transport/link.js';

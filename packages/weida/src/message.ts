@@ -2,11 +2,14 @@ import { after, checkLimit, systemTimers } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
   type DataFrame,
+  encodeRecord,
   type TraceContext,
   traceContext,
+  type Uint,
 } from '@aepkit/weida-codec';
 
-import { asIndeterminate, WeidaError } from './errors.js';
+import { asIndeterminate, toWeidaError, WeidaError } from './errors.js';
+import { Reporter } from './reporter.js';
 import type { Transfer } from './session.js';
 import type { PeerIdentity } from './transport/link.js';
 
@@ -27,7 +30,9 @@ export class Message implements AsyncIterable<Uint8Array> {
   readonly header: DataFrame;
   /** The topic, or an empty string. */
   readonly topic: string;
-  /** The sending process, or `undefined` for `weida+inproc://`. */
+  /**
+   * The user and process of the sender, or its key over QUIC. `undefined` for `weida+inproc://`.
+   */
   readonly peer: PeerIdentity | undefined;
   /**
    * With the option `ordering`: the number of messages of this topic that were skipped directly
@@ -37,6 +42,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   protected readonly transfer: Transfer;
   protected bytesRead = 0;
   #hasReader = false;
+  #reporter: Reporter | undefined;
 
   constructor(transfer: Transfer) {
     this.transfer = transfer;
@@ -101,6 +107,33 @@ export class Message implements AsyncIterable<Uint8Array> {
     if (stream.role === 'reply') stream.cancel();
     // If the whole payload has arrived, the sender has nothing to stop.
     else stream.stop(stream.isReadEnded ? undefined : APPLICATION_CODE.rejected);
+  }
+
+  /**
+   * Tells the sender that the payload has reached a level, if it has asked for that level in
+   * `header.report` (weida §6.7).
+   *
+   * @param offset number of bytes that have reached it. Default: those that you have read
+   * @throws {@link WeidaError} `invalid-argument` for a reserved level or an invalid offset
+   */
+  report(level: Uint, offset: Uint = this.bytesRead): void {
+    try {
+      // Reports are written later, when nobody could catch this error.
+      encodeRecord({ level, offset });
+    } catch (error) {
+      throw toWeidaError(error);
+    }
+    this.#reporter ??= new Reporter(this.transfer);
+    this.#reporter.record({ level, offset });
+  }
+
+  /**
+   * Tells the sender that no more reports will come. For a request, this happens after its reply.
+   * Resolves to false if the sender has asked for no report, or the connection was lost.
+   */
+  endReport(): Promise<boolean> {
+    this.#reporter ??= new Reporter(this.transfer);
+    return this.#reporter.end();
   }
 
   /** Yields the payload in chunks. It is complete only if the loop ends without an error. */

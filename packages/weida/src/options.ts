@@ -1,3 +1,4 @@
+import type { Identity } from '@aepkit/quic';
 import { checkInteger, resolveLimits } from '@aepkit/utils';
 import {
   type Authorization,
@@ -20,13 +21,18 @@ type ConnectionLimit =
   | 'helloTimeoutMs'
   | 'idleTimeoutMs'
   | 'maxLocalStreams';
-type PatternLimit =
-  'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse' | 'endpointQueue';
+type QuicLimit =
+  | 'maxConcurrentUniStreams'
+  | 'maxConcurrentBidiStreams'
+  | 'streamReceiveWindowBytes'
+  | 'connectionReceiveWindowBytes'
+  | 'keepAliveMs';
+type PatternLimit = 'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse';
 
-/** The limits of weida §10 that apply to local transports. The README lists their defaults. */
+/** The limits of weida §10. The README lists their defaults. */
 export type Limits = Pick<
   ConnectionLimits & RuntimeLimits,
-  ConnectionLimit | PatternLimit | 'maxConnections' | 'shutdownTimeoutMs'
+  ConnectionLimit | QuicLimit | PatternLimit | keyof RuntimeLimits
 >;
 
 /** Options of both `serve` and `connect`. */
@@ -36,6 +42,8 @@ export interface CommonOptions extends Partial<Limits> {
    * §6.5). Both sides must set it. Default: false.
    */
   readonly coalesce?: boolean | undefined;
+  /** Our key for `weida://`. A server needs one, and a client if the server asks for it. */
+  readonly identity?: Identity | undefined;
   /**
    * Called for errors that no call can throw, such as a failed handler, a hostile peer or a lost
    * push. It must not throw.
@@ -44,18 +52,32 @@ export interface CommonOptions extends Partial<Limits> {
 }
 
 /**
- * Decides whether a user may use a path. `hidden` responds as if the path did not exist. `user` is
- * `undefined` for `weida+inproc://`.
+ * What is proved about a client: its user on a Unix socket, or its key over QUIC. A QUIC client
+ * without a key has the fingerprint `undefined`.
  */
-export type Authorize = (
-  user: { readonly uid: number; readonly gid: number } | undefined,
-  path: string,
-) => Authorization;
+export type Caller =
+  | { readonly uid: number; readonly gid: number; readonly fingerprint?: undefined }
+  | {
+      readonly fingerprint: string | undefined;
+      readonly uid?: undefined;
+      readonly gid?: undefined;
+    };
+
+/**
+ * Decides whether a client may use a path. `hidden` responds as if the path did not exist. `caller`
+ * is `undefined` only for `weida+inproc://`.
+ */
+export type Authorize = (caller: Caller | undefined, path: string) => Authorization;
 
 /** Options of `serve`. */
 export interface ServeOptions extends CommonOptions {
-  /** Default: every user who can open the socket may use every path. */
+  /** Default: everybody who can connect may use every path. */
   readonly authorize?: Authorize | undefined;
+  /**
+   * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, also
+   * without a key. Default: `anyone` on loopback. Other addresses have no default.
+   */
+  readonly clients?: readonly string[] | 'any-key' | 'anyone' | undefined;
   /** Permissions of the socket file. Default: `0o600`, only its owner can connect. */
   readonly socketMode?: number | undefined;
 }

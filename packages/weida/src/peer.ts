@@ -1,5 +1,5 @@
 import { checkDuration, MAX_TIMER_MS } from '@aepkit/utils';
-import type { CursorRecord, DataFrame } from '@aepkit/weida-codec';
+import type { DataFrame } from '@aepkit/weida-codec';
 
 import { Dialer } from './dialer.js';
 import { asIndeterminate, ignoreError, toError, toWeidaError, WeidaError } from './errors.js';
@@ -19,10 +19,11 @@ import {
   toOutgoing,
   writeTransfer,
 } from './payload.js';
+import type { ReportOptions } from './reports.js';
 import type { Session } from './session.js';
 import { Subscriber, type SubscriberOptions, type Subscription } from './subscription.js';
-import { createTransport } from './transport/address.js';
-import type { Transport } from './transport/link.js';
+import { createConnector } from './transport/address.js';
+import type { Connector, StreamKind } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Cancellation, Condition, onAbort } from './waiting.js';
 
@@ -38,18 +39,11 @@ export interface CallOptions extends Readonly<Metadata> {
    * connection. Default: 30,000, not counting the upload of an async iterable.
    */
   readonly timeoutMs?: number | undefined;
-}
-
-/** Options of a push. */
-export interface PushOptions extends CallOptions {
   /**
-   * Asks a queue to report when the message reaches these levels: 2 is accepted, and 5 is processed
-   * (weida §6.7). The push then lasts until the report ends, and `timeoutMs` includes that wait.
-   * Unix sockets cannot carry such a report.
+   * Asks the receiver to report the progress of the message. A push then lasts until the report
+   * ends, and `timeoutMs` includes that wait.
    */
-  readonly report?:
-    | { readonly levels: readonly number[]; readonly onRecord: (record: CursorRecord) => void }
-    | undefined;
+  readonly report?: ReportOptions | undefined;
 }
 
 /** The connection for the calls to one path. */
@@ -82,19 +76,19 @@ export function connect(address: string, options: ConnectOptions = {}): Peer {
   }
   const guarantees = toGuarantees(options, options.ordering);
   const settings = resolveSettings(options, { offered: guarantees, required: guarantees });
-  return new Peer(createTransport(address, settings));
+  return new Peer(createConnector(address, settings));
 }
 
 /** A client of one server. It never sends a message twice. Its calls throw {@link WeidaError}. */
 export class Peer implements AsyncDisposable {
-  readonly #transport: Transport;
+  readonly #connector: Connector;
   readonly #routes = new Map<string, Route>();
   readonly #subscriptions = new Set<Dialer>();
   readonly #changed = new Condition();
   #isClosing = false;
 
-  constructor(transport: Transport) {
-    this.#transport = transport;
+  constructor(connector: Connector) {
+    this.#connector = connector;
   }
 
   /**
@@ -102,14 +96,24 @@ export class Peer implements AsyncDisposable {
    * ended (weida §9.1).
    */
   request(path: string, payload: Payload = '', options: CallOptions = {}): Promise<Message> {
-    return this.#call(path, payload, options, async ({ session, stream, header, upload }) => {
-      // If the upload fails, reading the reply reports the reason.
-      upload(encodeHead(header, session.agreed)).catch(ignoreError);
-      if (await stream.hasResponse()) return new Message(await session.readReply(stream));
-      const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
-      // The server may or may not have processed the request.
-      throw asIndeterminate(toError(stream.failure ?? new WeidaError('connection-lost', silence)));
-    });
+    return this.#call(
+      'bidi',
+      path,
+      payload,
+      options,
+      async ({ session, stream, header, upload }) => {
+        const { report } = options;
+        const reportFields = report && session.reports.requestForExchange(report, stream);
+        // If the upload fails, reading the reply reports the reason.
+        upload(encodeHead({ ...header, ...reportFields }, session.agreed)).catch(ignoreError);
+        if (await stream.hasResponse()) return new Message(await session.readReply(stream));
+        const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
+        // The server may or may not have processed the request.
+        throw asIndeterminate(
+          toError(stream.failure ?? new WeidaError('connection-lost', silence)),
+        );
+      },
+    );
   }
 
   /**
@@ -117,14 +121,13 @@ export class Peer implements AsyncDisposable {
    * not mean that they were processed (weida §9.2). A later rejection goes to `onError`. Waits
    * while the server is not reading.
    */
-  push(path: string, payload: Payload, options: PushOptions = {}): Promise<void> {
-    return this.#call(path, payload, options, async (call) => {
+  push(path: string, payload: Payload, options: CallOptions = {}): Promise<void> {
+    return this.#call('uni', path, payload, options, async (call) => {
       if (options.report !== undefined) return pushWithReport(call, options.report);
-      const { session, stream, header, upload } = call;
-      await upload(session.encodeNumbered(header));
-      session
-        .untilTaken(stream)
-        .catch((error: unknown) => this.#transport.settings.options.onError?.(toWeidaError(error)));
+      await sendOneWay(call);
+      call.session
+        .untilTaken(call.stream)
+        .catch((error: unknown) => this.#connector.settings.options.onError?.(toWeidaError(error)));
     });
   }
 
@@ -150,7 +153,7 @@ export class Peer implements AsyncDisposable {
    */
   addSubscriber<M>(options: SubscriberOptions<M>): Subscription<M> {
     this.#checkOpen();
-    const subscriber = new Subscriber(this.#transport, options);
+    const subscriber = new Subscriber(this.#connector, options);
     this.#subscriptions.add(subscriber.dialer);
     void subscriber.finished.then(() => this.#subscriptions.delete(subscriber.dialer));
     return subscriber;
@@ -168,6 +171,7 @@ export class Peer implements AsyncDisposable {
     this.#isClosing = true;
     const drainRoute = async ({ dialer, calls, idleTimer }: Route): Promise<boolean> => {
       clearTimeout(idleTimer);
+      const deadline = performance.now() + timeoutMs;
       const isDone = await this.#changed.until(() => calls.size === 0, timeoutMs);
       for (const call of calls) {
         call.cancel(
@@ -177,7 +181,8 @@ export class Peer implements AsyncDisposable {
           ),
         );
       }
-      await dialer.drain(0);
+      // Our HELLO or a report may still be in flight, and the server handles no push without HELLO.
+      await dialer.drain(isDone ? Math.max(0, Math.ceil(deadline - performance.now())) : 0);
       return isDone;
     };
     const routes = Array.from(this.#routes.values(), drainRoute);
@@ -187,7 +192,7 @@ export class Peer implements AsyncDisposable {
 
   /** Drains for at most `shutdownTimeoutMs`. Afterwards, nothing keeps the process alive. */
   async close(): Promise<void> {
-    await this.drain(this.#transport.settings.shutdownTimeoutMs);
+    await this.drain(this.#connector.settings.shutdownTimeoutMs);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -196,6 +201,7 @@ export class Peer implements AsyncDisposable {
 
   /** Opens a stream and runs a call on it, with its timeout and signal. */
   async #call<T>(
+    kind: StreamKind,
     path: string,
     payload: Payload,
     options: CallOptions,
@@ -233,7 +239,9 @@ export class Peer implements AsyncDisposable {
 
     let opened: Stream | undefined;
     try {
-      const { session, stream } = await dialer.open(cancellation);
+      const use = { kind, payloadBytes: isStreamed(body) ? Infinity : body.length };
+      const prepare = options.report && ((session: Session) => session.reports.expect(path));
+      const { session, stream } = await dialer.open(cancellation, use, prepare);
       opened = stream;
       cancellation.onCancel((error) => stream.cancel(error));
       const upload = async (head: Uint8Array): Promise<void> => {
@@ -263,9 +271,9 @@ export class Peer implements AsyncDisposable {
       this.#routes.delete(path);
       void route.dialer.drain(0);
     };
-    const idleMs = Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS);
+    const idleMs = Math.min(this.#connector.settings.idleTimeoutMs, MAX_TIMER_MS);
     const idleTimer = setTimeout(closeIfUnused, idleMs).unref();
-    const route: Route = { dialer: new Dialer(this.#transport, path), calls: new Set(), idleTimer };
+    const route: Route = { dialer: new Dialer(this.#connector, path), calls: new Set(), idleTimer };
     this.#routes.set(path, route);
     return route;
   }
@@ -284,24 +292,32 @@ function timeoutError(path: string, timeoutMs: number, cause: WeidaError | undef
   return new WeidaError('timeout', message, { cause });
 }
 
-async function pushWithReport(
-  { session, stream, header, cancellation, upload }: Call,
-  { levels, onRecord }: NonNullable<PushOptions['report']>,
-): Promise<void> {
-  if (!session.link.canServerReport) {
-    throw new WeidaError(
-      'unsupported',
-      'a Unix socket cannot carry a report to the client. Use request() to get a confirmation',
-    );
-  }
-  const ended = Promise.withResolvers<WeidaError | undefined>();
-  const reportFields = session.requestReport(levels, { onRecord, onEnd: ended.resolve });
+/** Sends a one-way message, and waits until the transport of the server has it. */
+async function sendOneWay({ session, stream, header, upload }: Call): Promise<void> {
   try {
-    await upload(session.encodeNumbered({ ...header, ...reportFields }));
+    await upload(session.encodeNumbered(header));
+  } catch (error) {
+    throw stream.mayHaveArrived ? asIndeterminate(error) : error;
+  }
+}
+
+async function pushWithReport(call: Call, options: ReportOptions): Promise<void> {
+  const { session, stream, header, cancellation } = call;
+  const ended = Promise.withResolvers<WeidaError | undefined>();
+  const reportFields = session.reports.request({
+    ...options,
+    onEnd(error) {
+      ended.resolve(error);
+      options.onEnd?.(error);
+    },
+  });
+  try {
+    await sendOneWay({ ...call, header: { ...header, ...reportFields } });
     await session.untilTaken(stream);
     const error = await cancellation.race(ended.promise).catch(toWeidaError);
     if (error !== undefined) throw asIndeterminate(error);
-  } finally {
-    session.endReport(reportFields.reportId);
+  } catch (error) {
+    session.reports.end(reportFields.reportId, toWeidaError(error));
+    throw error;
   }
 }

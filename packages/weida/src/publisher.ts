@@ -195,17 +195,21 @@ export class Publisher {
   #openStreams(header: DataFrame): StreamedCopy[] {
     const copies: StreamedCopy[] = [];
     for (const { client, head } of this.#createCopies(header)) {
-      const stream = this.#open(client, 0);
+      const stream = this.#open(client, 0, Infinity);
       if (stream === undefined) this.#dropped++;
       else copies.push({ stream, head, buffer: client.buffer, inOrder: serial() });
     }
     return copies;
   }
 
-  /** Opens a stream if the subscriber has a free one, and space for this many bytes. */
-  #open({ session: { link }, buffer }: Client, bytes: number): Stream | undefined {
+  /** Opens a stream if the subscriber has a free one, and space for `bytes` in its buffer. */
+  #open(
+    { session: { link }, buffer }: Client,
+    bytes: number,
+    payloadBytes: number,
+  ): Stream | undefined {
     // `canOpen` guarantees a stream, and the end of that stream releases the bytes.
-    const stream = link.canOpen && buffer.tryTake(bytes) ? link.tryOpen?.() : undefined;
+    const stream = link.canOpen && buffer.tryTake(bytes) ? link.tryOpen?.(payloadBytes) : undefined;
     stream?.onClose(() => {
       buffer.release(bytes);
       if (stream.failure !== undefined) this.#dropped++;
@@ -215,7 +219,7 @@ export class Publisher {
 
   /** Sends a copy. Returns false if the subscriber cannot take it now. */
   #send({ client, head, body }: Copy): boolean {
-    const stream = this.#open(client, body.length);
+    const stream = this.#open(client, body.length, body.length);
     if (stream !== undefined) writeTransfer(stream, head, body).catch(ignoreError);
     return stream !== undefined;
   }

@@ -3,6 +3,7 @@ import { ERROR_CODE, NO_REPLY } from '@aepkit/weida-codec';
 import { toError, toWeidaError, type WeidaErrorCode } from './errors.js';
 import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
+import type { ReportOptions } from './reports.js';
 import { respond, type Transfer } from './session.js';
 
 /**
@@ -22,6 +23,8 @@ export type RequestHandler = (
 export class IncomingRequest extends Message {
   /** Header fields of the reply. Set them before the handler returns. */
   readonly replyHeader: Metadata = {};
+  /** Asks the requester to report on the reply. Set it before the handler returns. */
+  replyReport: ReportOptions | undefined;
   #signal: AbortSignal | undefined;
 
   /** Aborted when the requester gives up or dies. */
@@ -52,11 +55,15 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
     }
     // A reply has no path, because it uses the stream of its request.
     const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
-    await writeTransfer(stream, encodeHead(header, session.agreed), body);
+    const { replyReport } = request;
+    const reportFields = replyReport && session.reports.requestForExchange(replyReport, stream);
+    await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
     // Discard any part of the request that the handler has not read.
     stream.stop();
   } catch (cause) {
     respondWithError(transfer, cause);
+  } finally {
+    if (transfer.header.report !== undefined) void request.endReport();
   }
 }
 

@@ -8,8 +8,8 @@ import { DEFAULT_TIMEOUT_MS, resolveSettings, type ServeOptions, toGuarantees } 
 import { Publisher } from './publisher.js';
 import { handleRequest, type RequestHandler } from './replier.js';
 import { Session } from './session.js';
-import { createTransport } from './transport/address.js';
-import type { Link, StopListening } from './transport/link.js';
+import { listenAt } from './transport/address.js';
+import type { Link, Listener } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
 /**
@@ -29,14 +29,14 @@ export async function serve(
   const settings = resolveSettings(options, {
     offered: toGuarantees(options, options.coalesce ? 'detect' : 'reassemble'),
   });
-  const transports = [addresses].flat().map((address) => createTransport(address, settings));
-  if (transports.length === 0) {
+  const wanted = [addresses].flat();
+  if (wanted.length === 0) {
     throw new WeidaError('invalid-argument', 'serve() needs at least one address');
   }
   const endpoints = new Endpoints(settings);
   const links = new Set<Link>();
-  const stopFunctions: StopListening[] = [];
-  const server = new Server(endpoints, stopFunctions, links);
+  const listeners: Listener[] = [];
+  const server = new Server(endpoints, listeners, links);
   const started = Promise.withResolvers<undefined>();
   const onLink = (link: Link): void => {
     links.add(link);
@@ -47,7 +47,7 @@ export async function serve(
     });
   };
   try {
-    for (const transport of transports) stopFunctions.push(await transport.listen(onLink));
+    for (const address of wanted) listeners.push(await listenAt(address, settings, onLink));
   } catch (error) {
     await server.close();
     throw error;
@@ -65,18 +65,22 @@ export async function serve(
 export class Server implements AsyncDisposable {
   /** @internal For the broker. */
   readonly endpoints: Endpoints;
-  readonly #stopFunctions: readonly StopListening[];
+  readonly #listeners: readonly Listener[];
   readonly #links: ReadonlySet<Link>;
   #stopping: Promise<unknown> | undefined;
 
-  constructor(
-    endpoints: Endpoints,
-    stopFunctions: readonly StopListening[],
-    links: ReadonlySet<Link>,
-  ) {
+  constructor(endpoints: Endpoints, listeners: readonly Listener[], links: ReadonlySet<Link>) {
     this.endpoints = endpoints;
-    this.#stopFunctions = stopFunctions;
+    this.#listeners = listeners;
     this.#links = links;
+  }
+
+  /**
+   * The addresses for clients, in the order given to `serve`. One for `weida://` has the
+   * fingerprint of the server, and the port that the system chose for port 0.
+   */
+  get addresses(): readonly string[] {
+    return this.#listeners.map(({ address }) => address);
   }
 
   /**
@@ -120,14 +124,14 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * Frees the addresses, waits for the transfers in flight, and closes. Resolves to false if it had
-   * to abort a transfer.
+   * Takes no new clients or requests, waits for the transfers in flight, and closes. Resolves to
+   * false if it had to abort a transfer.
    *
    * @param timeoutMs maximum wait. Default: 30,000
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);
-    this.#stopping ??= Promise.all(this.#stopFunctions.map(async (stop) => stop()));
+    this.#stopping ??= Promise.all(this.#listeners.map(async ({ stop }) => stop()));
     await this.#stopping;
     const results = await Promise.all([...this.#links].map((link) => link.drain(timeoutMs)));
     this.endpoints.close();

@@ -7,12 +7,11 @@ import {
   type Agreed,
   APPLICATION_CODE,
   type CreditFrame,
-  Cursor,
-  type CursorRecord,
   type DataFrame,
   encodeFrame,
   type ErrorFrame,
   type Frame,
+  FRAME_KINDS,
   type FrameEvent,
   FrameReader,
   hello,
@@ -23,8 +22,8 @@ import {
   ReorderBuffer,
   SequenceCounter,
   sequenceScope,
+  type StreamRole,
   type SubscriptionFrame,
-  type Uint,
 } from '@aepkit/weida-codec';
 
 import {
@@ -36,6 +35,7 @@ import {
   WeidaError,
 } from './errors.js';
 import { encodeHead } from './payload.js';
+import { Reports } from './reports.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
@@ -64,13 +64,6 @@ export interface SessionHandler {
   onEnd?(session: Session, reason: WeidaError): void;
 }
 
-/** Events of a report that this side has requested. */
-export interface ReportHandler {
-  onRecord(record: CursorRecord): void;
-  /** No more records will come. */
-  onEnd(error?: WeidaError): void;
-}
-
 /** The start of a stream. `reader` can continue with the bytes after `events`. */
 interface Head {
   readonly frame: Frame;
@@ -82,6 +75,7 @@ interface Head {
 /** The protocol on one connection (link). Client and server use the same class. */
 export class Session {
   readonly link: Link;
+  readonly reports: Reports = new Reports(this);
   readonly #negotiated = Promise.withResolvers<Agreed>();
   /** Resolves when the negotiation has succeeded. */
   readonly ready: Promise<unknown> = this.#negotiated.promise;
@@ -93,13 +87,11 @@ export class Session {
   readonly #handler: SessionHandler;
   readonly #ourHello: HelloFrame;
   readonly #headerSlots: Semaphore;
-  /** The open reports that this side has requested, by id. */
-  readonly #reports = new Map<Uint, ReportHandler & { readonly cursor: Cursor }>();
   readonly #counter = new SequenceCounter();
   readonly #cancelHelloTimer: () => void;
   #cancelReorderTimer: (() => void) | undefined;
   #reorder = new ReorderBuffer<Transfer>();
-  #lastReportId = 0;
+  #hasHello = false;
 
   constructor(link: Link, handler: SessionHandler) {
     const { settings } = link;
@@ -186,28 +178,6 @@ export class Session {
   }
 
   /**
-   * Requests a report of levels in any order. Returns the fields for the DATA header, whose encoder
-   * checks them.
-   */
-  requestReport(
-    levels: readonly Uint[],
-    handler: ReportHandler,
-  ): { reportId: number; report: readonly Uint[] } {
-    const report = [...new Set(levels)].sort((a, b) => (a < b ? -1 : 1));
-    this.#lastReportId++;
-    const reportId = this.#lastReportId;
-    this.#reports.set(reportId, { ...handler, cursor: new Cursor(report) });
-    return { reportId, report };
-  }
-
-  /** Ends a requested report, unless it has already ended. */
-  endReport(reportId: Uint, error?: WeidaError): void {
-    const handler = this.#reports.get(reportId);
-    this.#reports.delete(reportId);
-    handler?.onEnd(error);
-  }
-
-  /**
    * Converts an error from reading a stream. Closes the link if the other side broke the protocol
    * (weida §3.2).
    */
@@ -225,25 +195,20 @@ export class Session {
     if (error !== this.link.endReason) this.link.settings.options.onError?.(error);
   }
 
-  /** Handles a stream that the other side has opened. The `control` stream carries its HELLO. */
+  /** Handles a stream that the other side has opened. */
   async #accept(stream: Stream): Promise<void> {
     try {
-      const head = await (stream.role === 'control'
-        ? this.#readHead(stream)
-        : this.#readHeadWhenAllowed(stream));
+      let head = await this.#readHeadWhenAllowed(stream);
+      if (this.reports.isWrapper(head.frame)) head = await this.#readHead(stream, 'uni');
       const { frame } = head;
       if (frame.kind === 'DATA') {
         this.#deliverInOrder({ session: this, stream, header: frame });
         return;
       }
-      if (frame.kind === 'HELLO') {
-        this.#negotiate(frame);
-      } else if (frame.kind === 'CURSOR') {
-        await this.#readReport(stream, frame.reportId, head);
-      } else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) {
-        // The reader allows ERROR only in a reply. The comparison above only narrows the type.
-        this.#handler.onSubscription?.(this, frame);
-      }
+      if (frame.kind === 'HELLO') this.#negotiate(frame);
+      else if (frame.kind === 'CURSOR') await this.reports.read(stream, frame.reportId, head);
+      // The reader allows ERROR only in a reply. This comparison only narrows the type.
+      else if (frame.kind !== 'ERROR') this.#handleSubscription(frame);
       stream.stop();
       stream.endWriting();
     } catch (cause) {
@@ -255,12 +220,20 @@ export class Session {
     }
   }
 
+  #handleSubscription(frame: SubscriptionFrame | CreditFrame): void {
+    if (this.link.endReason !== undefined || this.reports.takeSubscription(frame)) return;
+    this.#handler.onSubscription?.(this, frame);
+  }
+
   /**
-   * Reads a header after HELLO has arrived (weida §2.2). Waits while `maxHeaderStreams` other
-   * headers are being read.
+   * Reads a header. All but HELLO wait until that has arrived (weida §2.2), and while
+   * `maxHeaderStreams` other headers are being read.
    */
   async #readHeadWhenAllowed(stream: Stream): Promise<Head> {
-    if (this.agreed === undefined) await this.ready;
+    if (this.agreed === undefined) {
+      if (await this.#carriesHello(stream)) return this.#readHello(stream);
+      await this.ready;
+    }
     if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
     try {
       const head = await this.#readHead(stream);
@@ -272,9 +245,29 @@ export class Session {
     }
   }
 
-  async #readHead(stream: Stream): Promise<Head> {
+  /** A local transport has a `control` stream for HELLO. Over QUIC, the second byte tells. */
+  async #carriesHello(stream: Stream): Promise<boolean> {
+    if (stream.role !== 'uni') return stream.role === 'control';
+    let start: Uint8Array = new Uint8Array();
+    while (start.length < 2) {
+      const chunk = await stream.read(this.link.settings.helloTimeoutMs);
+      if (chunk === undefined) break;
+      start = Buffer.concat([start, chunk]);
+    }
+    if (start.length > 0) stream.unread(start);
+    return start[1] === FRAME_KINDS.indexOf('HELLO');
+  }
+
+  /** Only one stream can pass the limit for headers in this way. */
+  #readHello(stream: Stream): Promise<Head> {
+    if (this.#hasHello) throw secondHello();
+    this.#hasHello = true;
+    return this.#readHead(stream);
+  }
+
+  async #readHead(stream: Stream, role: StreamRole = stream.role): Promise<Head> {
     const reader = new FrameReader({
-      stream: stream.role,
+      stream: role,
       maxHeaderBytes: this.link.settings.maxHeaderBytes,
     });
     const tooSlow = (): WeidaError =>
@@ -300,7 +293,7 @@ export class Session {
   }
 
   #negotiate(theirs: HelloFrame): void {
-    // Only the control stream can carry a HELLO, so there is no second one.
+    if (this.agreed !== undefined) throw secondHello();
     const outcome = negotiate(this.#ourHello, theirs);
     this.#cancelHelloTimer();
     if (outcome.ok) {
@@ -318,36 +311,6 @@ export class Session {
           `the two sides did not agree (${reason}). Check their versions, and the options coalesce and ordering`,
         ),
       );
-    }
-  }
-
-  /**
-   * Passes the records of a report to its handler. Declines a report that this side has not
-   * requested.
-   */
-  async #readReport(stream: Stream, reportId: Uint, { reader, events }: Head): Promise<void> {
-    const cursor = this.#reports.get(reportId)?.cursor;
-    if (cursor === undefined) {
-      stream.stop(APPLICATION_CODE.canceled);
-      return;
-    }
-    try {
-      for (;;) {
-        for (const event of events) {
-          // `cursor.record` returns false unless the level has progressed.
-          if (event.type === 'record' && cursor.record(event.record)) {
-            this.#reports.get(reportId)?.onRecord(event.record);
-          }
-        }
-        // No timeout here: the other side may need any time to process the message.
-        const chunk = await stream.read(Infinity);
-        if (chunk === undefined) break;
-        events = reader.push(chunk);
-      }
-      reader.end();
-      this.endReport(reportId);
-    } catch (error) {
-      this.endReport(reportId, this.handleReadError(error));
     }
   }
 
@@ -379,9 +342,12 @@ export class Session {
     this.#ended.resolve(reason);
     this.#release(this.#reorder.flush());
     this.#handler.onEnd?.(this, reason);
-    for (const reportId of this.#reports.keys()) this.endReport(reportId, reason);
+    this.reports.endAll(reason);
   }
 }
+
+const secondHello = (): WeidaError =>
+  new WeidaError('protocol-violation', 'the other side sent a second HELLO. Check its program');
 
 /**
  * Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload,
@@ -392,6 +358,12 @@ export function respond(
   frame?: DataFrame | ErrorFrame,
   stopCode?: number,
 ): void {
+  // A one-way stream of QUIC cannot carry a frame back, so a stop takes the place of an ERROR.
+  if (stream.role === 'uni') {
+    stream.stop(stopCode ?? (frame?.kind === 'ERROR' ? APPLICATION_CODE.rejected : undefined));
+    stream.endWriting();
+    return;
+  }
   stream.stop(stopCode);
   // `async` turns an error of the encoder into a rejection. The frame can be too large for the
   // other side.

@@ -4,7 +4,7 @@ import { Inbox, type Messages } from './inbox.js';
 import type { Message } from './message.js';
 import { encodeHead } from './payload.js';
 import type { Session, Transfer } from './session.js';
-import type { Transport } from './transport/link.js';
+import type { Connector } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
 /** The messages of a subscription. It subscribes again after each reconnect. */
@@ -38,9 +38,9 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   /** Resolves when the subscription has ended and no longer reconnects. */
   readonly finished: Promise<void>;
 
-  constructor(transport: Transport, options: SubscriberOptions<M>) {
+  constructor(connector: Connector, options: SubscriberOptions<M>) {
     const { path, filters } = options;
-    const { settings } = transport;
+    const { settings } = connector;
     if (filters.length === 0 || filters.length > settings.maxSubscriptions) {
       throw new WeidaError(
         'invalid-argument',
@@ -50,7 +50,7 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
     // Encoding throws for an invalid path or filter.
     for (const filter of filters) encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter });
     super(settings, options.toMessage, () => void this.dialer.drain(settings.shutdownTimeoutMs));
-    this.dialer = new Dialer(transport, path, (transfer) => this.add(transfer));
+    this.dialer = new Dialer(connector, path, (transfer) => this.add(transfer));
     this.ready.catch(ignoreError);
     const stopListening = onAbort(options.signal, () => this.close());
     this.finished = this.#keepSubscribed(options).finally(stopListening);

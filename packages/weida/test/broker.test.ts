@@ -1,7 +1,7 @@
 import { type CursorRecord, encodeRecord, hello, MAX_UINT, type Uint } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
-import { Broker, consume } from '../src/broker/index.js';
+import { Broker, consume, type QueueOptions } from '../src/broker/index.js';
 import {
   chunk,
   codeOf,
@@ -10,17 +10,22 @@ import {
   pair,
   rawClient,
   settle,
+  stopTimers,
   take,
   textOf,
+  type Transport,
   TRANSPORTS,
   until,
   whole,
 } from './support.js';
 
-async function withQueue(transport?: (typeof TRANSPORTS)[number], queueBytes?: number) {
+async function withQueue(transport?: Transport, options?: QueueOptions) {
   const both = await pair(transport);
-  const broker = new Broker(both.server, { '/q': { queueBytes } });
-  return { ...both, stats: () => broker.stats('/q')! };
+  const broker = new Broker(both.server, {
+    '/q': { redeliveryDelayMs: 0, ...options },
+    '/dead': {},
+  });
+  return { ...both, stats: (path = '/q') => broker.stats(path)! };
 }
 
 async function rawConsumer(path: string, greeting?: Uint8Array) {
@@ -36,7 +41,7 @@ async function rawConsumer(path: string, greeting?: Uint8Array) {
 
 describe.each(TRANSPORTS)('queues over %s', (transport) => {
   it('full queue rejects messages until one is processed [W-331, W-377, W-378, W-418, W-419]', async () => {
-    const { peer, stats } = await withQueue(transport, 2000);
+    const { peer, stats } = await withQueue(transport, { queueBytes: 2000 });
     expect(
       (await peer.request('/q', 'abc', { topic: 'é', contentType: 'x' })).header.achieved,
     ).toBe(2);
@@ -59,7 +64,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     for (const { ready } of consumers) await ready;
     const seen = consumers.map(collect);
     for (let i = 0; i < 4; i++) await peer.push('/q', i, { topic: 'a' });
-    await settle();
+    await until(() => seen.flat().length === 4);
     expect(seen).toEqual([['0', '2'], ['1', '3'], []]);
   });
 
@@ -97,6 +102,57 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     }
     expect(stats().bytes).toBe(0);
   });
+
+  it('released message waits one second, while later ones are delivered', async () => {
+    const { peer, stats } = await withQueue(transport, { redeliveryDelayMs: undefined });
+    const advance = stopTimers();
+    await peer.request('/q', 'a');
+    const consumer = consume(peer, '/q');
+    await (await take(consumer)).release();
+    await peer.request('/q', 'b');
+    expect(await textOf(take(consumer))).toBe('b');
+    await advance(999);
+    expect(stats()).toMatchObject({ waiting: 1, unsettled: 1 });
+    await advance(1);
+    expect(await textOf(take(consumer))).toBe('a');
+  });
+
+  it('message moves to the dead letters after its last attempt, and is not lost [W-419]', async () => {
+    const { peer, stats } = await withQueue(transport, { maxAttempts: 2, deadLetters: '/dead' });
+    await peer.request('/q', 'a', { topic: 't' });
+    const consumer = consume(peer, '/q');
+    await (await take(consumer)).release();
+    await (await take(consumer)).release();
+    const dead = await take(consume(peer, '/dead'));
+    expect([await dead.text(), dead.topic, dead.attempt]).toEqual(['a', 't', 3]);
+    expect(stats()).toEqual({ waiting: 0, unsettled: 0, bytes: 1026 });
+    await dead.processed();
+    expect([stats().bytes, stats('/dead').unsettled]).toEqual([0, 0]);
+  });
+
+  it('queue relays Processed and stages of the application under the id of the producer, and never reports Stored [W-240, W-247, W-248, W-426]', async () => {
+    const { peer } = await withQueue(transport);
+    const records: CursorRecord[] = [];
+    // After this message, the ids of producer and consumer differ.
+    await peer.request('/q');
+    const pushed = peer.push('/q', 'abc', {
+      report: { levels: [5, 2, 16, 3, 4, 2], onRecord: (record) => records.push(record) },
+    });
+    await until(() => records.length);
+    const consumer = consume(peer, '/q');
+    await take(consumer);
+    const delivery = await take(consumer);
+    delivery.report(3, 3);
+    delivery.report(16, 1);
+    await until(() => records.length === 2);
+    expect([await delivery.text(), await delivery.processed()]).toEqual(['abc', true]);
+    await pushed;
+    expect(records).toEqual([
+      { level: 2, offset: 3 },
+      { level: 16, offset: 1 },
+      { level: 5, offset: 3 },
+    ]);
+  });
 });
 
 describe('rules of queues', () => {
@@ -116,7 +172,7 @@ describe('rules of queues', () => {
   });
 
   it('unfinished messages of a queue share one byte budget', async () => {
-    const { path, peer } = await withQueue('unix', 5000);
+    const { path, peer } = await withQueue('unix', { queueBytes: 5000 });
     const raw = await rawClient(path);
     const [first, second] = [1, 2].map(() => raw.open(chunk(data('/q'), Buffer.alloc(3000))));
     expect((await second!.decoded()).frame).toMatchObject({ kind: 'ERROR', code: 2 });
@@ -167,30 +223,6 @@ describe('rules of queues', () => {
     expect([await textOf(take(consume(peer, '/q'))), errors]).toEqual(['a', ['limit-exceeded']]);
   });
 
-  it('queue relays Processed for the unchanged body under the id of the producer, and never reports Stored [W-240, W-247, W-248, W-426]', async () => {
-    const { peer } = await withQueue('inproc');
-    const records: CursorRecord[] = [];
-    // After this message, the ids of producer and consumer differ.
-    await peer.request('/q');
-    const pushed = peer.push('/q', 'abc', {
-      report: { levels: [5, 2, 3, 4, 2], onRecord: (record) => records.push(record) },
-    });
-    await until(() => records.length);
-    const consumer = consume(peer, '/q');
-    await take(consumer);
-    const delivery = await take(consumer);
-    expect([await delivery.text(), records.length, await delivery.processed()]).toEqual([
-      'abc',
-      1,
-      true,
-    ]);
-    await pushed;
-    expect(records).toEqual([
-      { level: 2, offset: 3 },
-      { level: 5, offset: 3 },
-    ]);
-  });
-
   it('push with invalid report levels fails unsent [W-236, W-237]', async () => {
     const { peer, stats } = await withQueue('inproc');
     for (const levels of [[], [6], [0.5], Array.from({ length: 17 }, (_, i) => 16 + i)]) {
@@ -201,14 +233,6 @@ describe('rules of queues', () => {
     }
   });
 
-  it('push with a report fails unsent on a socket', async () => {
-    const { peer, stats } = await withQueue();
-    expect([
-      await codeOf(peer.push('/q', '', { report: { levels: [2], onRecord() {} } })),
-      stats().bytes,
-    ]).toEqual(['unsupported', 0]);
-  });
-
   it('only a valid configuration creates queues [W-385, W-386, W-420]', async () => {
     const { server, peer } = await withQueue();
     const queues = (length: number) =>
@@ -217,6 +241,11 @@ describe('rules of queues', () => {
       queues(65),
       { '/0': {}, '/echo': {} },
       { '/0': {}, '/1': { queueBytes: 0 } },
+      { '/0': { redeliveryDelayMs: -1 } },
+      { '/0': { maxAttempts: 3 } },
+      { '/0': { maxAttempts: 3, deadLetters: '/1' } },
+      { '/0': { maxAttempts: 3, deadLetters: '/0' } },
+      { '/0': { deadLetters: '/1' }, '/1': {} },
     ]) {
       expect(() => new Broker(server, bad)).toThrow();
     }

@@ -5,7 +5,7 @@ import { consume } from '../src/broker/index.js';
 import { WeidaError } from '../src/index.js';
 import { resolveSettings } from '../src/options.js';
 import { Session } from '../src/session.js';
-import { createTransport } from '../src/transport/address.js';
+import { listenAt } from '../src/transport/address.js';
 import {
   chunk,
   codeOf,
@@ -475,7 +475,7 @@ describe('hostile servers', () => {
       const { address, client } = await place('inproc');
       stopTimers();
       let count = 0;
-      await createTransport(address, resolveSettings({}, {})).listen((link) => {
+      await listenAt(address, resolveSettings({}, {}), (link) => {
         count++;
         new Session(link, {
           onTransfer() {},

@@ -3,12 +3,14 @@ import { PassThrough, Readable } from 'node:stream';
 
 import { describe, expect, it } from 'vitest';
 
-import { type IncomingRequest, WeidaError } from '../src/index.js';
+import { type Identity, type IncomingRequest, WeidaError } from '../src/index.js';
 import {
+  CLIENT_KEY,
   codeOf,
   collect,
   pair,
   place,
+  SERVER_KEY,
   settle,
   stopTimers,
   take,
@@ -46,7 +48,7 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     ).toBe(true);
   });
 
-  it('messages carry JSON, metadata and the identity that the kernel reports [W-020, W-024, W-219]', async () => {
+  it('messages carry JSON, metadata and the proved identity of their sender [W-020, W-024, W-219]', async () => {
     const { server, peer } = await pair(transport);
     const trace = { traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`, tracestate: ' a=1' };
     server.reply('/r', async (request) => {
@@ -54,17 +56,19 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
       return { got: await request.json(), peer: request.peer };
     });
     const reply = await peer.request('/r', [1], trace);
-    const identity =
-      transport === 'unix'
-        ? {
-            uid: process.getuid!(),
-            gid: process.getgid!(),
-            pid: process.platform === 'linux' ? process.pid : undefined,
-          }
-        : undefined;
+    const identityOf = ({ fingerprint }: Identity) =>
+      ({
+        unix: {
+          uid: process.getuid!(),
+          gid: process.getgid!(),
+          pid: process.platform === 'linux' ? process.pid : undefined,
+        },
+        inproc: undefined,
+        quic: { fingerprint, address: '127.0.0.1' },
+      })[transport];
     expect([await reply.json(), reply.peer, reply.trace, reply.header.contentType]).toEqual([
-      { got: [1], peer: identity },
-      identity,
+      { got: [1], peer: identityOf(CLIENT_KEY) },
+      identityOf(SERVER_KEY),
       trace,
       'application/json',
     ]);
@@ -115,15 +119,15 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     controller.abort();
     await expect(call).rejects.toMatchObject({ code: 'canceled', indeterminate: true });
     await until(() => request?.signal.aborted);
-    if (transport === 'inproc') expect(request?.signal.reason).toMatchObject({ wireCode: 3 });
+    if (transport !== 'unix') expect(request?.signal.reason).toMatchObject({ wireCode: 3 });
     await expect(peer.request('/r', 'x', { signal: controller.signal })).rejects.toMatchObject({
       code: 'canceled',
       indeterminate: false,
     });
   });
 
-  it('request beyond maxLocalStreams waits unsent, and other paths continue [W-098, W-100, W-410]', async () => {
-    const { server, client } = await pair(transport);
+  it('request beyond the limit of streams waits unsent, and other paths continue [W-098, W-100, W-353, W-410]', async () => {
+    const { server, client } = await pair(transport, { maxConcurrentBidiStreams: 2 });
     const advance = stopTimers();
     const peer = client({ maxLocalStreams: 2 });
     server.reply('/r', () => never);
@@ -158,8 +162,8 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     const source = new PassThrough();
     server.reply('/r', () => source);
     (await peer.request('/r')).discard();
-    await settle();
-    expect([source.destroyed, await server.drain(0)]).toEqual([true, true]);
+    await until(() => source.destroyed);
+    expect([source.destroyed, await server.drain()]).toEqual([true, true]);
   });
 
   it('source that fails before the connection is open fails only its call', async () => {
@@ -169,7 +173,7 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     ).rejects.toThrow('no such file');
   });
 
-  it('authorize sees only user and path, and every unclear answer denies access [W-025, W-387, W-388, W-389, W-438]', async () => {
+  it('authorize sees only the user or key and the path, and every unclear answer denies access [W-025, W-387, W-388, W-389, W-438]', async () => {
     const seen: unknown[] = [];
     const answers = ['allowed', 'rejected', 'hidden', undefined, true, Promise.resolve('allowed')];
     const { server, peer } = await pair(transport, {
@@ -179,7 +183,11 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
       expect(await codeOf(peer.request('/echo'))).toBe(code);
     }
     expect(seen[0]).toEqual([
-      transport === 'unix' ? { uid: process.getuid!(), gid: process.getgid!() } : undefined,
+      {
+        unix: { uid: process.getuid!(), gid: process.getgid!() },
+        inproc: undefined,
+        quic: { fingerprint: CLIENT_KEY.fingerprint },
+      }[transport],
       '/echo',
     ]);
     await peer.subscribe('/p').ready;
@@ -189,13 +197,18 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
 
 describe.each(TRANSPORTS)('pushes over %s', (transport) => {
   it('full puller makes the sender wait and loses nothing [W-369, W-414]', async () => {
-    const { server, client } = await pair(transport, { endpointQueue: 2 });
+    const { server, client } = await pair(transport, {
+      endpointQueue: 2,
+      maxConcurrentUniStreams: 2,
+    });
+    stopTimers();
     const peer = client({ maxLocalStreams: 3 });
     const jobs = server.pull('/j');
     let sent = 0;
     for (let i = 0; i < 9; i++) void peer.push('/j', i).then(() => sent++);
     await settle();
-    expect(sent).toBe(5);
+    // Two are in the queue. Over QUIC, two wait for it, and two more wait inside QUIC.
+    expect(sent).toBe(transport === 'quic' ? 6 : 5);
     const seen = collect(jobs);
     expect(await peer.drain()).toBe(true);
     await settle();
@@ -215,17 +228,19 @@ describe.each(TRANSPORTS)('pushes over %s', (transport) => {
   });
 
   it('push resolves at the receipt, and a later rejection goes to onError [W-357, W-361]', async () => {
-    const { client } = await pair(transport);
+    const { client, errors } = await pair(transport);
     const late: string[] = [];
     const peer = client({ onError: ({ code }) => late.push(code) });
     await peer.push('/nothing', 'x');
     await peer.drain();
-    expect(late).toEqual(['unknown-endpoint']);
+    // QUIC has acknowledged the whole message, so only the server learns of the loss (weida §9.2).
+    expect(transport === 'quic' ? errors : late).toEqual(['unknown-endpoint']);
   });
 
   it('large message that nobody reads stops its sender, and is discarded after the idle timeout', async () => {
-    const { server, peer } = await pair(transport, { idleTimeoutMs: 100 });
+    const { server, client } = await pair(transport, { idleTimeoutMs: 100 });
     const advance = stopTimers();
+    const peer = client({ keepAliveMs: 50 });
     const jobs = server.pull('/j');
     let result: string | undefined;
     void codeOf(peer.push('/j', Buffer.alloc(2_000_000))).then((code) => (result = code));
@@ -279,6 +294,7 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
     expect(publisher.publish('px.eur', 'a')).toBe(2);
     expect((await take(subscriptions[2]!)).topic).toBe('px.eur');
     const seen = subscriptions.map(collect);
+    await until(() => seen[0]!.length);
     await settle();
     expect(seen).toEqual([['a'], [], []]);
     subscriptions[0]!.close();
@@ -287,7 +303,8 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
 
   it('slow subscriber loses copies alone, and the numbers show how many [W-221, W-397, W-398, W-399]', async () => {
     const { server, client } = await pair(transport, { subscriberBufferBytes: 1_000_000 });
-    const peer = client({ ordering: 'detect' });
+    stopTimers();
+    const peer = client({ ordering: 'detect', streamReceiveWindowBytes: 65_536 });
     const [slow, fast] = [peer.subscribe('/p'), peer.subscribe('/p')];
     await Promise.all([slow.ready, fast.ready]);
     const publisher = server.publisher('/p');
@@ -313,6 +330,7 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
       coalesce: true,
       subscriberBufferBytes: 2500,
       maxLocalStreams: transport === 'unix' ? 2 : 1,
+      maxConcurrentUniStreams: 1,
     });
     const subscription = client({
       coalesce: true,
@@ -321,6 +339,7 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
     }).subscribe('/p');
     await subscription.ready;
     const publisher = server.publisher('/p');
+    await publisher.ready(Infinity);
     const publish = (texts: string[]) =>
       texts.map((text) => publisher.publish(text[0]!, text, { contentType: text }));
     expect(publish(['a0', 'a1', 'b0', 'b1', 'a2', 'c0', 'a3'])).toEqual([1, 1, 1, 1, 1, 0, 1]);
@@ -343,7 +362,9 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
   });
 
   it('streamed publication is reset only for the subscriber that lags [W-402]', async () => {
-    const { server, peer } = await pair(transport, { subscriberBufferBytes: 500_000 });
+    const { server, client } = await pair(transport, { subscriberBufferBytes: 500_000 });
+    stopTimers();
+    const peer = client({ streamReceiveWindowBytes: 262_144 });
     const [slow, fast] = [peer.subscribe('/p'), peer.subscribe('/p')];
     await Promise.all([slow.ready, fast.ready]);
     const seen = collect(fast);
@@ -406,10 +427,11 @@ describe.each(TRANSPORTS)('connections over %s', (transport) => {
     await until(() => finish);
     const drained = server.drain();
     await settle();
-    await expect(peer.request('/r')).rejects.toMatchObject({
-      code: 'unreachable',
-      indeterminate: false,
-    });
+    await expect(peer.request('/r')).rejects.toMatchObject(
+      transport === 'quic'
+        ? { code: 'shutdown', wireCode: 6 }
+        : { code: 'unreachable', indeterminate: false },
+    );
     finish!('done');
     expect([await reply, await drained, await codeOf(subscription.next())]).toEqual([
       'done',

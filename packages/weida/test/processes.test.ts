@@ -162,7 +162,7 @@ describe('other processes', () => {
 describe('addresses and options', () => {
   it('address never reaches a server of another transport [W-026, W-027]', async () => {
     const { address } = await pair('inproc');
-    expect(() => connect(address.replace('+inproc', ''))).toThrow(/needs QUIC.*node:quic/);
+    expect(() => connect(address.replace('+inproc', ''))).toThrow('is not a weida address');
     expect(() => connect(address.replace('inproc', 'pipe'))).toThrow('Windows pipe');
     expect(
       await codeOf(

@@ -3,6 +3,7 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { tempDir } from '@aepkit/testkit';
+import { freeUdpPort, hasQuic } from '@aepkit/testkit/quic';
 import {
   type DecodedFrame,
   decodeFrame,
@@ -17,6 +18,7 @@ import { onTestFinished, vi } from 'vitest';
 import {
   connect,
   type ConnectOptions,
+  createIdentity,
   type Message,
   type Messages,
   serve,
@@ -28,7 +30,11 @@ import { loadIdentify } from '../src/transport/system-calls.js';
 // Loading takes time, which `settle` does not wait for.
 await loadIdentify();
 
-export const TRANSPORTS = ['unix', 'inproc'] as const;
+export type Transport = 'unix' | 'inproc' | 'quic';
+/** If QUIC is not built, quic.test.ts says so. */
+export const TRANSPORTS: Transport[] = hasQuic ? ['unix', 'inproc', 'quic'] : ['unix', 'inproc'];
+export const SERVER_KEY = createIdentity();
+export const CLIENT_KEY = createIdentity();
 export const FIN = Uint8Array.of(1);
 export const reset = (code: number): Uint8Array => encodePipeChunk({ type: 'reset', code });
 
@@ -53,24 +59,24 @@ export const data = (endpoint: string, fields: object = {}): Frame => ({
 
 /** Waits for a state. Works with stopped timers too. */
 export async function until(test: () => unknown): Promise<void> {
-  const deadline = performance.now() + 50_000;
+  const deadline = Date.now() + 50_000;
   while (!test()) {
-    if (performance.now() > deadline) throw new Error(`never true: ${String(test)}`);
+    if (Date.now() > deadline) throw new Error(`never true: ${String(test)}`);
     await setImmediate();
   }
 }
 
 /**
  * Lets both ends do all they can. They share the event loop, so this takes ticks and does not
- * depend on time.
+ * depend on time. QUIC pauses between packets, so there it only holds if the timers are stopped.
  */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 200; i++) await setImmediate();
 }
 
-/** Stops the timers. Returns a function that moves them forward. */
+/** Stops the timers and the clock. Returns a function that moves them forward. */
 export function stopTimers(): (ms: number) => Promise<void> {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
   return async (ms) => {
     await settle();
@@ -99,14 +105,21 @@ export function collect(messages: Messages): string[] {
   return seen;
 }
 
+export const quicAddress = (port: number, host = '127.0.0.1', key = SERVER_KEY): string =>
+  `weida://${key.fingerprint}@${host}:${port}`;
+
 /**
  * Returns a free address, with functions that start servers and clients there until the test ends.
  */
-export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
+export async function place(transport: Transport = 'unix') {
   const dir = await tempDir();
   const path = dir.file('w.sock');
-  const address =
-    transport === 'unix' ? unixAddress(path) : `weida+inproc://${encodeURIComponent(path)}`;
+  const port = transport === 'quic' ? await freeUdpPort() : 0;
+  const address = {
+    unix: unixAddress(path),
+    inproc: `weida+inproc://${encodeURIComponent(path)}`,
+    quic: quicAddress(port),
+  }[transport];
   const errors: string[] = [];
   const started: { drain(ms: number): Promise<boolean> }[] = [];
   onTestFinished(async () => {
@@ -115,6 +128,7 @@ export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
   });
   const start = async (options: ServeOptions = {}) => {
     const server = await serve(address, {
+      identity: SERVER_KEY,
       onError: (error) => errors.push(error.code),
       ...options,
     });
@@ -122,19 +136,19 @@ export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
     started.push(server);
     return server;
   };
-  const client = (options?: ConnectOptions) => {
-    const peer = connect(address, options);
+  const client = (options?: ConnectOptions, at = address) => {
+    const peer = connect(at, { identity: CLIENT_KEY, ...options });
     started.push(peer);
     return peer;
   };
-  return { dir, path, address, errors, start, client };
+  return { dir, path, port, address, errors, start, client };
 }
 
 /**
  * Starts a server with the path `/echo`, and a client. `errors` has the codes that the server
  * reports.
  */
-export async function pair(transport?: (typeof TRANSPORTS)[number], options?: ServeOptions) {
+export async function pair(transport?: Transport, options?: ServeOptions) {
   const at = await place(transport);
   return { ...at, server: await at.start(options), peer: at.client() };
 }

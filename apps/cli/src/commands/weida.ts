@@ -5,11 +5,15 @@ import { StringDecoder } from 'node:string_decoder';
 import { MAX_TIMER_MS } from '@aepkit/utils';
 import {
   connect,
+  createIdentity,
+  type Identity,
+  loadIdentity,
   type Message,
   type Messages,
   type Peer,
   type Publisher,
   serve,
+  type ServeOptions,
   type Status,
   unixAddress,
   WeidaError,
@@ -25,10 +29,11 @@ import { inspectCommand } from './weida-inspect.js';
 
 const ADDRESS = [
   '<address>',
-  'Socket file, or an address such as weida+unix://%2Frun%2Fapp.sock',
+  'Socket file, or weida://FINGERPRINT@HOST:PORT. A server needs no fingerprint',
 ] as const;
 const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
 const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
+const KEY_FLAG = ['--key <file>', 'Prove this key to a weida:// server (default: none)'] as const;
 /** The largest message that a publisher or queue sends by default. */
 const MAX_PRINTED_BYTES = 8_388_608;
 
@@ -37,6 +42,7 @@ const EXIT_CODES: Partial<Record<WeidaErrorCode, number>> = {
   rejected: EXIT.rejected,
   'unknown-endpoint': EXIT.rejected,
   unsupported: EXIT.rejected,
+  untrusted: EXIT.rejected,
   timeout: EXIT.timeout,
 };
 
@@ -47,6 +53,7 @@ function sendCommand(name: string) {
     .argument('[data]', 'Payload, or - for standard input (default: empty)')
     .option('--topic <topic>', 'Topic of the message, for a queue')
     .option('--content-type <type>', 'Media type of the payload')
+    .option(...KEY_FLAG)
     .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
 }
 
@@ -62,6 +69,11 @@ const serveCommand = new Command('serve')
     'Publish each line of standard input: a topic, a space, and the payload',
   )
   .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
+  .option('--key <file>', 'Key of a weida:// server (default: a new one for each start)')
+  .option(
+    '--clients <fingerprint...>',
+    'Keys that may connect to weida://, or any-key, or anyone (default: anyone, only on loopback)',
+  )
   .option(...JSON_FLAG);
 
 const subCommand = new Command('sub')
@@ -73,7 +85,14 @@ const subCommand = new Command('sub')
   .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
   .option('--queue', 'The path is a queue. Removes each message after printing it')
   .option('--count <n>', 'Stop after N messages', positive)
+  .option(...KEY_FLAG)
   .option(...JSON_FLAG);
+
+const keyCommand = new Command('key')
+  .description(
+    'Print the fingerprint of a key for weida://. Creates the key if the file is missing.',
+  )
+  .argument('<file>', 'Private key in PEM format');
 
 /** `aep weida`. */
 export const weidaCommand = new Command('weida')
@@ -88,6 +107,7 @@ export const weidaCommand = new Command('weida')
     sendCommand('push').description('Send a message that has no reply.').action(withAddress(push)),
   )
   .addCommand(subCommand.action(withAddress(subscribe)))
+  .addCommand(keyCommand.action(printFingerprint))
   .addCommand(inspectCommand)
   .addHelpText(
     'after',
@@ -116,6 +136,30 @@ function withAddress<Args extends unknown[]>(
   };
 }
 
+function loadKey(file: string, create = false): Promise<Identity> {
+  return loadIdentity(file, { create }).catch((error: unknown) => {
+    throw new CliError(
+      `${(error as Error).message}. To create a key: aep weida key FILE`,
+      EXIT.usage,
+    );
+  });
+}
+
+/** Returns the key of `--key`, if that is given. */
+async function findKey({ key }: { readonly key?: string }): Promise<Identity | undefined> {
+  return key === undefined ? undefined : loadKey(key);
+}
+
+async function printFingerprint(file: string): Promise<void> {
+  const { fingerprint } = await loadKey(file, true);
+  await print(fingerprint);
+}
+
+function parseClients(words: readonly string[] | undefined): ServeOptions['clients'] {
+  const only = words?.length === 1 ? words[0] : undefined;
+  return only === 'any-key' || only === 'anyone' ? only : words;
+}
+
 /** Connects for one message. */
 async function send(
   address: string,
@@ -126,6 +170,7 @@ async function send(
   // The server can reject a pushed message after `push` has returned.
   const lateErrors: Error[] = [];
   await using peer = connect(address, {
+    identity: await findKey(flags),
     reconnect: false,
     idleTimeoutMs: timeoutMs,
     onError: (error) => lateErrors.push(error),
@@ -197,7 +242,7 @@ async function subscribe(
     last = status.type;
   };
   const signal = interruptSignal();
-  await using peer = connect(address, { onStatus, onError: warn });
+  await using peer = connect(address, { identity: await findKey(flags), onStatus, onError: warn });
   // Take one message at a time from a queue, so that the others stay available to other consumers.
   const messages = flags.queue
     ? consume(peer, path, { filter, signal, credit: 1 })
@@ -218,13 +263,17 @@ async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): 
 
   const signal = interruptSignal();
   const stopped = once(signal, 'abort');
-  await using server = await serve(address, { onError: warn });
+  await using server = await serve(address, {
+    identity: (await findKey(flags)) ?? createIdentity(),
+    clients: parseClients(flags.clients),
+    onError: warn,
+  });
   for (const path of echo) server.reply(path, (message) => message);
   for (const path of pull) printMessages(server.pull(path), flags).catch(warn);
   // The broker adds its queues to the server.
   new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
   if (publish !== undefined) publishLines(server.publisher(publish), signal).catch(warn);
-  say(`listening at ${address}`);
+  say(`listening at ${server.addresses.join()}`);
   await stopped;
 }
 
@@ -254,7 +303,7 @@ async function printMessages(
 ): Promise<void> {
   let printed = 0;
   for await (const message of messages) {
-    const { topic, header } = message;
+    const { topic, header, peer } = message;
     const payload = await message.text({ maxBytes: MAX_PRINTED_BYTES }).catch((error: unknown) => {
       // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it
       // again and again.
@@ -265,7 +314,13 @@ async function printMessages(
     const line = topic === '' ? payload : `${topic} ${payload}`;
     await print(
       flags.json
-        ? JSON.stringify({ path: header.endpoint, topic, contentType: header.contentType, payload })
+        ? JSON.stringify({
+            path: header.endpoint,
+            topic,
+            contentType: header.contentType,
+            fingerprint: peer?.fingerprint,
+            payload,
+          })
         : escapeText(line),
     );
     if ('processed' in message) await message.processed();

@@ -3,7 +3,7 @@
 // "levels" that the message reaches. When that report ends, the message is "settled": the queue
 // removes it if it has reached the level Processed, and otherwise delivers it again. A producer can
 // ask the queue for such a report too.
-import { checkLimit } from '@aepkit/utils';
+import { after, backgroundTimers, checkInteger, checkLimit, MAX_TIMER_MS } from '@aepkit/utils';
 import {
   APPLICATION_LEVEL_FLOOR,
   type DataFrame,
@@ -18,9 +18,11 @@ import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
 import { toOutgoing, writeTransfer } from '../payload.js';
 import { respondWithError } from '../replier.js';
+import { Reporter } from '../reporter.js';
 import type { Server } from '../server.js';
 import { respond, type Transfer } from '../session.js';
-import { Reporter } from './reporter.js';
+
+const DEFAULT_REDELIVERY_DELAY_MS = 1000;
 
 /** Options of a queue. */
 export interface QueueOptions {
@@ -29,6 +31,17 @@ export interface QueueOptions {
    * MiB.
    */
   readonly queueBytes?: number | undefined;
+  /**
+   * Time until a released or abandoned message is delivered again, in milliseconds. Default: 1000.
+   */
+  readonly redeliveryDelayMs?: number | undefined;
+  /** After so many deliveries, an unprocessed message moves to `deadLetters`. Default: no limit. */
+  readonly maxAttempts?: number | undefined;
+  /**
+   * Path of another queue of this broker, which takes the messages that have reached `maxAttempts`.
+   * They count against our `queueBytes` until they are processed there.
+   */
+  readonly deadLetters?: string | undefined;
 }
 
 /**
@@ -41,17 +54,18 @@ export class Broker {
   /**
    * Creates a queue at each path. If it throws, it has created none.
    *
-   * @throws {@link WeidaError} `invalid-argument` for more than 64 queues or a path in use;
-   *   `RangeError` for an invalid size
+   * @throws {@link WeidaError} `invalid-argument` for more than 64 queues, a path in use or
+   *   invalid `deadLetters`; `RangeError` for an invalid number
    */
   constructor({ endpoints }: Server, queues: Readonly<Record<string, QueueOptions>>) {
     const { maxQueues } = DEFAULT_BROKER_LIMITS;
     this.#queues = new Map(
-      Object.entries(queues).map(([path, { queueBytes }]) => [
+      Object.entries(queues).map(([path, options]) => [
         path,
-        new Queue(endpoints, path, queueBytes),
+        new Queue(endpoints, path, options, (other) => this.#queues.get(other)),
       ]),
     );
+    for (const options of Object.values(queues)) checkDeadLetters(options, queues);
     if (this.#queues.size > maxQueues) {
       throw new WeidaError(
         'invalid-argument',
@@ -70,7 +84,7 @@ export class Broker {
 
 /** The state of a queue. */
 export interface QueueStats {
-  /** Messages that wait for a consumer. */
+  /** Messages that wait for a consumer, or for the end of `redeliveryDelayMs`. */
   readonly waiting: number;
   /** Messages that a consumer has but has not settled. */
   readonly unsettled: number;
@@ -80,8 +94,10 @@ export interface QueueStats {
 
 /** A message in a queue. */
 interface Entry {
-  /** Its part of `queueBytes`. */
+  /** Its part of `budget`. */
   readonly bytes: number;
+  /** Belongs to the queue that has accepted it, so a move to another queue needs no space. */
+  readonly budget: ByteBudget;
   readonly header: DataFrame;
   readonly body: Uint8Array;
   /** The levels to request from a consumer. */
@@ -110,24 +126,35 @@ class Queue implements Endpoint {
   readonly #budget: ByteBudget;
   /** Messages that are still arriving have a second budget of the same size. */
   readonly #arriving: ByteBudget;
+  readonly #redeliveryDelayMs: number;
+  readonly #maxAttempts: number;
+  readonly #findDeadLetters: () => Queue | undefined;
   readonly #waiting = new Set<Entry>();
+  /** Cancels the timer of each message that waits for its redelivery. */
+  readonly #delayed = new Set<() => void>();
   #unsettled = 0;
   #nextConsumer = 0;
 
   constructor(
     endpoints: Endpoints,
     path: string,
-    queueBytes: number = DEFAULT_BROKER_LIMITS.queueBytes,
+    options: QueueOptions,
+    findQueue: (path: string) => Queue | undefined,
   ) {
+    const { queueBytes = DEFAULT_BROKER_LIMITS.queueBytes, deadLetters } = options;
+    const { redeliveryDelayMs = DEFAULT_REDELIVERY_DELAY_MS, maxAttempts = Infinity } = options;
     this.#endpoints = endpoints;
     this.#path = path;
     this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
     this.#arriving = new ByteBudget(queueBytes);
+    this.#redeliveryDelayMs = checkInteger('redeliveryDelayMs', redeliveryDelayMs, 0, MAX_TIMER_MS);
+    this.#maxAttempts = checkLimit('maxAttempts', maxAttempts);
+    this.#findDeadLetters = () => (deadLetters === undefined ? undefined : findQueue(deadLetters));
   }
 
   get stats(): QueueStats {
     return {
-      waiting: this.#waiting.size,
+      waiting: this.#waiting.size + this.#delayed.size,
       unsettled: this.#unsettled,
       bytes: this.#budget.usedBytes,
     };
@@ -147,14 +174,16 @@ class Queue implements Endpoint {
     }
   }
 
+  onClose(): void {
+    for (const cancelTimer of this.#delayed) cancelTimer();
+  }
+
   async #accept(transfer: Transfer): Promise<void> {
     const upload = new Message(transfer);
     const body = await this.#read(upload);
     const { topic, contentType, report } = transfer.header;
     const reporter =
-      report !== undefined && transfer.session.link.canServerReport
-        ? new Reporter(transfer)
-        : undefined;
+      report !== undefined && transfer.session.reports.canSend ? new Reporter(transfer) : undefined;
     // A consumer's claim to have stored a message says nothing about this queue, so pass on only
     // the levels that applications define.
     const levels = reporter === undefined ? [] : (report ?? []);
@@ -162,6 +191,7 @@ class Queue implements Endpoint {
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,
+      budget: this.#budget,
       bytes:
         MESSAGE_OVERHEAD_BYTES +
         body.length +
@@ -208,7 +238,7 @@ class Queue implements Endpoint {
     const matching = client.subscriptions.match(this.#path, entry.header.topic ?? '');
     const credit = matching.find((each) => each.credit.available)?.credit;
     if (credit === undefined) return;
-    const stream = session.link.tryOpen?.();
+    const stream = session.link.tryOpen?.(entry.body.length);
     if (stream === undefined) return;
 
     credit.deliver();
@@ -217,11 +247,12 @@ class Queue implements Endpoint {
     entry.attempts++;
 
     let isProcessed = false;
-    const reportFields = session.requestReport(entry.levels, {
+    const reportFields = session.reports.request({
+      levels: entry.levels,
       onRecord: (record) => {
         entry.reporter?.record(record);
         isProcessed = record.level === LEVEL.processed && record.offset >= entry.body.length;
-        if (isProcessed) session.endReport(reportFields.reportId);
+        if (isProcessed) session.reports.end(reportFields.reportId);
       },
       onEnd: () => {
         credit.settle();
@@ -252,23 +283,55 @@ class Queue implements Endpoint {
         );
       } else if (error.code !== 'rejected') {
         // A consumer that only discards the payload can still settle the message.
-        session.endReport(reportFields.reportId);
+        session.reports.end(reportFields.reportId);
       }
     });
   }
 
   /** Removes a message that a consumer has processed, and otherwise delivers it again. */
   #settle(entry: Entry, client: Client, isProcessed: boolean): void {
+    const deadLetters = entry.attempts >= this.#maxAttempts ? this.#findDeadLetters() : undefined;
     if (isProcessed) {
-      this.#budget.release(entry.bytes);
+      entry.budget.release(entry.bytes);
       void entry.reporter?.end();
+    } else if (deadLetters !== undefined) {
+      void entry.reporter?.end();
+      const header = { ...entry.header, endpoint: deadLetters.#path };
+      deadLetters.#enqueue({ ...entry, header, reporter: undefined });
+    } else if (this.#redeliveryDelayMs > 0) {
+      this.#delay(entry);
     } else {
       // The message is now the last in `#waiting`, so one that always fails does not block the
-      // queue. Attempts have no limit.
+      // queue.
       this.#waiting.add(entry);
     }
     this.onChange(client);
     // If this consumer has not taken it again, offer it to the others.
     if (this.#waiting.has(entry)) this.#enqueue(entry);
+  }
+
+  #delay(entry: Entry): void {
+    const cancelTimer = after(backgroundTimers, this.#redeliveryDelayMs, () => {
+      this.#delayed.delete(cancelTimer);
+      this.#enqueue(entry);
+    });
+    this.#delayed.add(cancelTimer);
+  }
+}
+
+/**
+ * A queue never discards a message that it has confirmed (weida §10), so a limit needs a target.
+ */
+function checkDeadLetters(
+  { maxAttempts, deadLetters }: QueueOptions,
+  queues: Readonly<Record<string, QueueOptions>>,
+): void {
+  if (maxAttempts === undefined && deadLetters === undefined) return;
+  const target = new Map(Object.entries(queues)).get(deadLetters ?? '');
+  if (maxAttempts === undefined || target === undefined || target.maxAttempts !== undefined) {
+    throw new WeidaError(
+      'invalid-argument',
+      'maxAttempts and deadLetters belong together. Set deadLetters to the path of a queue of this broker that has no maxAttempts',
+    );
   }
 }

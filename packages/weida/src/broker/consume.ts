@@ -6,7 +6,6 @@ import { Message } from '../message.js';
 import type { Peer } from '../peer.js';
 import type { Session, Transfer } from '../session.js';
 import type { Subscription } from '../subscription.js';
-import { Reporter } from './reporter.js';
 
 const DEFAULT_CREDIT = 32;
 
@@ -33,7 +32,6 @@ export class Delivery extends Message {
    * before.
    */
   readonly attempt: number = Number(this.header.deliveryAttempt ?? 1);
-  readonly #reporter = new Reporter(this.transfer);
   readonly #onSettled: () => void;
   #settling: Promise<boolean> | undefined;
 
@@ -49,29 +47,26 @@ export class Delivery extends Message {
   processed(): Promise<boolean> {
     // The queue needs the full length, even if the application has not read the payload. Our queues
     // always announce it.
-    this.#reporter.record({
-      level: LEVEL.processed,
-      offset: this.header.contentLen ?? this.bytesRead,
-    });
-    return this.#settle();
+    this.report(LEVEL.processed, this.header.contentLen ?? this.bytesRead);
+    return this.endReport();
   }
 
-  /** Returns the message to the end of the queue. */
+  /** Returns the message to the end of the queue, after its `redeliveryDelayMs`. */
   async release(): Promise<void> {
-    await this.#settle();
+    await this.endReport();
   }
 
   /**
    * Ends our report to the queue. The queue removes the message only if that report has the level
    * Processed.
    */
-  #settle(): Promise<boolean> {
-    this.#settling ??= this.#endReport();
+  override endReport(): Promise<boolean> {
+    this.#settling ??= this.#settle();
     return this.#settling;
   }
 
-  async #endReport(): Promise<boolean> {
-    const isTaken = await this.#reporter.end();
+  async #settle(): Promise<boolean> {
+    const isTaken = await super.endReport();
     if (!this.transfer.stream.isReadEnded) this.discard();
     if (isTaken) {
       this.#onSettled();

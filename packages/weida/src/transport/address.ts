@@ -3,14 +3,15 @@ import { unescape } from 'node:querystring';
 
 import { WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
-import { inProcessTransport } from './in-process.js';
-import type { Transport } from './link.js';
+import { connectInProcess, listenInProcess } from './in-process.js';
+import type { Connector, Link, Listener } from './link.js';
+import { listenQuic, quicConnector } from './quic.js';
 import { checkSocketPath } from './socket-file.js';
 import { connectUnix } from './unix-client.js';
 import { listenUnix } from './unix-server.js';
 
 const EXAMPLES =
-  'Use weida+unix://%2Frun%2Fapp.sock for the socket /run/app.sock, or weida+inproc://name inside one process';
+  'Use weida+unix://%2Frun%2Fapp.sock for the socket /run/app.sock, weida://FINGERPRINT@HOST:PORT for the network, or weida+inproc://name inside one process';
 
 /** Returns the address of a Unix socket. A relative path starts in the current folder. */
 export function unixAddress(path: string): string {
@@ -18,16 +19,29 @@ export function unixAddress(path: string): string {
 }
 
 /**
- * Returns the transport that an address names. It never falls back to another transport (weida
- * §2.1).
+ * Returns the way to connect to an address. It never falls back to another transport (weida §2.1).
  */
-export function createTransport(address: string, settings: Settings): Transport {
-  if (address.startsWith('weida://')) {
-    throw new WeidaError(
-      'unavailable',
-      `weida:// needs QUIC, and official builds of Node.js do not have node:quic yet. ${EXAMPLES}`,
-    );
-  }
+export function createConnector(address: string, settings: Settings): Connector {
+  if (address.startsWith('weida://')) return quicConnector(address, settings);
+  const { scheme, name } = parseLocalAddress(address);
+  const connect = scheme === 'unix' ? connectUnix : connectInProcess;
+  return { settings, connect: () => connect(name, settings) };
+}
+
+/** Listens at an address, and calls back with the link of each client. */
+export async function listenAt(
+  address: string,
+  settings: Settings,
+  onLink: (link: Link) => void,
+): Promise<Listener> {
+  if (address.startsWith('weida://')) return listenQuic(address, settings, onLink);
+  const { scheme, name } = parseLocalAddress(address);
+  const listen = scheme === 'unix' ? listenUnix : listenInProcess;
+  return { address, stop: await listen(name, settings, onLink) };
+}
+
+/** `name` is the absolute path of a socket, or the name of a server in this process. */
+function parseLocalAddress(address: string): { scheme: 'unix' | 'inproc'; name: string } {
   if (address.startsWith('weida+pipe://')) {
     throw new WeidaError(
       'unavailable',
@@ -44,12 +58,8 @@ export function createTransport(address: string, settings: Settings): Transport 
       `${JSON.stringify(address)} is not a weida address. ${EXAMPLES}`,
     );
   }
-  if (scheme === 'inproc') return inProcessTransport(name, settings);
+  if (scheme === 'inproc') return { scheme, name };
   const path = resolve(name);
   checkSocketPath(path);
-  return {
-    settings,
-    listen: (onLink) => listenUnix(path, settings, onLink),
-    connect: () => connectUnix(path, settings),
-  };
+  return { scheme: 'unix', name: path };
 }

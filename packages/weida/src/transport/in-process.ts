@@ -1,6 +1,7 @@
 import { fromWire, ignoreError, toApplicationCode, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
-import { Link, type LinkHandler, type Transport } from './link.js';
+import type { Cancellation } from '../waiting.js';
+import { Link, type LinkHandler, type StopListening } from './link.js';
 import { type Next, Stream } from './stream.js';
 
 /** A server in this thread. */
@@ -16,50 +17,45 @@ interface MemoryServer {
 const servers = new Map<string, MemoryServer>();
 
 /**
- * Returns the transport for `weida+inproc://name`. It carries the same bytes as a socket, and also
- * the reason for each abort.
+ * Listens at `weida+inproc://name`. This transport carries the same bytes as a socket, and also the
+ * reason for each abort.
  */
-export function inProcessTransport(name: string, settings: Settings): Transport {
-  return {
-    settings,
-    listen(onLink) {
-      if (servers.has(name)) {
-        return Promise.reject(
-          new WeidaError(
-            'unavailable',
-            `a server already listens at weida+inproc://${name}. Choose another name`,
-          ),
-        );
-      }
-      servers.set(name, { name, settings, onLink, links: 0 });
-      return Promise.resolve(() => {
-        servers.delete(name);
-        return undefined;
-      });
-    },
-    connect() {
-      const server = servers.get(name);
-      if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
-      // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless
-      // `reconnect` is off.
-      if (server.links >= server.settings.maxConnections) {
-        return Promise.reject(
-          new WeidaError('unreachable', 'the server is full. Raise its maxConnections'),
-        );
-      }
-      const link = new MemoryLink(settings, server);
-      server.links++;
-      void link.other.closed().then(() => server.links--);
-      server.onLink(link.other);
-      return Promise.resolve(link);
-    },
-  };
+export function listenInProcess(
+  name: string,
+  settings: Settings,
+  onLink: (link: Link) => void,
+): StopListening {
+  if (servers.has(name)) {
+    throw new WeidaError(
+      'unavailable',
+      `a server already listens at weida+inproc://${name}. Choose another name`,
+    );
+  }
+  servers.set(name, { name, settings, onLink, links: 0 });
+  return () => void servers.delete(name);
+}
+
+/** Connects to `weida+inproc://name`. */
+export function connectInProcess(name: string, settings: Settings): Promise<Link> {
+  const server = servers.get(name);
+  if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
+  // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless
+  // `reconnect` is off.
+  if (server.links >= server.settings.maxConnections) {
+    return Promise.reject(
+      new WeidaError('unreachable', 'the server is full. Raise its maxConnections'),
+    );
+  }
+  const link = new MemoryLink(settings, server);
+  server.links++;
+  void link.other.closed().then(() => server.links--);
+  server.onLink(link.other);
+  return Promise.resolve(link);
 }
 
 /** One end of a connection. The end of the client creates the `other` one for the server. */
 class MemoryLink extends Link {
-  /** In memory, the server can open any stream, also one for a report. */
-  readonly canServerReport = true;
+  readonly wrapsReports = false;
   readonly other: MemoryLink;
   readonly #server: MemoryServer;
   /** Receives the HELLO of the other side. */
@@ -89,10 +85,13 @@ class MemoryLink extends Link {
     return this.track(this.releaseSlotOnClose(this.#createPair()));
   }
 
-  protected createStream(): Stream {
-    // A server that has stopped listening rejects new streams, as with a socket whose file is gone.
-    if (servers.get(this.#server.name) !== this.#server) throw new WeidaError('unreachable');
-    return this.#createPair();
+  open(cancellation?: Cancellation): Promise<Stream> {
+    return this.openInSlot(() => {
+      // A server that has stopped listening rejects new streams, as with a socket whose file is
+      // gone.
+      if (servers.get(this.#server.name) !== this.#server) throw new WeidaError('unreachable');
+      return this.#createPair();
+    }, cancellation);
   }
 
   protected disconnect(reason: WeidaError): void {

@@ -3,29 +3,62 @@ import type { Settings } from '../options.js';
 import { type Cancellation, Condition, Semaphore } from '../waiting.js';
 import type { Stream } from './stream.js';
 
-/** Time for open streams to finish after the link has ended, in milliseconds (weida §2.1). */
-const GRACE_MS = 10_000;
+/** weida §2.1 sets this for local transports. */
+const LOCAL_GRACE_MS = 10_000;
 
-/** The other process, as the kernel reports it. A link inside one process has none. */
-export interface PeerIdentity {
+/** The process at the other end of a Unix socket, as the kernel reports it. */
+export interface UnixPeer {
   readonly uid: number;
   readonly gid: number;
   /** Only on Linux. Process ids are reused, so never base a permission on one. */
   readonly pid?: number | undefined;
+  readonly fingerprint?: undefined;
 }
 
-/** A way to listen at one address, or to connect to it. */
-export interface Transport {
+/** The other side of a QUIC connection. */
+export interface QuicPeer {
+  /** The key that it has proved, or `undefined` for a client without one. */
+  readonly fingerprint: string | undefined;
+  /** Its IP address during the handshake. */
+  readonly address: string;
+  readonly uid?: undefined;
+}
+
+/** Who is at the other end of a link. A link inside one process has nobody. */
+export type PeerIdentity = UnixPeer | QuicPeer;
+
+/** A way to connect to one address. */
+export interface Connector {
   readonly settings: Settings;
-  listen(onLink: (link: Link) => void): Promise<StopListening>;
-  connect(): Promise<Link>;
+  /** Makes one attempt. The signal ends an attempt that takes time. */
+  connect(signal: AbortSignal): Promise<Link>;
 }
 
 /**
- * Frees the address of a server. Existing links finish their streams, but get no new ones. Call it
+ * Lets a server take no new links and no new requests. Existing links finish their streams. Call it
  * only once.
  */
 export type StopListening = () => Promise<void> | undefined;
+
+/** A server at one address. */
+export interface Listener {
+  /** The address for clients. */
+  readonly address: string;
+  readonly stop: StopListening;
+}
+
+/** A request needs a `bidi` stream, and everything else a `uni` one. Only QUIC tells them apart. */
+export type StreamKind = 'uni' | 'bidi';
+
+/** What a new stream is for. */
+export interface StreamUse {
+  readonly kind: StreamKind;
+  /** `Infinity` for a streamed payload. */
+  readonly payloadBytes: number;
+}
+
+/** A stream for a frame without payload, such as SUBSCRIBE or CURSOR. */
+export const CONTROL_FRAME: StreamUse = { kind: 'uni', payloadBytes: 0 };
 
 /** Events of a {@link Link}. */
 export interface LinkHandler {
@@ -41,18 +74,16 @@ export interface LinkHandler {
  */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
-  /**
-   * Whether a queue on the server can report to a client that its message was accepted or
-   * processed: see `PushOptions.report`. A report needs its own stream. On a Unix socket, the
-   * server can only send messages and replies (weida §2.1).
-   */
-  abstract readonly canServerReport: boolean;
+  /** Whether this side can open a stream only for a message. reports.ts explains what follows. */
+  abstract readonly wrapsReports: boolean;
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
   readonly settings: Settings;
-  /** Limits the open streams to `maxLocalStreams`. */
+  /** Limits the open streams of a local transport to `maxLocalStreams`. */
   readonly slots: Semaphore;
   protected handler: LinkHandler | undefined;
+  /** Time for open streams to finish after the link has ended, in milliseconds. */
+  protected readonly graceMs: number = LOCAL_GRACE_MS;
   readonly #streams = new Set<Stream>();
   readonly #changed = new Condition();
 
@@ -72,30 +103,19 @@ export abstract class Link {
   abstract start(handler: LinkHandler, hello: Uint8Array): void;
 
   /** On a server: opens a stream to the client, if that needs no wait. */
-  tryOpen?(): Stream | undefined;
+  tryOpen?(payloadBytes: number): Stream | undefined;
 
-  /** On a client: prepares for streams that the server opens. */
+  /** On a client of a Unix socket: prepares for streams that the server opens. */
   expectStreams?(): Promise<void>;
 
-  /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
-  async open(cancellation?: Cancellation): Promise<Stream> {
-    // `wait` alone would work too, but costs a promise for each message.
-    if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
-    try {
-      if (this.endReason !== undefined) throw this.endReason;
-      const stream = await this.createStream();
-      return this.track(this.releaseSlotOnClose(stream));
-    } catch (error) {
-      this.slots.release();
-      throw error;
-    }
-  }
+  /** Opens a stream, and waits while too many are open. If it throws, nothing was sent. */
+  abstract open(cancellation?: Cancellation, use?: StreamUse): Promise<Stream>;
 
   /**
    * Closes when no stream is open or the time has passed. Resolves to false if it aborted a stream.
    */
   async drain(timeoutMs: number): Promise<boolean> {
-    const isDone = await this.#changed.until(() => this.#streams.size === 0, timeoutMs);
+    const isDone = await this.untilIdle(timeoutMs);
     this.close(new WeidaError('shutdown'));
     return isDone;
   }
@@ -111,9 +131,29 @@ export abstract class Link {
     for (const stream of this.#streams) stream.abort(reason);
   }
 
-  protected abstract createStream(): Promise<Stream> | Stream;
   /** Frees the resources of the link, except its streams. */
   protected abstract disconnect(reason: WeidaError): void;
+
+  /** Resolves to true when no stream is open, or to false after the time. */
+  protected untilIdle(timeoutMs: number): Promise<boolean> {
+    return this.#changed.until(() => this.#streams.size === 0, timeoutMs);
+  }
+
+  /** Creates a stream as soon as fewer than `maxLocalStreams` are open. */
+  protected async openInSlot(
+    create: () => Promise<Stream> | Stream,
+    cancellation: Cancellation | undefined,
+  ): Promise<Stream> {
+    // `wait` alone would work too, but costs a promise for each message.
+    if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
+    try {
+      if (this.endReason !== undefined) throw this.endReason;
+      return this.track(this.releaseSlotOnClose(await create()));
+    } catch (error) {
+      this.slots.release();
+      throw error;
+    }
+  }
 
   /** Ends the link. Open streams get some time to finish. */
   protected end(reason: WeidaError): void {
@@ -122,7 +162,7 @@ export abstract class Link {
     this.disconnect(reason);
     this.handler?.onEnd(reason);
     this.#changed.notify();
-    for (const stream of this.#streams) stream.abortAfter(GRACE_MS, () => reason);
+    for (const stream of this.#streams) stream.abortAfter(this.graceMs, () => reason);
   }
 
   /** Counts a stream as work in progress until it closes. */

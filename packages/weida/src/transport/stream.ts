@@ -5,7 +5,7 @@ import { type Failure, toError, WeidaError } from '../errors.js';
 import { Condition } from '../waiting.js';
 
 /** A stream stops reading from its transport when this many bytes are unread. */
-const WINDOW_BYTES = 65_536;
+export const WINDOW_BYTES = 65_536;
 /** A chunk counts as at least this many bytes, so that tiny chunks cannot fill the memory. */
 const MIN_CHUNK_BYTES = 256;
 
@@ -30,6 +30,8 @@ export abstract class Stream {
   failure: Failure | undefined;
   /** True if the transport cannot tell whether the sender finished or died. */
   isEndUncertain = false;
+  /** True if our whole payload has left, and only its acknowledgement may be missing. */
+  mayHaveArrived = false;
   /** Maximum time that a read or write waits, in milliseconds. */
   idleTimeoutMs: number;
   readonly #changed = new Condition();
@@ -123,7 +125,8 @@ export abstract class Stream {
   }
 
   /**
-   * Writes bytes. Resolves when the transport of the other side has them. Writes must not overlap.
+   * Writes bytes. The last write resolves when the transport of the other side has all of them.
+   * Writes must not overlap.
    */
   async write(parts: readonly Uint8Array[], next: Next): Promise<void> {
     if (this.failure !== undefined || this.#isWriteEnded) throw toError(this.failure ?? 'canceled');

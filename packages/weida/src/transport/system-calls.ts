@@ -6,7 +6,7 @@ import type { Socket } from 'node:net';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { WeidaError } from '../errors.js';
-import type { PeerIdentity } from './link.js';
+import type { UnixPeer } from './link.js';
 
 /**
  * Returns the file descriptor of an open socket. Node.js has no public way to get it. Do not store
@@ -38,7 +38,7 @@ export function writeNow(
  * Returns the process at the other end of a socket, or `undefined` if the kernel does not report
  * it.
  */
-export type Identify = (socket: Socket) => PeerIdentity | undefined;
+export type Identify = (socket: Socket) => UnixPeer | undefined;
 
 /**
  * Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. The

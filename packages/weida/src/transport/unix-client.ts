@@ -13,8 +13,8 @@ import { encodeLocalPreamble, GROUP_TOKEN_BYTES, type StreamRole } from '@aepkit
 
 import { ignoreError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
-import { Semaphore } from '../waiting.js';
-import { Link, type LinkHandler, type PeerIdentity } from './link.js';
+import { type Cancellation, Semaphore } from '../waiting.js';
+import { Link, type LinkHandler, type UnixPeer } from './link.js';
 import { endOfBurst, nextReplacementTick } from './pacing.js';
 import { type Framing, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
@@ -32,7 +32,7 @@ const readBuffer = Buffer.allocUnsafeSlow(65_536);
 /** An open socket. Its owner sets `onBytes` in the tick in which it gets the socket. */
 interface Connection {
   readonly socket: Socket;
-  readonly identity: PeerIdentity;
+  readonly identity: UnixPeer;
   onBytes?: (bytes: Buffer) => void;
 }
 
@@ -54,7 +54,7 @@ function openSocket(
       onread: { buffer: readBuffer, callback },
     });
     socket.on('error', (cause) => reject(connectError(path, cause)));
-    const check = (identity: PeerIdentity | undefined): void => {
+    const check = (identity: UnixPeer | undefined): void => {
       if (identity !== undefined && (uid === undefined || identity.uid === uid)) {
         connection = { socket, identity };
         resolve(connection);
@@ -107,7 +107,7 @@ export async function connectUnix(path: string, settings: Settings): Promise<Lin
 }
 
 class ClientLink extends Link {
-  readonly canServerReport = false;
+  readonly wrapsReports = false;
   /** Only servers use `tryOpen`. A client uses `open`. */
   readonly canOpen = false;
   readonly #control: Connection;
@@ -159,7 +159,7 @@ class ClientLink extends Link {
     if (length === 0) {
       throw new WeidaError(
         'invalid-argument',
-        'a subscriber on a socket needs parked connections. Set maxParkedReverse to 1 or more',
+        'subscriptions and reports on a socket need parked connections. Set maxParkedReverse to 1 or more',
       );
     }
     // Start one loop for each connection, and wait until all have parked their first one.
@@ -172,10 +172,12 @@ class ClientLink extends Link {
    * Opens a `transfer` connection. The role of a stream describes what arrives on it, so here it is
    * `reply`.
    */
-  protected async createStream(): Promise<Stream> {
-    const stream = this.#createSocketStream(await this.#openSocket(), 'reply');
-    stream.preamble = this.#preamble('transfer');
-    return stream;
+  open(cancellation?: Cancellation): Promise<Stream> {
+    return this.openInSlot(async () => {
+      const stream = this.#createSocketStream(await this.#openSocket(), 'reply');
+      stream.preamble = this.#preamble('transfer');
+      return stream;
+    }, cancellation);
   }
 
   protected disconnect(reason: WeidaError): void {

@@ -24,8 +24,9 @@ import {
 
 import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
-import { Semaphore } from '../waiting.js';
-import { Link, type LinkHandler, type PeerIdentity, type StopListening } from './link.js';
+import { type Cancellation, Semaphore } from '../waiting.js';
+import { Link, type LinkHandler, type StopListening, type UnixPeer } from './link.js';
+import { OpenQueue } from './open-queue.js';
 import { endOfBurst } from './pacing.js';
 import { bindSocketFile } from './socket-file.js';
 import { NOTHING, SocketStream, toWire } from './socket-stream.js';
@@ -199,7 +200,7 @@ class Acceptor {
     });
   }
 
-  #addLink(pending: PendingSocket, identity: PeerIdentity): void {
+  #addLink(pending: PendingSocket, identity: UnixPeer): void {
     // Nothing may be read before the link has started.
     pending.socket.pause();
     const link = new ServerLink(pending, this.#settings, identity);
@@ -255,19 +256,20 @@ function feed(stream: SocketStream, { socket, rest }: PendingSocket): void {
 }
 
 class ServerLink extends Link implements LocalGroup {
-  readonly canServerReport = false;
+  readonly wrapsReports = true;
   readonly token = randomBytes(GROUP_TOKEN_BYTES);
   readonly credentials: LocalCredentials;
   readonly #control: PendingSocket;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
+  readonly #waiting = new OpenQueue();
   /**
    * Whether a used reverse socket stays open until a burst of messages ends. Closing is slow, but
    * only one socket waits, since each keeps a file descriptor.
    */
   #hasDelayedClose = false;
 
-  constructor(control: PendingSocket, settings: Settings, identity: PeerIdentity) {
+  constructor(control: PendingSocket, settings: Settings, identity: UnixPeer) {
     super(settings, identity);
     this.credentials = { user: identity.uid, pid: identity.pid };
     this.#control = control;
@@ -324,6 +326,7 @@ class ServerLink extends Link implements LocalGroup {
     });
     socket.resume();
     if (socket.readableEnded) socket.write(NOTHING);
+    this.#waiting.retry();
     if (this.live) this.handler?.onCapacity();
     else socket.destroy();
   }
@@ -346,11 +349,12 @@ class ServerLink extends Link implements LocalGroup {
     return this.track(stream);
   }
 
-  protected createStream(): never {
-    throw new WeidaError('unsupported', 'a server can only use parked connections');
+  open(cancellation?: Cancellation): Promise<Stream> {
+    return this.#waiting.open(() => this.tryOpen(), cancellation);
   }
 
   protected disconnect(reason: WeidaError): void {
     this.#helloStream.disconnect(this.#parked, reason);
+    this.#waiting.fail(reason);
   }
 }

@@ -1,9 +1,9 @@
 import { coalesced } from '@aepkit/utils';
 import { type CursorRecord, encodeRecord, type Uint } from '@aepkit/weida-codec';
 
-import { encodeHead } from '../payload.js';
-import type { Transfer } from '../session.js';
-import type { Stream } from '../transport/stream.js';
+import { encodeHead } from './payload.js';
+import type { Transfer } from './session.js';
+import type { Stream } from './transport/stream.js';
 
 /** The `reportMode` of a sender that wants all records at the end. */
 const FINAL_ONLY = 1;
@@ -47,12 +47,15 @@ export class Reporter {
   async #write(): Promise<boolean> {
     const { session, header } = this.#transfer;
     const { reportId } = header;
-    if (reportId === undefined || this.#hasFailed) return false;
+    if (reportId === undefined || this.#hasFailed || !session.reports.canSend) return false;
     const isLast = this.#ending !== undefined;
     try {
       const head =
         this.#stream === undefined
-          ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)]
+          ? [
+              ...session.reports.encodeWrapper(header),
+              encodeHead({ kind: 'CURSOR', reportId }, session.agreed),
+            ]
           : [];
       this.#stream ??= await session.link.open();
       const parts = [

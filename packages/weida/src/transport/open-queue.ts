@@ -1,0 +1,52 @@
+import { WeidaError } from '../errors.js';
+import type { Cancellation } from '../waiting.js';
+import type { Stream } from './stream.js';
+
+/** A peer that asks for reports and allows no stream for them must not fill the memory. */
+const MAX_WAITING = 16_384;
+
+interface Waiter {
+  readonly resolve: (stream: Stream) => void;
+  readonly reject: (error: WeidaError) => void;
+  readonly tryOpen: () => Stream | undefined;
+}
+
+/** Callers that wait until the other side allows another stream. They continue in order. */
+export class OpenQueue {
+  readonly #waiting = new Set<Waiter>();
+  #error: WeidaError | undefined;
+
+  /** Resolves to the first stream that `tryOpen` returns. */
+  async open(tryOpen: () => Stream | undefined, cancellation?: Cancellation): Promise<Stream> {
+    if (this.#error !== undefined) throw this.#error;
+    if (this.#waiting.size >= MAX_WAITING) throw new WeidaError('limit-exceeded');
+    const stream = this.#waiting.size === 0 ? tryOpen() : undefined;
+    if (stream !== undefined) return stream;
+
+    return new Promise((resolve, reject) => {
+      const waiter = { resolve, reject, tryOpen };
+      this.#waiting.add(waiter);
+      cancellation?.onCancel((error) => {
+        this.#waiting.delete(waiter);
+        reject(error);
+      });
+    });
+  }
+
+  /** Call this when a stream may be free. */
+  retry(): void {
+    for (const waiter of this.#waiting) {
+      const stream = waiter.tryOpen();
+      if (stream === undefined) return;
+      this.#waiting.delete(waiter);
+      waiter.resolve(stream);
+    }
+  }
+
+  /** Rejects the waiting callers, and all later ones. */
+  fail(error: WeidaError): void {
+    this.#error = error;
+    for (const { reject } of this.#waiting) reject(error);
+    this.#waiting.clear();
+  }
+}

@@ -1,0 +1,194 @@
+import dns from 'node:dns';
+import { BlockList, isIPv6 } from 'node:net';
+
+import {
+  isAvailable,
+  isFingerprint,
+  type Limits,
+  listen,
+  QuicClient,
+  type QuicConnection,
+  QuicError,
+} from '@aepkit/quic';
+import { systemTimers, withDeadline } from '@aepkit/utils';
+
+import { WeidaError } from '../errors.js';
+import type { Settings } from '../options.js';
+import type { Connector, Link, Listener } from './link.js';
+import { fromQuic, QuicLink } from './quic-link.js';
+
+const ALPN = 'weida/0';
+const ADDRESS =
+  /^weida:\/\/(?:(?<pin>[^@/]+)@)?(?:\[(?<ipv6>[^\]]+)\]|(?<name>[\w.-]+)):(?<port>\d{1,5})$/;
+
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet('127.0.0.0', 8);
+LOOPBACK.addAddress('::1', 'ipv6');
+
+/** The parts of `weida://pin@host:port`. */
+interface QuicAddress {
+  /** The fingerprint of the server. */
+  readonly pin: string | undefined;
+  readonly host: string;
+  readonly port: number;
+}
+
+function parseAddress(address: string): QuicAddress {
+  const { pin, ipv6, name, port } = ADDRESS.exec(address)?.groups ?? {};
+  const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
+  if (host === undefined || Number(port) > 65_535 || (pin !== undefined && !isFingerprint(pin))) {
+    throw new WeidaError(
+      'invalid-argument',
+      `${JSON.stringify(address)} is not a weida address. Use weida://FINGERPRINT@HOST:PORT, where the fingerprint is sha256: and 64 hex digits`,
+    );
+  }
+  if (!isAvailable()) throw fromQuic(new QuicError('unavailable'));
+  return { pin, host, port: Number(port) };
+}
+
+/** The limits of weida §10 have the same names in QUIC. */
+const toQuicLimits = (settings: Settings): Limits => ({
+  ...settings,
+  handshakeTimeoutMs: settings.helloTimeoutMs,
+});
+
+/** Returns the IP addresses of a host, in the order of the resolver. */
+async function resolveHost(host: string, code: 'unreachable' | 'unavailable'): Promise<string[]> {
+  try {
+    const found = await dns.promises.lookup(host, { all: true, order: 'verbatim' });
+    return found.map(({ address }) => address);
+  } catch (cause) {
+    throw new WeidaError(code, `cannot find the host ${host}. Check its name`, { cause });
+  }
+}
+
+/** Returns the client for a `weida://` address. Its connections share one socket. */
+export function quicConnector(address: string, settings: Settings): Connector {
+  const { pin, host, port } = parseAddress(address);
+  if (pin === undefined || port === 0) {
+    throw new WeidaError(
+      'invalid-argument',
+      'a client needs the fingerprint and the port of the server. Use weida://FINGERPRINT@HOST:PORT',
+    );
+  }
+  const client = new QuicClient({
+    ...toQuicLimits(settings),
+    alpn: ALPN,
+    identity: settings.options.identity,
+    isTrusted: (fingerprint) => fingerprint === pin,
+  });
+
+  async function connect(signal: AbortSignal): Promise<Link> {
+    const ips = (await resolveHost(host, 'unreachable')).slice(0, settings.maxResolvedAddresses);
+    const errors: QuicError[] = [];
+    for (const [index, ip] of ips.entries()) {
+      const timeoutMs = index < ips.length - 1 ? settings.connectAttemptTimeoutMs : Infinity;
+      try {
+        const dial = (deadline: AbortSignal) => client.connect(ip, port, deadline);
+        return new QuicLink(settings, await withDeadline(systemTimers, timeoutMs, signal, dial));
+      } catch (error) {
+        if (!(error instanceof QuicError)) throw error;
+        errors.push(error);
+      }
+    }
+    // A server that has answered says more than an address without one.
+    const error = errors.find(({ code }) => code !== 'unreachable') ?? errors.at(-1);
+    throw error === undefined ? new WeidaError('unreachable') : fromQuic(error);
+  }
+  return { settings, connect };
+}
+
+/** Returns the check for the keys of clients, or `undefined` if they need none. */
+function toTrust(
+  clients: Settings['options']['clients'],
+  ip: string,
+): ((fingerprint: string) => boolean) | undefined {
+  const isLoopback = LOOPBACK.check(ip, isIPv6(ip) ? 'ipv6' : 'ipv4');
+  if (clients === 'anyone' || (clients === undefined && isLoopback)) return undefined;
+  if (clients === 'any-key') return () => true;
+  if (!Array.isArray(clients) || !clients.every(isFingerprint)) {
+    throw new WeidaError(
+      'invalid-argument',
+      `say who may connect to ${ip}. Set clients to a list of fingerprints, to any-key or to anyone`,
+    );
+  }
+  const pins = new Set(clients);
+  return (fingerprint) => pins.has(fingerprint);
+}
+
+/** Listens at a `weida://` address. A host name stands for its first IP address. */
+export async function listenQuic(
+  address: string,
+  settings: Settings,
+  onLink: (link: Link) => void,
+): Promise<Listener> {
+  const { pin, host, port } = parseAddress(address);
+  const { identity, clients, onError } = settings.options;
+  if (identity === undefined || (pin !== undefined && pin !== identity.fingerprint)) {
+    throw new WeidaError(
+      'invalid-argument',
+      'a server at weida:// needs its key. Set identity, and leave other fingerprints out of the address',
+    );
+  }
+  const [ip = host] = await resolveHost(host, 'unavailable');
+  const links = new AcceptedLinks(settings, onLink);
+  const server = await listen({
+    ...toQuicLimits(settings),
+    address: ip,
+    port,
+    alpn: ALPN,
+    identity,
+    isTrusted: toTrust(clients, ip),
+    onConnection: (connection) => links.add(connection),
+    onError: (cause) => onError?.(new WeidaError('internal', cause.message, { cause })),
+  }).catch((error: unknown) => {
+    throw error instanceof QuicError ? fromQuic(error) : error;
+  });
+  return {
+    address: `weida://${identity.fingerprint}@${isIPv6(host) ? `[${host}]` : host}:${server.port}`,
+    stop() {
+      server.close();
+      links.refuseRequests();
+    },
+  };
+}
+
+/** The links of one listener. A link counts as long as its messages wait, even after its close. */
+class AcceptedLinks {
+  readonly #settings: Settings;
+  readonly #onLink: (link: Link) => void;
+  readonly #links = new Set<QuicLink>();
+
+  constructor(settings: Settings, onLink: (link: Link) => void) {
+    this.#settings = settings;
+    this.#onLink = onLink;
+  }
+
+  add(connection: QuicConnection): void {
+    const link = new QuicLink(this.#settings, connection);
+    if (this.#isFull(connection.peerFingerprint)) {
+      const error = new WeidaError(
+        'limit-exceeded',
+        'closed a connection because there are too many. Raise maxConnectionsPerPeer or maxConnections',
+      );
+      link.close(error);
+      this.#settings.options.onError?.(error);
+      return;
+    }
+    this.#links.add(link);
+    void link.closed().then(() => this.#links.delete(link));
+    this.#onLink(link);
+  }
+
+  refuseRequests(): void {
+    for (const link of this.#links) link.isRefusingRequests = true;
+  }
+
+  /** Two connections without a key are never one peer (weida §2.5). */
+  #isFull(fingerprint: string | undefined): boolean {
+    if (this.#links.size >= this.#settings.maxConnections) return true;
+    if (fingerprint === undefined) return false;
+    const own = [...this.#links].filter(({ identity }) => identity?.fingerprint === fingerprint);
+    return own.length >= this.#settings.maxConnectionsPerPeer;
+  }
+}
