@@ -19,6 +19,7 @@ const LAYERS = [
     packages: [
       'taxonomy',
       'activity',
+      'preview',
       'attr-match',
       'redaction',
       'replay-buffer',

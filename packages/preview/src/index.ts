@@ -1,0 +1,12 @@
+export { markText, type Segment, toMarkedString } from './mark-text.js';
+export {
+  BLOCK_TYPES,
+  describeObstacle,
+  OBSTACLES,
+  PLAIN_SECRET_NOTE,
+  SANDBOX_WARNING,
+} from './preview.js';
+export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox, SHOWN_IN, shownIn } from './shown-in.js';
+
+export type { Block, BlockType, Obstacle, Preview } from './preview.js';
+export type { ShownIn } from './shown-in.js';

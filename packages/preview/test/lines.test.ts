@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+
+import type { Block } from '../src/index.js';
+import { toLines } from '../src/lines.js';
+
+const draw = (block: Omit<Block, 'name'>): string[] =>
+  toLines({ name: 'file', ...block }).map(
+    ({ type, number = '', text }) => `${type} ${number}|${text}`,
+  );
+
+it('an edit is a diff, numbered from the line at which it starts', () => {
+  expect(draw({ type: 'edit', before: 'a\nb\nc\n', text: 'a\nx\ny\nc\n', line: 41 })).toEqual([
+    'same 41|a',
+    'removed |b',
+    'added 42|x',
+    'added 43|y',
+    'same 44|c',
+  ]);
+});
+
+it('an edit that only removes a line feed is not shown as unchanged', () => {
+  expect(draw({ type: 'edit', before: '# off\n', text: '# off' })).toEqual([
+    'same |# off',
+    'removed |',
+  ]);
+});
+
+it('a changed line knows which of its words differ', () => {
+  const lines = toLines({ type: 'edit', name: '', before: 'let a = 1;', text: 'let a = 2 + 3;' });
+  expect(lines.map(({ text, change }) => text.slice(change?.start, change?.end))).toEqual([
+    '1',
+    '2 + 3',
+  ]);
+});
+
+it('an edit with too many changes to compare still has all its lines', () => {
+  const lines = (letter: string): string =>
+    Array.from({ length: 600 }, (_, index) => letter + String(index)).join('\n');
+  expect(draw({ type: 'edit', before: lines('a'), text: lines('b') })).toHaveLength(1200);
+});
+
+it('a new file has only added lines, and a patch keeps its places', () => {
+  expect(draw({ type: 'create', text: 'a\nb\n' })).toEqual(['added 1|a', 'added 2|b']);
+  expect(draw({ type: 'patch', text: '@@ main\n a\n-b\n+c' })).toEqual([
+    'hunk |@@ main',
+    'same |a',
+    'removed |b',
+    'added |c',
+  ]);
+});
