@@ -1,9 +1,12 @@
 // Parts that the adapters of several agents share: mappings of hooks to Events, and permission
 // prompts.
+import type { JsonValue } from '@aepkit/envelope';
+
 import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
+import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
 import { stopEvent } from './run-events.js';
 import { nameEvent, usageEvent } from './transcript.js';
@@ -159,8 +162,24 @@ function subagentEvent(
   };
 }
 
+/** What an adapter knows about a permission prompt. */
+export interface PermissionDetails {
+  /** The command, path or address for the stored prompt. Default: none. */
+  readonly what?: string | undefined;
+  /** The agent's reason. Default: none. */
+  readonly why?: string | undefined;
+  /** Views of the agent's tools, by name. The input of any other tool is shown as arguments. */
+  readonly views?: Readonly<Record<string, ToolView>>;
+  /** The input to show. Default: that of the tool call. */
+  readonly input?: JsonValue;
+  /** Whether the call can run outside the agent's sandbox. Default false. */
+  readonly leavesSandbox?: boolean;
+}
+
 /** Returns the request for a permission to call a tool, answered with `allow` or `deny`. */
-export function permissionRequest(tool: ToolCall, what?: string, why?: string): HookEvent {
+export function permissionRequest(tool: ToolCall, details: PermissionDetails = {}): HookEvent {
+  const { what, why, views = {}, input = tool.input, leavesSandbox } = details;
+  const view = Object.hasOwn(views, tool.name) ? views[tool.name] : undefined;
   const options = [
     { id: 'allow', label: 'Allow' },
     { id: 'deny', label: 'Deny' },
@@ -169,6 +188,7 @@ export function permissionRequest(tool: ToolCall, what?: string, why?: string): 
     type: 'attention.requested',
     tool,
     data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options },
+    proposal: { ...proposeInput(input, what, view), leavesSandbox },
   };
 }
 

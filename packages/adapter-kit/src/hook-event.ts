@@ -24,6 +24,7 @@ import {
 import { defined, own } from '@aepkit/utils';
 
 import { answerMarks } from './forms.js';
+import type { Proposal } from './preview/proposal.js';
 
 /** Payload of a {@link HookEvent}. Members that are undefined are left out. */
 export interface HookData {
@@ -61,6 +62,11 @@ export interface HookEvent {
    * `{agent} requests {kind}: {subject}`.
    */
   readonly prompt?: string;
+  /**
+   * For a request: all that it would do. A call that waits shows it as its preview. Without it, a
+   * permission can be given only in the terminal of the agent.
+   */
+  readonly proposal?: Proposal;
   /** Fields of the answered form. Default: those of the request. */
   readonly fields?: readonly JsonObject[];
   /**
@@ -87,7 +93,10 @@ export interface EndedCalls {
 }
 
 /** A {@link HookEvent} at its capture level, as JSON. */
-export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' | 'isContent'> {
+export interface RecordedEvent extends Omit<
+  HookEvent,
+  'type' | 'data' | 'tool' | 'isContent' | 'proposal'
+> {
   readonly type: string;
   readonly capture: Capture;
   readonly data?: JsonObject;

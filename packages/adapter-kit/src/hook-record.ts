@@ -1,6 +1,7 @@
 // A record is a hook call in the form that the hook command sends to the collector, or stores in a
 // spool.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import type { Preview } from '@aepkit/preview';
 import { mayHaveSecret } from '@aepkit/taxonomy';
 import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
@@ -18,6 +19,7 @@ import {
   type RecordedEvent,
 } from './hook-event.js';
 import { isIdempotencyKey } from './idempotency-key.js';
+import { parsePreview } from './preview/record-preview.js';
 import { objects } from './read-json.js';
 
 /** Version of the records that this release writes and reads. */
@@ -54,6 +56,8 @@ export interface HookRecord extends Ceilings {
   readonly endedCalls?: readonly string[];
   /** The process of the agent, as `@aepkit/agents/process` names it. It is in no Event. */
   readonly process?: string;
+  /** The whole input of a call that waits for a decision. Such a record must not be stored. */
+  readonly preview?: Preview;
 }
 
 const RECORD_MEMBERS = [
@@ -69,6 +73,7 @@ const RECORD_MEMBERS = [
   'events',
   'endedCalls',
   'process',
+  'preview',
 ];
 const EVENT_MEMBERS = [
   'type',
@@ -110,6 +115,10 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
     return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
   }
   const endedCalls = onlyStrings(record.value('endedCalls'))?.slice(0, MAX_CALLS);
+  const lowering = { ...options, ceilings };
+  const lowered = events.map((event: unknown, index) =>
+    parseEvent(event, `$.events[${index}]`, lowering),
+  );
 
   return defined({
     v: RECORD_VERSION,
@@ -120,9 +129,7 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
     key,
     ...ceilings,
     run,
-    events: events.map((event: unknown, index) =>
-      parseEvent(event, `$.events[${index}]`, { ...options, ceilings }),
-    ),
+    ...parsePreview(record.object('preview'), { events: lowered, sent: events }, lowering),
     endedCalls,
     process: record.identifier('process'),
   });

@@ -15,6 +15,7 @@ export {
   schemaFields,
 } from './forms.js';
 export { UNKNOWN } from './observation.js';
+export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { findRequestEnd } from './request-end.js';
 export { compactionEvent, CONTINUED, OTHER_ANSWER, stopEvent } from './run-events.js';
 export {
@@ -47,7 +48,7 @@ export type {
   HookMapping,
   QuestionHook,
 } from './define-adapter.js';
-export type { CommonHook, CommonSpec } from './common-hooks.js';
+export type { CommonHook, CommonSpec, PermissionDetails } from './common-hooks.js';
 export type { PluginHost } from './session-calls.js';
 export type { LineReader, SessionHeader } from './session-reader.js';
 export type { AdapterErrorCode } from './errors.js';
@@ -69,6 +70,7 @@ export type {
   TranscriptTurn,
 } from './observation.js';
 export type { HookCall } from './hook-call.js';
+export type { Proposal, ToolView } from './preview/proposal.js';
 export type { HookRecord } from './hook-record.js';
 export type {
   DatabaseQueries,

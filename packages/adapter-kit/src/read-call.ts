@@ -17,6 +17,8 @@ import { type HookCall, isRunId, parseHookCall } from './hook-call.js';
 import { type EndedCalls, type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
 import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
 import { isIdempotencyKey } from './idempotency-key.js';
+import type { Proposal } from './preview/proposal.js';
+import { addPreview } from './preview/record-preview.js';
 import { findTerminalPrompt } from './questions.js';
 
 /** The parts of an adapter that {@link readCall} needs. */
@@ -52,6 +54,9 @@ export function readCall(
     subagent: spec.subagent?.(call),
   };
   const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
+  const limited = { ...lowering, ceilings };
+  const recorded = kept.map((event) => recordEvent(event, context, limited));
+  const waiting = { proposal: findProposal(kept), cwd: call.text('cwd') };
 
   return defined({
     v: RECORD_VERSION,
@@ -62,9 +67,13 @@ export function readCall(
     key: idempotencyKey,
     ...ceilings,
     run: isRunId(run) ? run : undefined,
-    events: kept.map((event) => recordEvent(event, context, { ...lowering, ceilings })),
+    ...(terminal === undefined ? { events: recorded } : addPreview(recorded, waiting, limited)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
+}
+
+function findProposal(events: readonly HookEvent[]): Proposal {
+  return events.find(({ proposal }) => proposal !== undefined)?.proposal ?? { blocks: undefined };
 }
 
 function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {

@@ -62,7 +62,7 @@ export const definition: AdapterDefinition = defineAdapter({
       data: { by: 'policy', rule: call.token('rule') },
     }),
     Round: (call) => ({ endedCalls: call.value('ids') as string[] }),
-    Ask: (call) => permissionRequest(tool(call), call.text('prompt')),
+    Ask: (call) => permissionRequest(tool(call), { what: call.text('prompt') }),
     Hint: (call) => ({
       type: 'attention.requested',
       data: { kind: 'permission', prompt: call.text('prompt') },

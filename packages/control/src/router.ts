@@ -217,7 +217,7 @@ export class Router implements Commands {
     sender: string | undefined = this.#options.findSender?.(command.event.session ?? ''),
   ): Handed | Refused {
     const target = this.#findTarget(command, from, sender);
-    const result = 'type' in target ? target : this.#send(command, target);
+    const result = 'type' in target ? target : this.#send(command, target, from);
     if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
     return result;
   }
@@ -352,7 +352,7 @@ export class Router implements Commands {
     return checkTarget(target, type) ?? target;
   }
 
-  #send(command: WireEvent, { connection, handed }: Peer): Handed | Refused {
+  #send(command: WireEvent, { connection, handed }: Peer, from: PeerConnection): Handed | Refused {
     // Remember the command first, because a peer may answer within the call.
     const key = handedKey(command.event);
     const known = handed.has(key);
@@ -364,7 +364,7 @@ export class Router implements Commands {
     // Only `false` means that nothing was written. If `send` throws, the target may have the
     // command, so it counts as sent. Otherwise the target could execute a command that the hub has
     // not stored.
-    if (ignoreErrors(() => connection.send(command)) !== false) {
+    if (ignoreErrors(() => connection.send(command, from)) !== false) {
       return { type: 'handed', connection: connection.id };
     }
     if (!known) handed.delete(key);

@@ -115,8 +115,10 @@ export interface PeerConnection {
    * Sends a command to the peer, exactly as received (AEP-0004 §4.4). Returns `false` if nothing
    * was written. The sender then gets `no-route`. The command is appended to the log after this
    * returns, so a peer in the same process must not respond within the call.
+   *
+   * @param from the sender. Undefined if it is connected to another process
    */
-  send(command: WireEvent): boolean;
+  send(command: WireEvent, from?: PeerConnection): boolean;
   /**
    * Returns whether `send` would write now. For a router that must know this before it stores a
    * command. Default: `true`.

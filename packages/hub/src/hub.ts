@@ -46,6 +46,7 @@ export class Hub {
   readonly #removeCommitListener: () => void;
   readonly #removeResetListener: (() => void) | undefined;
   #lastConnectionNumber = 0;
+  #lowerCommand: ((command: WireEvent) => WireEvent) | undefined;
 
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
@@ -83,7 +84,8 @@ export class Hub {
       // command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, bytes);
 
-      const append = (): Promise<IngestReceipt> => this.#append(events, sender, peer);
+      const append = (): Promise<IngestReceipt> =>
+        this.#append(this.#toStored(events, from), sender, peer);
       const receipt =
         events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
       from.accepted?.();
@@ -92,6 +94,15 @@ export class Hub {
       this.#state.counters.rejected++;
       throw error;
     }
+  }
+
+  /**
+   * Sets how the log stores commands, for example without the secrets that a person typed. The
+   * target still gets each command as it came (AEP-0004 §4.4). This does not apply to a router that
+   * stores commands itself. `lower` must keep `source` and `id`.
+   */
+  storeCommandsAs(lower: (command: WireEvent) => WireEvent): void {
+    this.#lowerCommand = lower;
   }
 
   /**
@@ -182,6 +193,13 @@ export class Hub {
   close(reason: CloseReason = 'shutdown'): Promise<void> {
     this.#state.closing ??= this.#shutDown(reason);
     return this.#state.closing;
+  }
+
+  /** A command comes alone. One from an upstream is a copy of what that endpoint has stored. */
+  #toStored(events: readonly WireEvent[], { via }: Ingress): readonly WireEvent[] {
+    const [first] = events;
+    if (first === undefined || via === 'link' || !isCommand(first.event.type)) return events;
+    return [this.#lowerCommand?.(first) ?? first];
   }
 
   #createConnectionId(): string {

@@ -2,6 +2,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { applyEdits, HOME, PII, SECRET } from './edit.js';
 import { findEdits, type Pipeline, type Step } from './find-edits.js';
+import { type Finding, toFindings } from './findings.js';
 import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import type { Rule } from './rule.js';
 import { ADDRESSES } from './rules/addresses.js';
@@ -61,6 +62,8 @@ export interface RedactorOptions {
 export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */
   text(text: string): string;
+  /** Returns the parts of a string that `text` replaces, and their kinds. */
+  readonly find: (text: string) => readonly Finding[];
   /**
    * Returns a copy of a JSON value with its strings redacted, and every value whose name is that of
    * a credential. Throws TypeError if anything in it is not JSON, such as an `Error`, a `Map`, a
@@ -80,6 +83,7 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   const pipeline = createPipeline(resolveOptions(options));
   return {
     text: (text) => applyEdits(text, findEdits(text, pipeline)),
+    find: (text) => toFindings(text, findEdits(text, pipeline)),
     value: (value) => redactValue(value, pipeline),
   };
 }

@@ -6,6 +6,8 @@ import {
   type Coverage,
   type Decision,
   defineAdapter,
+  describeQuestions,
+  describeSchema,
   firstString,
   formAnswers,
   type HookCall,
@@ -21,6 +23,7 @@ import {
   questionReplies,
   schemaFields,
   stopEvent,
+  type ToolView,
 } from '@aepkit/adapter-kit';
 
 import { permissions } from './permissions.js';
@@ -272,6 +275,23 @@ const SUMMARY_MEMBERS = [
   'prompt',
 ];
 
+const SHELL: ToolView = {
+  type: 'command',
+  text: 'command',
+  reason: 'description',
+  // The request has a warning for `dangerouslyDisableSandbox`.
+  minor: ['timeout', 'run_in_background', 'dangerouslyDisableSandbox'],
+};
+
+/** How to show the inputs of the agent's tools. */
+const VIEWS: Readonly<Record<string, ToolView>> = {
+  Bash: SHELL,
+  PowerShell: SHELL,
+  Edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
+  Write: { type: 'write', path: 'file_path', text: 'content' },
+  ExitPlanMode: { type: 'plan', text: 'plan' },
+};
+
 /**
  * Returns the request for a permission prompt. This hook has no id of the tool call, so that call
  * is found by its name and input.
@@ -286,13 +306,15 @@ function permission(call: HookCall): HookEvent {
       tool,
       prompt: `${AGENT} asks ${count(fields.length, 'question')}`,
       data: { kind: 'form', fields },
+      proposal: describeQuestions(input),
     };
   }
-  return permissionRequest(
-    tool,
-    firstString(input, ...SUMMARY_MEMBERS),
-    firstString(input, 'description'),
-  );
+  return permissionRequest(tool, {
+    what: firstString(input, ...SUMMARY_MEMBERS),
+    why: firstString(input, 'description'),
+    views: VIEWS,
+    leavesSandbox: (input.dangerouslyDisableSandbox ?? false) !== false,
+  });
 }
 
 /** Returns the answers of the person, if the tool has asked questions. */
@@ -338,12 +360,14 @@ function elicitation(call: HookCall): HookEvent {
   if (isUrlElicitation(call)) {
     return { type: 'attention.requested', subject, data: { kind: 'input', prompt } };
   }
-  const fields = schemaFields(call.object('requested_schema'));
+  const schema = call.object('requested_schema');
+  const fields = schemaFields(schema);
   return {
     type: 'attention.requested',
     subject,
     prompt: `${AGENT} requests input (${count(fields.length, 'field')})`,
     data: { kind: 'form', prompt, fields },
+    proposal: describeSchema(schema),
   };
 }
 

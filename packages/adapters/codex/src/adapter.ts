@@ -15,6 +15,7 @@ import {
   permissionOutput,
   permissionRequest,
   stopEvent,
+  type ToolView,
 } from '@aepkit/adapter-kit';
 
 import { permissions } from './permissions.js';
@@ -179,6 +180,12 @@ function subagent(call: HookCall): string | undefined {
     : call.identifier('agent_id');
 }
 
+/** How to show the inputs of the agent's tools. */
+const VIEWS: Readonly<Record<string, ToolView>> = {
+  Bash: { type: 'command', text: 'command', reason: 'description' },
+  apply_patch: { type: 'patch', text: 'command', reason: 'description' },
+};
+
 /**
  * A permission prompt has no call id, so its call is found by equal input. For that, remove the
  * reason that Codex adds to a command.
@@ -189,11 +196,15 @@ function permission(call: HookCall): HookEvent {
   // For other tools, `description` is a real part of the input.
   const isReason =
     typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
-  return permissionRequest(
-    isReason ? { ...tool, input: { command } } : tool,
-    firstString(tool.input, 'command'),
-    firstString(tool.input, 'description'),
-  );
+  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, {
+    what: firstString(tool.input, 'command'),
+    why: firstString(tool.input, 'description'),
+    views: VIEWS,
+    input: tool.input,
+    // Codex asks about a command to run it outside the sandbox. It has other reasons, too, but the
+    // hook call does not tell them apart.
+    leavesSandbox: tool.name === 'Bash',
+  });
 }
 
 /**

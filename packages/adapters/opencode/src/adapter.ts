@@ -5,16 +5,17 @@ import {
   type Coverage,
   type Decision,
   defineAdapter,
+  describeQuestions,
   type HookCall,
   type HookSettings,
   objects,
   own,
   ownString,
-  permissionRequest,
   questionFields,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+import { permission } from './permission-request.js';
 import { permissions } from './permissions.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.opencode.…`. */
@@ -56,8 +57,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   namedRuns: true,
   hooks: {
     ...common.hooks,
-    PermissionRequest: (call) =>
-      permissionRequest(commonTool(call), call.text('what'), call.text('why')),
+    PermissionRequest: permission,
     Question: (call) => ({
       type: 'attention.requested',
       tool: commonTool(call),
@@ -67,6 +67,7 @@ export const adapter: AdapterDefinition = defineAdapter({
         prompt: ownString(readQuestions(call)[0], 'question'),
         fields: questionFields({ questions: readQuestions(call) }),
       },
+      proposal: describeQuestions({ questions: readQuestions(call) }),
     }),
   },
   // `meanwhile`: the terminal asks at the same time as aepkit, and the first answer counts.

@@ -16,6 +16,7 @@ import {
   permissionRequest,
   promptEvent,
   questionFields,
+  type ToolView,
 } from '@aepkit/adapter-kit';
 
 import { permissions } from './permissions.js';
@@ -62,6 +63,17 @@ const QUESTION_TOOL = 'ask_user_question';
  * that the input has.
  */
 const SUMMARY_MEMBERS = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
+/** How to show the inputs of the agent's tools. */
+const VIEWS: Readonly<Record<string, ToolView>> = {
+  run_shell_command: {
+    type: 'command',
+    text: 'command',
+    reason: 'description',
+    minor: ['timeout', 'is_background'],
+  },
+  edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
+  write_file: { type: 'write', path: 'file_path', text: 'content' },
+};
 
 const common = commonSpec(AGENT);
 
@@ -133,11 +145,11 @@ function request(call: HookCall): HookEvent {
       data: { kind: 'form', prompt, fields },
     };
   }
-  return permissionRequest(
-    tool,
-    firstString(input, ...SUMMARY_MEMBERS),
-    ownString(input, 'description'),
-  );
+  return permissionRequest(tool, {
+    what: firstString(input, ...SUMMARY_MEMBERS),
+    why: ownString(input, 'description'),
+    views: VIEWS,
+  });
 }
 
 /**

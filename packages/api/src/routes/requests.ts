@@ -21,6 +21,7 @@ import { SESSION_NAME } from './sessions.js';
 export const QUESTION = Type.Object({
   ...REQUEST.properties,
   agent: Type.Optional(METADATA),
+  session: Type.Optional(METADATA),
   name: Type.Optional(SESSION_NAME),
   folder: Type.Optional(CONTENT),
   question: nullable(gated(ANY_OBJECT)),

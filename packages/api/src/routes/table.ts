@@ -4,6 +4,7 @@ import { AUDIT_ROUTES } from './audit.js';
 import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
+import { PREVIEW_ROUTES } from './previews.js';
 import { REQUEST_ROUTES } from './requests.js';
 import { ROW_ROUTES } from './rows.js';
 import { SEARCH_ROUTES } from './search.js';
@@ -31,6 +32,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof ROW_ROUTES &
   typeof TIMELINE_ROUTES &
   typeof REQUEST_ROUTES &
+  typeof PREVIEW_ROUTES &
   typeof SEARCH_ROUTES &
   typeof TREND_ROUTES &
   typeof MARK_ROUTES &
@@ -50,6 +52,7 @@ export const ROUTES: Routes = {
   ...ROW_ROUTES,
   ...TIMELINE_ROUTES,
   ...REQUEST_ROUTES,
+  ...PREVIEW_ROUTES,
   ...SEARCH_ROUTES,
   ...TREND_ROUTES,
   ...MARK_ROUTES,

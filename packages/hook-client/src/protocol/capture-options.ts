@@ -59,8 +59,9 @@ const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;
 
 function parseCeilings({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
   // By default the folder of a session is readable. Otherwise people would see only the id of the
-  // session.
-  const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
+  // session. So is the reason why an answer was rejected.
+  const ceilings: Record<string, Capture> =
+    capture === 'default' ? { session: 'redacted', control: 'redacted' } : {};
   for (const item of categories) {
     const { category, level } = CATEGORY_LEVEL.exec(item)?.groups ?? {};
     if (category === undefined) {

@@ -1,11 +1,12 @@
 // Passes the decision of a person to the agent that has asked.
 import type { Principal } from '@aepkit/access';
 import { FIRST_DECISION, type FirstDecision } from '@aepkit/api';
-import { visibleTo } from '@aepkit/api/server';
+import { mayReadContent, visibleTo } from '@aepkit/api/server';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';
+import { findAllowProblem, shownIn } from '@aepkit/preview';
 import { RouteError } from '@aepkit/utils/http';
 
 import { findEvent, findSummary } from './views.js';
@@ -33,12 +34,17 @@ export interface GivenDecision {
 
 /**
  * Answers a question. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
- * `ambiguous` or `not-accepted`.
+ * `not-shown`, `ambiguous` or `not-accepted`.
  */
 export async function decideRequest(given: GivenDecision): Promise<CommandOutcome> {
   const request = await findOpenRequest(given);
   const verdict = checkAnswer(request, given.decision);
   if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
+  // The agent's side checks this, too. But at `metadata`, its rejection cannot say why.
+  const problem = findAllowProblem(shownIn(request.data), mayReadContent(given.principal));
+  if (verdict.answer.option === 'allow' && problem !== undefined) {
+    throw new RouteError(409, 'not-shown', problem);
+  }
   if (await hasLookalike(given.history, request)) {
     throw new RouteError(
       409,

@@ -29,7 +29,7 @@ export type Decide = (given: Omit<GivenDecision, 'history' | 'hub'>) => Promise<
 
 /**
  * See {@link Decide}. It rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
- * `ambiguous` or `not-accepted`.
+ * `not-shown`, `ambiguous` or `not-accepted`.
  */
 export const DECISIONS = defineService<Decide>('@aepkit/plugin-history-api');
 

@@ -103,6 +103,7 @@ async function viewQuestion(
     ...viewRequest(row),
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
     agent: session?.agent,
+    session: session?.session,
     name: session?.name,
     folder: session?.folder,
     question: event?.data ?? null,

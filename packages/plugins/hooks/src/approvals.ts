@@ -13,6 +13,7 @@ import {
   type CloseRequest,
 } from './approval-events.js';
 import type { HookIngest } from './ingest.js';
+import { checkAllow } from './previews.js';
 
 /**
  * Maximum number of permission prompts that wait at a time. Agents ask further ones in their own
@@ -65,6 +66,7 @@ export interface ApprovalResult {
 
 /** A permission prompt that waits for a decision. */
 export interface PendingApproval {
+  readonly request: AepEvent;
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
   /**
@@ -165,7 +167,11 @@ export function createApprovals({
   };
 
   /** Returns the prompt that a command decides, and how; or why the command is rejected. */
-  const decide = (agent: string, { subject, session, data }: AepEvent): Accepted | Rejected => {
+  const decide = (
+    agent: string,
+    { subject, session, data }: AepEvent,
+    sender: Principal,
+  ): Accepted | Rejected => {
     const pending = open.get(subject ?? '');
     if (pending?.agent !== agent || pending.request.session !== session || pending.isDecided) {
       return reject('the agent does not wait for this answer. Answer in its terminal');
@@ -174,11 +180,11 @@ export function createApprovals({
     if (mayStillWait?.(pending.request) === false) {
       return reject('the agent no longer asks this. Look at its terminal');
     }
-    return checkDecision(pending, data?.answer);
+    return checkDecision(pending, data?.answer, sender);
   };
 
   /** Stores ack and outcome of a command in one batch, and then tells the hook command. */
-  const receive = async (agent: string, command: AepEvent): Promise<void> => {
+  const receive = async (agent: string, command: AepEvent, sender: Principal): Promise<void> => {
     const { session = '' } = command;
     const commandKey = dedupeKey(command);
     /** Set for a new command. Its effects have to be undone if the commit fails. */
@@ -188,7 +194,7 @@ export function createApprovals({
       const known = acks.get(commandKey);
       if (known !== undefined) return [known];
 
-      verdict = decide(agent, command);
+      verdict = decide(agent, command, sender);
       const ack = adapter.createEvent(session, { ...toAckDraft(verdict), cause: command.id });
       acks.set(commandKey, ack);
       if (verdict.type === 'rejected') return [ack];
@@ -230,7 +236,7 @@ export function createApprovals({
     // command when the person answers there.
     const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
     const closeRequest = isInTerminal ? closeAsAnsweredInTerminal : askInTerminal;
-    return { result, abandon: () => giveUp(pending, 'released', closeRequest) };
+    return { request, result, abandon: () => giveUp(pending, 'released', closeRequest) };
   };
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
@@ -250,11 +256,11 @@ export function createApprovals({
       agent,
       instance,
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
-      send(command) {
-        if (isClosed) return false;
+      send(command, from) {
+        if (isClosed || from === undefined) return false;
         // The hub appends the command to the log after `send` returns, in the same tick. The ack
         // has to come after the command.
-        queueMicrotask(() => void receive(agent, command.event));
+        queueMicrotask(() => void receive(agent, command.event, from.principal));
         return true;
       },
     };
@@ -311,7 +317,7 @@ export function createApprovals({
 }
 
 /** Checks the answer in a command against the request that it is for. */
-function checkDecision(pending: Pending, given: unknown): Accepted | Rejected {
+function checkDecision(pending: Pending, given: unknown, sender: Principal): Accepted | Rejected {
   // At the level `none` the request has no data.
   const request =
     pending.request.data === undefined
@@ -335,6 +341,9 @@ function checkDecision(pending: Pending, given: unknown): Accepted | Rejected {
   if (option !== 'allow' && option !== 'deny') {
     return reject('this option cannot be carried out here');
   }
+  const problem = option === 'allow' ? checkAllow(pending.request, sender) : undefined;
+  if (problem !== undefined) return reject(problem);
+
   const message = option === 'deny' ? text : undefined;
   return {
     type: 'accepted',

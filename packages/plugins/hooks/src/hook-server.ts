@@ -26,12 +26,14 @@ import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
 import { LastCalls } from './last-calls.js';
+import { Previews } from './previews.js';
 import { Reconciler } from './reconciler/reconciler.js';
 import { hookRoute } from './route.js';
 import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
+import { lowerCommand } from './stored-commands.js';
 import { createImports, type Imports } from './transcripts/import-job.js';
 
 /** What a {@link HookServer} needs. */
@@ -49,6 +51,7 @@ export class HookServer {
   /** The settings in force. */
   values: HookValues;
   readonly imports: Imports;
+  readonly previews = new Previews();
   /** Handles `POST /hooks/{agent}`. */
   readonly take: RouteHandler;
   readonly #parts: HookServerParts;
@@ -77,6 +80,7 @@ export class HookServer {
     this.#adapterOptions = loadAdapterOptions(values);
     this.#createAdapters();
     this.#lastCalls = new LastCalls(history);
+    hub.storeCommandsAs((command) => lowerCommand(command, this.#adapterOptions));
 
     const hookIngest = createHookIngest({
       adapters,
@@ -125,6 +129,7 @@ export class HookServer {
       hookIngest,
       spools: this.#spools,
       approvals: this.#approvals,
+      previews: this.previews,
       largeCalls: this.#largeCalls,
       reconciler: this.#reconciler,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),

@@ -9,6 +9,7 @@ import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { agentsRoute } from './agents-route.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
+import { previewRoute } from './previews.js';
 import { approvalTimes, loadCapture } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
 import { setupRoutes } from './setup-routes.js';
@@ -47,6 +48,7 @@ export const hooksPlugin = definePlugin({
     // accept no hook calls.
     if (values.store !== undefined) {
       agentsRoute(api);
+      previewRoute(api);
       return undefined;
     }
 
@@ -59,6 +61,7 @@ export const hooksPlugin = definePlugin({
     setupRoutes({ host, api, data, settings, hookCommand: installation?.hookCommand });
     importRoutes(api, server.imports, settings);
     agentsRoute(api, () => server.readStates());
+    previewRoute(api, server.previews);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.mapErrors(mapHookError);

@@ -15,6 +15,7 @@ import type { Context } from 'hono';
 import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import type { Previews } from './previews.js';
 import type { Reconciler } from './reconciler/reconciler.js';
 import { type HookSpools, parseLine } from './spools.js';
 
@@ -39,6 +40,7 @@ export interface HookRouteParts {
   readonly hookIngest: HookIngest;
   readonly spools: HookSpools;
   readonly approvals: Approvals;
+  readonly previews: Previews;
   readonly largeCalls: LargeCalls;
   readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setTranscript'>;
   /** Called for a call that is lost, because it cannot be read. */
@@ -62,6 +64,7 @@ export function hookRoute({
   hookIngest,
   spools,
   approvals,
+  previews,
   largeCalls,
   reconciler,
   onUnreadable,
@@ -72,6 +75,15 @@ export function hookRoute({
   /** Any user of this machine can send without a key, and must not get what a person types. */
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
     caller.authenticated ? approvals.deadline(agent, waitMs) : undefined;
+
+  const takeWaiting = async (record: HookRecord, deadline: number, principal: Principal) => {
+    const taken = await approvals.take(record, deadline, principal);
+    const { preview } = record;
+    if (taken.pending !== undefined && preview !== undefined) {
+      previews.add(taken.pending, { preview, sender: senderOf(principal) });
+    }
+    return taken;
+  };
 
   /** Adds the process of the agent. It is found from the hook, which ends with the response. */
   const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
@@ -115,7 +127,7 @@ export function hookRoute({
     const taken =
       deadline === undefined
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
-        : await approvals.take(record, deadline, principal);
+        : await takeWaiting(record, deadline, principal);
     // The path is read with the rights of the owner, so no other sender may choose it.
     if (senderOf(principal) === OWNER) reconciler.setTranscript(record, read.transcript);
     return taken;
@@ -144,7 +156,7 @@ export function hookRoute({
           `this call cannot wait here; send it without ${WAIT_HEADER}`,
         );
       }
-      return approvals.take(hookIngest.parse(records[0]), deadline, principal);
+      return takeWaiting(hookIngest.parse(records[0]), deadline, principal);
     }
 
     const { events, known, rejected } = await hookIngest.takeAll(records, {

@@ -1,7 +1,8 @@
 import { formatDuration, readPermission, toOverview, visibleText } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
-import { createId } from '@aepkit/envelope';
+import { type AepEvent, createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+import { leavesSandbox, SANDBOX_WARNING, shownIn, toMarkedString } from '@aepkit/preview';
 
 import type { Trigger } from './triggers.js';
 
@@ -48,15 +49,24 @@ export async function composeMessage(
   const knownAgent = await AGENTS.get(activity.agent)?.();
   const agent = knownAgent?.hookSettings.title ?? shortenName(activity.agent);
   const session = shortenName(name ?? toOverview(activity, Date.now()).name);
-  const { titleEnd, action, content, options } = await readDetails(history, trigger);
+  const {
+    titleEnd,
+    action,
+    content,
+    options,
+    warning = '',
+    isPartial = false,
+  } = await readDetails(history, trigger);
 
   // One character more than is shown, to notice a cut.
-  const visible = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
+  const mark = reason === 'asks-you' ? toMarkedString : visibleText;
+  const visible = values['notify-text'] ? mark(content.slice(0, MAX_CHARS + 1)) : '';
   const shown = visible.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
-  const isCut = shown !== visible;
+  const isCut = shown !== visible || (isPartial && shown !== '');
+  const isWhole = values['notify-text'] && !isCut && !isPartial;
 
   const summary = `${agent} ${action}.`;
-  const text = [summary, shown, isCut ? '… The page shows the rest.' : '']
+  const text = [summary, warning, shown, isCut ? '… The page shows the rest.' : '']
     .filter((line) => line !== '')
     .join('\n')
     .toWellFormed();
@@ -67,8 +77,8 @@ export async function composeMessage(
       agent: activity.agent,
       session: activity.session,
     },
-    // The beginning of a command can look harmless, so a message that is cut gets no Allow button.
-    options: isCut ? options.filter((option) => option === 'deny') : options,
+    // A part of a call can look harmless, so only a message with all of it gets an Allow button.
+    options: isWhole ? options : options.filter((option) => option === 'deny'),
   };
 }
 
@@ -79,6 +89,10 @@ interface Details {
   readonly action: string;
   readonly content: string;
   readonly options: readonly string[];
+  /** A sentence without content, for the line after the summary. */
+  readonly warning?: string;
+  /** Whether the call can do more than `content` shows. */
+  readonly isPartial?: boolean;
 }
 
 async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): Promise<Details> {
@@ -116,6 +130,17 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
     action: isPermission ? `wants to use ${shortenName(tool ?? 'a tool')}` : 'has a question',
     content: typeof prompt === 'string' ? readPermission(prompt).what : '',
     options: ['allow', 'deny'].filter((option) => offered.includes(option)),
+    ...(isPermission && describeCall(stored?.event)),
+  };
+}
+
+/** Returns what the stored prompt of a permission does not say about its call. */
+function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 'isPartial'> {
+  const { data, capture } = request ?? {};
+  const hasText = capture === 'redacted' || capture === 'full';
+  return {
+    warning: leavesSandbox(data) ? SANDBOX_WARNING : '',
+    isPartial: !hasText || (shownIn(data) ?? 'prompt') !== 'prompt',
   };
 }
 

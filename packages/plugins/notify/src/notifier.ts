@@ -28,6 +28,8 @@ const PRINCIPAL = {
   sender: OWNER,
   scopes: new Set(['observe', 'control'] as const),
   authenticated: true,
+  // A notification shows only the stored prompt, so it cannot allow a call that needs its preview.
+  ceiling: 'redacted' as const,
 };
 
 /** Parts of the collector that {@link Notifier} needs. */

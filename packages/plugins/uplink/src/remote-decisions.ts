@@ -19,6 +19,9 @@ const CENTRAL_COLLECTOR: Principal = {
   sender: 'plugin:uplink',
   scopes: new Set(['control']),
   authenticated: true,
+  // People there see only what the uplink has sent. So they cannot allow a call that needs its
+  // preview.
+  ceiling: 'redacted',
 };
 /**
  * The hub accepts commands only from a connection. This one receives none, so `send` returns false.

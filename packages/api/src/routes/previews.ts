@@ -1,0 +1,37 @@
+// The whole input of calls that wait for a decision.
+import { BLOCK_TYPES, OBSTACLES } from '@aepkit/preview';
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { nullable, NUMBER } from '../schema.js';
+import { string } from './parameters.js';
+
+const BLOCK = Type.Object({
+  type: Type.Enum(BLOCK_TYPES),
+  name: Type.String(),
+  text: Type.String(),
+  before: Type.Optional(Type.String()),
+  line: Type.Optional(NUMBER),
+});
+
+/** Schema of `Preview` in `@aepkit/preview`. */
+const PREVIEW = Type.Object({
+  blocks: Type.Array(BLOCK),
+  secrets: Type.String(),
+  obstacle: Type.Optional(Type.Enum(OBSTACLES)),
+});
+
+/** Routes for previews. */
+export const PREVIEW_ROUTES = routeTable(
+  defineRoute('GET /api/preview', {
+    summary:
+      'the whole input of a call that waits for your answer. ' +
+      'Null if it does not wait at this collector, or the capture level has no text',
+    scope: 'control',
+    parameters: {
+      session: string('id of the session, as in its Events'),
+      event: string('`event` of the question'),
+    },
+    response: Type.Object({ preview: nullable(PREVIEW) }),
+  }),
+);

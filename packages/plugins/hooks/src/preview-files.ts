@@ -1,0 +1,50 @@
+// Adds what only the files can say: the line at which an edit starts, and whether a file exists.
+import { constants, lstat, open } from 'node:fs/promises';
+import { isAbsolute } from 'node:path';
+
+import type { Block, Preview } from '@aepkit/preview';
+import { systemTimers, within } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+const MAX_FILE_BYTES = 2_097_152;
+/** Only the first blocks of a preview are looked up. */
+const MAX_LOOKUPS = 20;
+/** A disk that hangs must not keep a card empty. */
+const MAX_WAIT_MS = 1000;
+
+/**
+ * Returns a preview with line numbers, and with `create` or `replace` for `write`. Never rejects.
+ */
+export async function withFileInfo(preview: Preview): Promise<Preview> {
+  const lookups = preview.blocks.map(async (block, index) =>
+    index < MAX_LOOKUPS && isAbsolute(block.name) ? await lookUp(block) : block,
+  );
+  const blocks = await within(systemTimers, MAX_WAIT_MS, Promise.all(lookups));
+  return { ...preview, blocks: blocks ?? preview.blocks };
+}
+
+async function lookUp(block: Block): Promise<Block> {
+  const { type, name: path, before = '' } = block;
+  try {
+    if (type === 'edit') return { ...block, line: await findLine(path, before) };
+    if (type !== 'write') return block;
+    await lstat(path);
+    return { ...block, type: 'replace' };
+  } catch (error) {
+    return type === 'write' && errorCode(error) === 'ENOENT' ? { ...block, type: 'create' } : block;
+  }
+}
+
+/** Returns the line at which a text starts, if the file has it exactly once. */
+async function findLine(path: string, text: string): Promise<number | undefined> {
+  // The agent chooses the path. Opening a device can have an effect, and opening a pipe would wait.
+  const stats = await lstat(path);
+  if (!stats.isFile() || stats.size > MAX_FILE_BYTES) return undefined;
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(stats.size) });
+  const content = buffer.toString('utf8', 0, bytesRead);
+
+  const start = content.indexOf(text);
+  if (start === -1 || content.includes(text, start + 1)) return undefined;
+  return content.slice(0, start).split('\n').length;
+}
