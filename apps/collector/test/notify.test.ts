@@ -164,7 +164,7 @@ function stopTimers(length: number): (count: number) => Promise<(() => void)[]> 
   return (count) => vi.waitUntil(() => stopped.length >= count && stopped.splice(0), PATIENCE);
 }
 
-it('a webhook gets a signed question without its command, and each button works once', async () => {
+it('a webhook gets a signed question without its command, which it can only deny', async () => {
   await useWebhook();
   const agent = ask('shop', 'make secret-plan');
   const { headers, body, json } = await server.next();
@@ -175,10 +175,17 @@ it('a webhook gets a signed question without its command, and each button works 
     title: 'shop asks you',
     text: 'Claude Code wants to use Bash.',
     url: 'http://aep.localhost/s/1',
-    buttons: [{ label: 'Allow' }, { label: 'Deny' }],
+    buttons: [{ label: 'Deny' }],
   });
   expect(body).not.toContain('secret-plan');
-  const [allow, deny] = json.buttons;
+  await press(json.buttons[0]);
+  expect(await agent).toContain('deny');
+});
+
+it('each button of a notification works once', async () => {
+  await useWebhook({ 'notify-text': true });
+  const agent = ask('shop', 'make plan');
+  const [allow, deny] = (await server.next()).json.buttons;
   expect(new Set(await Promise.all([press(allow), press(allow)]))).toEqual(new Set([200, 403]));
   expect(await agent).toContain('allow');
 

@@ -280,6 +280,7 @@ it('each route answers as the description says', async () => {
     expect(requests).toHaveLength(1);
     return requests as unknown as [{ sessionId: number; event: string }];
   }, 20_000);
+  await get('preview', `session=ask&event=${open.event}`);
   await change(
     'POST /api/sessions/{sessionId}/requests/{event}/decision',
     { decision: { option: 'allow' } },

@@ -2,7 +2,7 @@ import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 
-import { PageTest, press } from './page-support.js';
+import { accessibilityIssues, PageTest, press } from './page-support.js';
 
 describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () => {
   let test: PageTest;
@@ -96,6 +96,60 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       expect(await agent).toContain('deny');
     },
   );
+
+  it('a card shows an edit as a diff with its marks, and is accessible', async () => {
+    const agent = test.askToUse('edit', 'Edit', {
+      file_path: `/${'long'.repeat(30)}/run.sh`,
+      old_string: 'make one\nexit',
+      new_string: 'make two\necho\u00a0[REDACTED:secret]\nTOKEN=papaya42\nexit',
+    });
+    await page.getByText('wants to edit a file').waitFor();
+    const texts = (selector: string) => page.locator(`.card ${selector}`).allTextContents();
+    expect(await texts('.removed code')).toEqual(['make one']);
+    expect(await texts('.added code')).toEqual([
+      'make two',
+      'echo\\u00a0[REDACTED:secret]',
+      'TOKEN=secret removed',
+    ]);
+    expect(await texts('.hidden-part')).toHaveLength(1);
+    expect(await accessibilityIssues(page, '.card')).toEqual([]);
+    await button('Allow').click();
+    expect(await agent).toContain('allow');
+  });
+
+  it('a card with hidden code has no Allow, and says where to allow it', async () => {
+    const agent = test.ask('hidden', 'TOKEN="$(touch MARK)" git status');
+    await page.getByText('can run a command. You can allow this only in the terminal').waitFor();
+    expect(await button('Allow').count()).toBe(0);
+    await button('Deny').click();
+    await agent;
+  });
+
+  it.each([
+    ['links and images', '[a](javascript:papaya "guava") ![b](http://x.example/mango.png)'],
+    ['HTML', '<img src=papaya onerror=guava>\n\n<!-- mango -->'],
+    ['definitions', '[a]: papaya\n[a]: guava\n\n```mango\n```'],
+    ['extra cells', '| papaya |\n| - |\n| guava | mango |'],
+  ])('a plan with %s shows all its words, and loads nothing', async (_name, text) => {
+    const agent = test.askToUse('plan', 'ExitPlanMode', { plan: text });
+    const plan = page.locator('.markdown');
+    // The plan has no elements until the script for Markdown has loaded.
+    await plan.locator('> *').first().waitFor();
+    expect(await plan.innerText()).toMatch(/papaya[^]*guava[^]*mango/);
+    expect(await plan.locator('img, a').count()).toBe(0);
+    await button('Ask for changes').click();
+    await button('Send').click();
+    expect(await agent).toContain('deny');
+  });
+
+  it('a card shows the descriptions of choices', async () => {
+    const options = [{ label: 'North', description: 'Cheaper' }];
+    const questions = [{ question: 'Where?', options }];
+    const agent = test.askToUse('choice', 'AskUserQuestion', { questions });
+    await page.getByRole('radio', { name: 'North Cheaper' }).check();
+    await button('Answer').click();
+    await agent;
+  });
 
   it('a click that comes after an answer from elsewhere changes nothing, and the card says so', async () => {
     const agent = test.ask('late', 'make late');

@@ -189,13 +189,18 @@ export class PageTest {
   }
 
   /** Asks for permission as Claude Code does, and waits for the answer. */
-  async ask(session: string, command: string): Promise<string> {
+  ask(session: string, command: string): Promise<string> {
+    return this.askToUse(session, 'Bash', { command });
+  }
+
+  /** As {@link ask}, for any tool. */
+  async askToUse(session: string, tool: string, input: object): Promise<string> {
     const question = {
       session_id: session,
       prompt_id: 'p',
       hook_event_name: 'PermissionRequest',
-      tool_name: 'Bash',
-      tool_input: { command },
+      tool_name: tool,
+      tool_input: input,
     };
     const response = await fetch(`${this.collector.url}/hooks/claude-code`, {
       method: 'POST',

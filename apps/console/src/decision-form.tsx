@@ -1,9 +1,11 @@
 // The buttons and fields with which a person answers a question. An agent can send any payload, so
 // nothing in it is trusted.
+import type { Block } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import type { Payload } from './api.js';
+import { MarkedText } from './card/marked-text.js';
 import { takeFocus, withValues } from './controls.js';
 import { visible } from './format.js';
 import { connection, type Question } from './live.js';
@@ -15,7 +17,34 @@ const FREE_TEXT = [{ id: 'text', label: 'Your answer', required: true }];
 /** An option of a question, a field of its form, or a choice in a field. */
 type Item = Payload & { readonly id: string; readonly label: string };
 
+/** The words of the buttons. Labels come from the agent, unless they are given here. */
+interface Wording {
+  readonly labels: Readonly<Partial<Record<string, string>>>;
+  /** Opens the field for a reason. */
+  readonly explain: string;
+  readonly send: string;
+  readonly placeholder: string;
+}
+
+const CALL_WORDING: Wording = {
+  // At the capture level `metadata`, the label is the id.
+  labels: { deny: 'Deny' },
+  explain: 'Deny, and say why',
+  send: 'Deny',
+  placeholder: 'Tell the agent why, or what to do instead',
+};
+const PLAN_WORDING: Wording = {
+  labels: { allow: 'Approve' },
+  explain: 'Ask for changes',
+  send: 'Send',
+  placeholder: 'Tell the agent what to change',
+};
+
 interface DecisionProps {
+  /** Blocks of the preview, if the question has one. */
+  readonly blocks: readonly Block[] | undefined;
+  /** False if the card cannot show all of the question. A person can then only deny. */
+  readonly mayAllow: boolean;
   readonly onDecide: (decision: Payload) => void;
   /**
    * Shows the hidden part of the question. Undefined if nothing is hidden. While a part is hidden,
@@ -25,27 +54,33 @@ interface DecisionProps {
 }
 
 /** The options and the form of a question, or else a field for free text. */
-export function DecisionForm({
-  question,
-  onDecide,
-  onShowRest,
-}: DecisionProps & { question: Question }) {
+export function DecisionForm({ question, ...props }: DecisionProps & { question: Question }) {
+  const { blocks, onDecide } = props;
   const options = readItems(question.question?.options);
   const fields = readItems(question.question?.fields);
   const takesFreeText = question.kind !== 'permission' && fields.length + options.length === 0;
   return (
     <fieldset class="stack" disabled={!connection.value.live}>
-      {fields.length > 0 && <Form fields={fields} onSubmit={(values) => onDecide({ values })} />}
-      {options.length > 0 && (
-        <Options options={options} onDecide={onDecide} onShowRest={onShowRest} />
+      {fields.length > 0 && (
+        <Form fields={fields} blocks={blocks} onSubmit={(values) => onDecide({ values })} />
       )}
+      {options.length > 0 && <Options options={options} {...props} />}
       {takesFreeText && <Form fields={FREE_TEXT} onSubmit={onDecide} />}
     </fieldset>
   );
 }
 
-function Options({ options, onDecide, onShowRest }: DecisionProps & { options: readonly Item[] }) {
+function Options({
+  options,
+  blocks,
+  mayAllow,
+  onDecide,
+  onShowRest,
+}: DecisionProps & { options: readonly Item[] }) {
   const [isExplaining, setExplaining] = useState(false);
+  const offersRest = mayAllow && onShowRest !== undefined;
+  const isPlan = blocks?.[0]?.type === 'plan';
+  const wording = isPlan ? PLAN_WORDING : CALL_WORDING;
   if (isExplaining) {
     const deny = (values: FormData): void => {
       const reason = values.get('reason');
@@ -59,9 +94,9 @@ function Options({ options, onDecide, onShowRest }: DecisionProps & { options: r
           name="reason"
           autoComplete="off"
           aria-label="Reason for the agent"
-          placeholder="Tell the agent why, or what to do instead"
+          placeholder={wording.placeholder}
         />
-        <button class="btn primary">Deny</button>
+        <button class="btn primary">{wording.send}</button>
         <button type="button" class="btn" onClick={() => setExplaining(false)}>
           Back
         </button>
@@ -70,25 +105,25 @@ function Options({ options, onDecide, onShowRest }: DecisionProps & { options: r
   }
   return (
     <div class="wrap">
-      {onShowRest !== undefined && (
+      {offersRest && (
         <button class="btn primary" onClick={onShowRest}>
           Show the rest
         </button>
       )}
       {options
-        .filter(({ id }) => onShowRest === undefined || id === 'deny')
+        .filter(({ id }) => (id === 'deny' ? !isPlan : mayAllow && onShowRest === undefined))
         .map(({ id, label }) => (
           <button
             key={id}
             class={`btn${id === 'allow' ? ' primary' : ''}`}
             onClick={() => onDecide({ option: id })}
           >
-            {visible(label)}
+            {wording.labels[id] ?? visible(label)}
           </button>
         ))}
-      {options.some(({ id }) => id === 'deny') && (
+      {options.some(({ id }) => id === 'deny') && (isPlan || !offersRest) && (
         <button class="btn" onClick={() => setExplaining(true)}>
-          Deny, and say why
+          {wording.explain}
         </button>
       )}
     </div>
@@ -97,8 +132,10 @@ function Options({ options, onDecide, onShowRest }: DecisionProps & { options: r
 
 function Form({
   fields,
+  blocks = [],
   onSubmit,
 }: {
+  blocks?: readonly Block[] | undefined;
   fields: readonly Item[];
   onSubmit: (values: Payload) => void;
 }) {
@@ -108,16 +145,28 @@ function Form({
     <form class="stack" onSubmit={withValues(submit)}>
       {fields.map((field) => (
         <fieldset key={field.id} class="list" aria-label={field.label}>
-          <p>
+          <p class="choice">
             <Text text={field.label} />
+            <Description blocks={blocks} name={field.id} />
           </p>
-          <Inputs field={field} />
+          <Inputs field={field} blocks={blocks} />
         </fieldset>
       ))}
       <div class="wrap">
         <button class="btn primary">Answer</button>
       </div>
     </form>
+  );
+}
+
+/** Explains a field or a choice, if the agent has described it. */
+function Description({ blocks, name }: { blocks: readonly Block[]; name: string }) {
+  const block = blocks.find((each) => each.name === name);
+  if (block === undefined) return null;
+  return (
+    <small>
+      <MarkedText text={block.text} />
+    </small>
   );
 }
 
@@ -133,7 +182,7 @@ function inputName(id: string): string {
  * The inputs of a field. `multi` allows several choices, and `other` allows text in place of a
  * choice.
  */
-function Inputs({ field }: { field: Item }) {
+function Inputs({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
   const { id, label, type, multi, other } = field;
   const name = inputName(id);
   const required = field.required === true;
@@ -169,9 +218,12 @@ function Inputs({ field }: { field: Item }) {
   return (
     <>
       {choices.map((choice) => (
-        <label key={choice.id} class="line">
+        <label key={choice.id} class="line choice">
           <input {...kind} name={name} value={choice.id} />
-          {visible(choice.label)}
+          <span>
+            {visible(choice.label)}
+            <Description blocks={blocks} name={`${id}/${choice.id}`} />
+          </span>
         </label>
       ))}
       {other === true && (

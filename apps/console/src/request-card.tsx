@@ -1,11 +1,17 @@
 // The card of one question. An agent can send any payload, so nothing in it is trusted.
 import { isKeyless } from '@aepkit/access/principal';
 import type { Session } from '@aepkit/api';
+import type { Block, Preview } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
+import { Secrets } from './card/marked-text.js';
+import { type Part, takeBeginning, toParts } from './card/parts.js';
+import { PreviewView } from './card/preview-view.js';
+import { findHindrance, Remarks } from './card/remarks.js';
+import { describeAction, usePreview } from './card/use-preview.js';
 import { CopyButton } from './controls.js';
 import { DecisionForm, readItems } from './decision-form.js';
 import { formatDuration, visible } from './format.js';
@@ -22,11 +28,8 @@ import {
 import { useAction } from './load.js';
 import { team } from './senders.js';
 import { SessionName } from './strip.js';
-import { beginning, More, Text } from './text.js';
+import { Text } from './text.js';
 
-/** A card shows this much of a command, until a person asks for the rest. */
-const FIRST_LINES = 12;
-const FIRST_CHARS = 600;
 /**
  * The agent words its reason freely. A long one must not push the command out of sight of the
  * buttons.
@@ -47,43 +50,93 @@ export function RequestCard({ question, onDecide }: RequestCardProps) {
 
   const isReadable = hasContent(question);
   // `control` means that the agent accepts a decision from aepkit, not only from its terminal.
-  // Nobody can allow what they cannot read.
   const mayDecide = question.respondVia === 'control' && hasBrowserKey() && isReadable;
-  const isCommand = question.kind === 'permission' && isReadable;
+  const preview = usePreview(question, mayDecide);
+  const hindrance = mayDecide ? findHindrance(question, preview) : undefined;
 
-  const text = question.command ?? questionText(question);
-  const shown = isOpen ? text : beginning(text, FIRST_LINES, FIRST_CHARS);
-  const rest = text.slice(shown.length);
-  // The form shows its labels, and the same words need not appear twice.
-  const formHasText = mayDecide && text === firstLabel(question);
+  const text = questionText(question);
+  const blocks = question.kind === 'permission' ? findBlocks(question, preview) : undefined;
+  const all = useMemo(() => toParts(blocks ?? [toBlock(text)]), [preview, text]);
+  const { parts, rest } = isOpen ? { parts: all, rest: undefined } : takeBeginning(all);
+  const more = rest !== undefined && (
+    <button class="more" onClick={open}>
+      {rest}
+    </button>
+  );
 
   return (
-    <article
-      class={isOpen ? 'card box wrap whole' : 'card box wrap'}
-      tabIndex={-1}
-      aria-busy={isBusy}
-    >
-      <CardHeader question={question} />
-      {!formHasText && (
-        <p class={isCommand ? 'well mono' : undefined}>
-          <Text text={shown} />
+    <Secrets value={preview?.secrets ?? ''}>
+      <article
+        class={isOpen ? 'card box wrap whole' : 'card box wrap'}
+        tabIndex={-1}
+        aria-busy={isBusy}
+      >
+        <CardHeader question={question} blocks={preview?.blocks} />
+        {blocks === undefined ? (
+          <>
+            <Prompt question={question} parts={parts} hasForm={mayDecide} />
+            {more}
+          </>
+        ) : (
+          <PreviewView parts={parts}>
+            {more}
+            <Remarks question={question} preview={preview} hindrance={hindrance} />
+          </PreviewView>
+        )}
+        <Context question={question} />
+        {mayDecide && (
+          <DecisionForm
+            question={question}
+            blocks={preview?.blocks}
+            mayAllow={hindrance === undefined}
+            onDecide={(decision) => run(() => onDecide(decision))}
+            onShowRest={rest === undefined ? undefined : open}
+          />
+        )}
+        {alert}
+        <p class="note">
+          <HowToAnswer question={question} isReadable={isReadable} />
         </p>
-      )}
-      <More rest={rest} onClick={open} />
-      {question.reason !== null && <Reason text={question.reason} />}
-      {question.failedBefore !== null && <FailedBefore {...question.failedBefore} />}
-      {mayDecide && (
-        <DecisionForm
-          question={question}
-          onDecide={(decision) => run(() => onDecide(decision))}
-          onShowRest={rest === '' ? undefined : open}
-        />
-      )}
-      {alert}
-      <p class="note">
-        <HowToAnswer question={question} isReadable={isReadable} />
-      </p>
-    </article>
+      </article>
+    </Secrets>
+  );
+}
+
+/** Returns the blocks of a permission prompt: its preview, or else the stored text. */
+function findBlocks(question: Question, preview: Preview | null | undefined) {
+  if (preview && preview.blocks.length > 0) return preview.blocks;
+  if (question.command !== null) return [toBlock(question.command)];
+  return hasBrowserKey() ? [] : undefined;
+}
+
+function toBlock(text: string): Block {
+  return { type: 'command', name: '', text };
+}
+
+interface PromptProps {
+  readonly question: Question;
+  readonly parts: readonly Part[];
+  readonly hasForm: boolean;
+}
+
+/** The text of a question that is not about a call. */
+function Prompt({ question, parts, hasForm }: PromptProps) {
+  // The form shows its labels, and the same words need not appear twice.
+  if (hasForm && questionText(question) === firstLabel(question)) return null;
+  const lines = parts.flatMap(({ shown }) => shown.map(({ text }) => text));
+  return (
+    <p>
+      <Text text={lines.join('\n')} />
+    </p>
+  );
+}
+
+function Context({ question: { reason, failedBefore } }: { question: Question }) {
+  return (
+    <>
+      {reason !== null && <Reason text={reason} />}
+      {failedBefore !== null && <FailedBefore {...failedBefore} />}
+    </>
   );
 }
 
@@ -96,12 +149,19 @@ function hasContent(question: Question): boolean {
   return content !== undefined;
 }
 
-function CardHeader({ question }: { question: Question }) {
+function CardHeader({
+  question,
+  blocks = [],
+}: {
+  question: Question;
+  blocks: readonly Block[] | undefined;
+}) {
   const { sessionId, name, tool } = question;
   const session = sessions.value.get(sessionId);
   // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in
   // sight.
   const verb = isNameShared(name) ? 'wants' : 'wants to use';
+  const action = describeAction(blocks) ?? `${verb} ${visible(tool ?? 'a tool')}`;
   return (
     <>
       <header class="line">
@@ -110,9 +170,7 @@ function CardHeader({ question }: { question: Question }) {
             <SessionName name={name} id={sessionId} />
           </a>
         </h3>
-        <span class="quiet cut">
-          {question.kind === 'permission' ? `${verb} ${visible(tool ?? 'a tool')}` : 'asks'}
-        </span>
+        <span class="quiet cut">{question.kind === 'permission' ? action : 'asks'}</span>
         <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
       {session && (isNameShared(name) || team.value) && <WhichSession session={session} />}

@@ -5,10 +5,10 @@ import type { TargetedEvent, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { api, type Payload } from './api.js';
+import { LazyCard } from './card/lazy-card.js';
 import { formatTime } from './format.js';
 import { useListener } from './keys.js';
 import { hasLoaded, now, type Question, questions, settled } from './live.js';
-import { RequestCard } from './request-card.js';
 import { address } from './route.js';
 import { team } from './senders.js';
 import { SessionName } from './strip.js';
@@ -191,7 +191,7 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
   if (isWaiting) {
     return (
       <div ref={slot}>
-        <RequestCard question={question} onDecide={sendDecision} />
+        <LazyCard question={question} onDecide={sendDecision} />
       </div>
     );
   }

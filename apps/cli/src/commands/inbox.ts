@@ -1,5 +1,6 @@
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { findAllowProblem, shownIn } from '@aepkit/preview';
 import { defined, Wakeup } from '@aepkit/utils';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
@@ -7,6 +8,7 @@ import { openInput } from '../control/answer-input.js';
 import { askAnswer, type Dialogue } from '../control/ask-answer.js';
 import { openLink, storedEvents } from '../control/control-link.js';
 import { outcomeText } from '../control/outcome-text.js';
+import { loadPreview } from '../control/preview-text.js';
 import { requestLines } from '../control/request-text.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
@@ -50,15 +52,24 @@ async function inbox(flags: InboxFlags): Promise<void> {
   const filter = { type: REQUEST_TYPES, session: flags.session };
   for await (const wire of storedEvents(endpoint, filter)) requests.push(wire);
   for (const { json, event } of requests.list()) {
-    await (flags.json === true ? print(json) : show(event, requests));
+    await (flags.json === true ? print(json) : show(event, requests, endpoint));
   }
   if (requests.list().length === 0) say('no agent waits for an answer');
 }
 
-async function show(event: AepEvent, requests: OpenRequests): Promise<void> {
-  await print(requestLines(event, Date.now()));
+/** Prints a question. Returns why it cannot be allowed here, if there is a reason. */
+async function show(
+  event: AepEvent,
+  requests: OpenRequests,
+  endpoint: Endpoint,
+): Promise<string | undefined> {
+  const preview = await loadPreview(endpoint, event);
+  const allowProblem = findAllowProblem(shownIn(event.data), preview !== undefined);
+  await print(requestLines(event, Date.now(), preview));
   if (requests.isDisputed(event)) await print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) await print('  answer it in the terminal of the agent');
+  else if (allowProblem !== undefined) await print(paint.red(`  ${allowProblem}`));
+  return allowProblem;
 }
 
 /** Returns why a question can no longer be answered. */
@@ -86,7 +97,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
   }
 
   /** Returns false if the person quits. */
-  async function answerOne(event: AepEvent): Promise<boolean> {
+  async function answerOne(event: AepEvent, allowProblem: string | undefined): Promise<boolean> {
     // Another person may answer first, or the question may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
     const dialogue: Dialogue = {
@@ -94,7 +105,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
       tell: (line) => void print(line),
     };
     while (!isOver()) {
-      const answer = await askAnswer(event, dialogue);
+      const answer = await askAnswer(event, dialogue, allowProblem);
       if (isOver()) break;
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
@@ -127,10 +138,10 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     }
 
     seen.add(dedupeKey(event));
-    await show(event, requests);
+    const allowProblem = await show(event, requests, endpoint);
     // If a question does not say whether it takes commands, try it.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    const wantsMore = await answerOne(event);
+    const wantsMore = await answerOne(event, allowProblem);
     if (!wantsMore) return;
   }
 }

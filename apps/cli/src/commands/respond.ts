@@ -1,5 +1,6 @@
 import { checkAnswer, isSameRequest } from '@aepkit/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { findAllowProblem, shownIn } from '@aepkit/preview';
 import { parseChoices } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
@@ -72,7 +73,12 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
 
 function rejectInvalidAnswer(question: AepEvent, answer: JsonObject): void {
   const verdict = checkAnswer(question, answer);
-  if (verdict.type !== 'invalid') return;
+  if (verdict.type === 'valid') {
+    // The collector checks this, too. But at `metadata`, its rejection cannot say why.
+    const problem = findAllowProblem(shownIn(question.data), true);
+    if (verdict.answer.option !== 'allow' || problem === undefined) return;
+    throw new CliError(problem, EXIT.rejected);
+  }
   const offered = parseChoices(question.data?.options).map(({ id }) => id);
   const advice = offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`;
   throw new CliError(verdict.detail + advice, EXIT.usage);

@@ -16,8 +16,16 @@ export interface Dialogue {
 /** An answer, or the wish to skip the question or quit. */
 export type Reply = JsonObject | 'skip' | 'quit';
 
-/** Asks a person for the answer to a question, until it is valid. */
-export async function askAnswer(event: AepEvent, dialogue: Dialogue): Promise<Reply> {
+/**
+ * Asks a person for the answer to a question, until it is valid.
+ *
+ * @param allowProblem why the option `allow` cannot be chosen. Default: it can
+ */
+export async function askAnswer(
+  event: AepEvent,
+  dialogue: Dialogue,
+  allowProblem?: string,
+): Promise<Reply> {
   const { prompt, read } = presentQuestion(event, dialogue);
   for (;;) {
     const line = (await dialogue.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
@@ -26,8 +34,9 @@ export async function askAnswer(event: AepEvent, dialogue: Dialogue): Promise<Re
     if (answer === undefined) continue;
     if (typeof answer === 'string') return answer;
     const verdict = checkAnswer(event, answer);
-    if (verdict.type === 'valid') return answer;
-    dialogue.tell(escapeText(verdict.detail));
+    if (verdict.type === 'invalid') dialogue.tell(escapeText(verdict.detail));
+    else if (verdict.answer.option !== 'allow' || allowProblem === undefined) return answer;
+    else dialogue.tell(allowProblem);
   }
 }
 
@@ -64,12 +73,22 @@ function presentQuestion(
   };
 }
 
-function listChoices(list: unknown, dialogue: Dialogue): readonly Choice[] {
+function listChoices(list: unknown, dialogue: Dialogue, toKey = toNumber): readonly Choice[] {
   const choices = parseChoices(list);
   for (const [index, choice] of choices.entries()) {
-    dialogue.tell(`  ${index + 1}  ${choiceText(choice)}`);
+    dialogue.tell(`  ${toKey(index)}  ${choiceText(choice)}`);
   }
   return choices;
+}
+
+function toNumber(index: number): string {
+  return String(index + 1);
+}
+
+/** Returns `a` to `z`, and then `aa`, `ab` and so on. */
+function toLetters(index: number): string {
+  const last = String.fromCharCode('a'.charCodeAt(0) + (index % 26));
+  return index < 26 ? last : toLetters(Math.floor(index / 26) - 1) + last;
 }
 
 /**
@@ -88,6 +107,11 @@ function readOption(
   const [, word, text = ''] = /^(\S+)\s*(.*)$/.exec(line.trim()) ?? [];
   if (word === undefined) return undefined;
   const option = findChoice(options, word);
+  // "1 more thing: …" is a remark, and must not allow anything.
+  if (option === 'allow' && word !== option && text !== '') {
+    dialogue.tell(`to allow, enter only ${escapeText(word)}`);
+    return undefined;
+  }
   if (option !== undefined) return text === '' ? { option } : { option, text };
   dialogue.tell(`${escapeText(word)} is not an option`);
   return undefined;
@@ -100,7 +124,7 @@ async function askForm(fields: unknown, dialogue: Dialogue): Promise<Reply> {
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
-    const choices = listChoices(own(spec, 'choices'), dialogue);
+    const choices = listChoices(own(spec, 'choices'), dialogue, field.other ? toLetters : toNumber);
 
     const reply = await askField(field, createInput(field, choices), dialogue);
     if (reply === 'quit') return 'quit';
@@ -156,15 +180,13 @@ function createNumberInput({ min, max }: FormField): Input {
 
 function createChoiceInput({ multi, other }: FormField, choices: readonly Choice[]): Input {
   const ways: string[] = [];
-  if (choices.length > 0) ways.push(`1-${choices.length}`);
+  const last = choices.length - 1;
+  if (last >= 0) ways.push(other ? `a-${toLetters(last)}` : `1-${toNumber(last)}`);
   if (other) ways.push('text');
   const hint = ways.join(' or ');
 
-  const parseOne = (text: string): string | undefined => {
-    const word = text.trim();
-    const freeText = other && word !== '' ? word : undefined;
-    return findChoice(choices, word) ?? freeText;
-  };
+  const parseOne = (text: string): string | undefined =>
+    other ? readChoiceOrText(choices, text.trim()) : findChoice(choices, text.trim());
   if (!multi) return { hint, parse: parseOne };
 
   const parseMany = (line: string): string[] | undefined => {
@@ -172,6 +194,20 @@ function createChoiceInput({ multi, other }: FormField, choices: readonly Choice
     return ids.every((id) => id !== undefined) ? ids : undefined;
   };
   return { hint: `${hint}, several with commas`, parse: parseMany };
+}
+
+/**
+ * Where text is allowed, a number can be the answer itself: "How many workers?" So the choices have
+ * letters there, and a number is always text.
+ */
+function readChoiceOrText(choices: readonly Choice[], word: string): string | undefined {
+  if (word === '') return undefined;
+  const chosen = choices.find((_, index) => toLetters(index) === word);
+  if (chosen !== undefined) return chosen.id;
+  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps a number
+  // apart from it.
+  const looksLikeId = /^\d+$/.test(word) && choices.some(({ id }) => id === word);
+  return looksLikeId ? `${word} ` : word;
 }
 
 function parseBoolean(line: string): boolean | undefined {

@@ -1,24 +1,32 @@
 // Shows the questions of agents to people.
 import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
+import { leavesSandbox, type Preview, SANDBOX_WARNING } from '@aepkit/preview';
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';
+import { findDescription, markLine, previewLines, quote } from './preview-text.js';
 
-/** Maximum number of lines of a prompt. */
+/** Maximum number of lines of a prompt. A permission prompt is never cut. */
 const MAX_PROMPT_LINES = 40;
 const MAX_LINE_COLUMNS = 400;
 const MAX_CONTEXT_COLUMNS = 600;
 
 /** Returns a question for people: agent, subject, text, options, and the fields of a form. */
-export function requestLines(event: AepEvent, now: number): string[] {
+export function requestLines(event: AepEvent, now: number, preview?: Preview): string[] {
   const data = event.data ?? {};
-  const lines = [...headingLines(event, now), ...promptLines(ownString(data, 'prompt') ?? '')];
+  const prompt = ownString(data, 'prompt') ?? '';
+  const isPermission = data.kind === 'permission';
+  const lines = [
+    ...headingLines(event, now),
+    ...(isPermission ? permissionLines(prompt, preview) : promptLines(prompt)),
+  ];
+  if (leavesSandbox(data)) lines.push(paint.red(`  ${SANDBOX_WARNING}`));
 
   if (data.context !== undefined) {
     const context = escapeText(JSON.stringify(data.context));
-    lines.push(paint.dim(`  ${clip(context, MAX_CONTEXT_COLUMNS)}`));
+    lines.push(paint.dim(`  ${isPermission ? context : clip(context, MAX_CONTEXT_COLUMNS)}`));
   }
   const options = parseChoices(data.options);
   if (options.length > 0) lines.push(`  options: ${options.map(choiceText).join(', ')}`);
@@ -26,7 +34,7 @@ export function requestLines(event: AepEvent, now: number): string[] {
   if (level === 'none' || level === 'metadata') {
     lines.push(paint.dim(`  the text was not stored (capture level ${level})`));
   }
-  return [...lines, ...elementsOf(data.fields).map(fieldLine)];
+  return [...lines, ...elementsOf(data.fields).flatMap((field) => fieldLines(field, preview))];
 }
 
 function headingLines(event: AepEvent, now: number): string[] {
@@ -45,11 +53,19 @@ function expiryText({ data }: AepEvent, now: number): string {
   return leftMs > 0 ? `, expires in ${formatDuration(leftMs)}` : ', expired';
 }
 
+/** Returns all of a permission prompt. A preview replaces the part after the first line. */
+function permissionLines(prompt: string, preview: Preview | undefined): string[] {
+  const stored = prompt.split('\n').map((line) => quote(markLine(line)));
+  const kept = preview === undefined || preview.blocks.length === 0 ? stored : stored.slice(0, 1);
+  const lines = preview === undefined ? kept : [...kept, ...previewLines(preview)];
+  if (lines.length <= MAX_PROMPT_LINES) return lines;
+  // Empty lines can push the part that matters off the screen.
+  return [...lines, paint.red(`  this call has ${lines.length} lines. Scroll up to read all`)];
+}
+
 function promptLines(prompt: string): string[] {
   const all = prompt.split(/\r\n|\n|\r/).map(escapeText);
-  // Each line starts with a bar, so that a prompt cannot imitate our own lines, such as the
-  // options.
-  const lines = all.slice(0, MAX_PROMPT_LINES).map((line) => `  | ${clip(line, MAX_LINE_COLUMNS)}`);
+  const lines = all.slice(0, MAX_PROMPT_LINES).map((line) => quote(clip(line, MAX_LINE_COLUMNS)));
   // The beginning of a command can look harmless, and spaces can push the ellipsis out of sight.
   if (all.some((line) => stringWidth(line) > MAX_LINE_COLUMNS)) {
     lines.push(
@@ -59,6 +75,16 @@ function promptLines(prompt: string): string[] {
   const hidden = all.length - MAX_PROMPT_LINES;
   if (hidden > 0) lines.push(paint.dim(`  … ${hidden} more lines; --json shows all of it`));
   return lines;
+}
+
+function fieldLines(field: JsonValue, preview: Preview | undefined): string[] {
+  const id = ownString(field, 'id') ?? '';
+  const ofChoices = parseChoices(own(field, 'choices')).flatMap((choice) => {
+    const description = findDescription(preview, id, choice.id);
+    return description === undefined ? [] : `${markLine(choice.label)}: ${description}`;
+  });
+  const descriptions = [findDescription(preview, id) ?? [], ofChoices].flat();
+  return [fieldLine(field), ...descriptions.map(quote)];
 }
 
 function fieldLine(field: JsonValue): string {

@@ -35,6 +35,7 @@ describe('askAnswer', () => {
     [['1'], { option: 'allow' }],
     [['deny'], { option: 'deny' }],
     [['2 not on a Friday '], { option: 'deny', text: 'not on a Friday' }],
+    [['1 more thing: no', '2'], { option: 'deny' }],
     [['', '3', 'maybe', '0', '1'], { option: 'allow' }],
   ])('askAnswer reads %j as an option, and returns its id [T-119]', async (lines, expected) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(expected);
@@ -69,6 +70,32 @@ describe('askAnswer', () => {
       'skip',
       expect.stringContaining('that does not permit anything'),
     ]);
+  });
+
+  it.each([
+    ['b', '2'],
+    ['2', '2 '],
+    ['7', '7'],
+  ])('where text is allowed, only a letter is a choice: %j is sent as %j', async (line, count) => {
+    const choices = [
+      { id: '1', label: '2' },
+      { id: '2', label: '20' },
+    ];
+    const fields = [{ id: 'count', type: 'select', other: true, choices }];
+    expect((await answer({ kind: 'form', fields }, 'y', line)).asked).toEqual({
+      values: { count },
+    });
+  });
+
+  it('askAnswer asks again instead of allowing a call that is not shown', async () => {
+    const lines = ['1', 'allow', '2'];
+    const told: string[] = [];
+    const dialogue = {
+      ask: () => Promise.resolve(lines.shift()),
+      tell: (line: string) => void told.push(line),
+    };
+    expect(await askAnswer(request(OPTIONS), dialogue, 'hidden')).toEqual({ option: 'deny' });
+    expect(told.slice(-2)).toEqual(['hidden', 'hidden']);
   });
 
   it('askAnswer asks for each field of a form, and again after an invalid value', async () => {
@@ -109,7 +136,7 @@ describe('askAnswer', () => {
       'n',
       'c',
       '2',
-      'a, 2, else',
+      'a, b, else',
       'z',
     );
     expect(left).toBe(0);

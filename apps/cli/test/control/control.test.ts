@@ -293,7 +293,7 @@ describe('aep inbox', { timeout: 60_000 }, () => {
     const demo = await startDemo();
     await demo.request(0);
     const asked = await aep.run(['inbox', '-i', '--watch', '--session', demo.session], {
-      input: 'maybe\n1 go ahead\nAda\ny\n3\nbeta\n\nsoon\n',
+      input: 'maybe\nallow go ahead\nAda\ny\n3\nbeta\n\nsoon\n',
     });
     expect([asked.code, asked.stderr]).toEqual([
       0,

@@ -48,6 +48,7 @@ describe('requestLines', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
     const event = ask(
       {
+        kind: 'input',
         prompt: `${hostile}\n`.repeat(500),
         options: [{ id: hostile, label: hostile }],
         fields: [{ id: hostile, type: hostile }],
@@ -62,9 +63,41 @@ describe('requestLines', () => {
     expect(shown).toContain('more lines');
   });
 
-  it('a question warns if the end of a command is not shown', () => {
-    expect(text(ask({ prompt: `ls${' '.repeat(400)}; rm -r ~` }))).toContain('long lines are cut');
-    expect(text(ask({ prompt: 'ls' }))).not.toContain('long lines are cut');
+  it('a question warns if the end of a line is not shown', () => {
+    const prompt = `ls${' '.repeat(400)}; rm -r ~`;
+    expect(text(ask({ kind: 'input', prompt }))).toContain('long lines are cut');
+    expect(text(ask({ kind: 'input', prompt: 'ls' }))).not.toContain('long lines are cut');
+  });
+
+  it('a permission prompt is never cut, and has its misleading characters as codes', () => {
+    const prompt = `${'ls\n'.repeat(50)}${' '.repeat(400)}\u001b[2Kok\u00a0#; rm -r ~`;
+    expect(text(ask({ prompt }))).toContain('\\u001b[2Kok\\u00a0#; rm -r ~');
+  });
+
+  it('a permission prompt shows its preview, its removed secrets and its warning', () => {
+    const event = ask({ prompt: 'Edit\n/a', 'aepkit.leaves_sandbox': true });
+    const blocks = [
+      { type: 'edit', name: '/a', before: 'x\ny', text: 'x\nKEY=\ue100', line: 9 },
+      { type: 'argument', name: 'replace_all', text: 'true' },
+    ] as const;
+    expect(requestLines(event, 0, { blocks, secrets: '\ue100' }).slice(2)).toEqual([
+      '  | Edit',
+      '  edit /a',
+      '  |  9   x',
+      '  |    - y',
+      '  | 10 + KEY=[secret removed]',
+      '  argument replace_all',
+      '  | true',
+      expect.stringContaining('Secrets removed: 1.'),
+      expect.stringContaining('outside the sandbox'),
+    ]);
+  });
+
+  it('a form shows the descriptions of its choices', () => {
+    const fields = [{ id: '1', type: 'select', choices: [{ id: '1', label: 'North' }] }];
+    const blocks = [{ type: 'description', name: '1/1', text: 'Cheaper' }] as const;
+    const lines = requestLines(ask({ kind: 'form', fields }), 0, { blocks, secrets: '' });
+    expect(lines).toContain('  | North: Cheaper');
   });
 
   it('the lines of a question accept a payload with wrong types', () => {

@@ -1,0 +1,225 @@
+// Nobody allows what they cannot see, whichever client they use.
+import { writeFileSync } from 'node:fs';
+
+import { proveOwner } from '@aepkit/access/owner-token';
+import { connectSocket } from '@aepkit/binding-ws/client';
+import { createSender } from '@aepkit/control';
+import type { JsonObject } from '@aepkit/envelope';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { openData } from '@aepkit/storage/maintenance';
+import { type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+
+import { type Collector, type CollectorSettings, startCollector } from '../src/index.js';
+import { type Receiver, receiver } from './notify-support.js';
+
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
+
+const PATIENT = { timeout: 30_000 };
+const LAPTOP_TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
+const READER_TOKEN = 'token-of-the-reader-0123456789abcdefghijkl';
+const HIDDEN_CODE = { command: 'PASSWORD="$(rm -rf ~/work)" npm test' };
+
+let dir: TempDir;
+let phone: Receiver;
+let central: Collector;
+let laptop: Collector;
+let sessions = 0;
+
+function start(name: string, settings: CollectorSettings): Promise<Collector> {
+  const common = { port: 0, spool: 'off', 'shutdown-ms': 50, 'token-file': dir.file('tokens') };
+  return startCollector({ ...common, data: dir.file(name), ...settings });
+}
+
+beforeAll(async () => {
+  dir = await tempDir();
+  const tokens = `laptop emit ${LAPTOP_TOKEN}\nreader observe ${READER_TOKEN}\n`;
+  writeFileSync(dir.file('tokens'), tokens, { mode: 0o600 });
+  phone = await receiver();
+  central = await start('central', {});
+  laptop = await start('laptop', {
+    uplink: central.url,
+    'uplink-token': LAPTOP_TOKEN,
+    'uplink-capture': 'redacted',
+    'uplink-answers': true,
+    'public-url': ['http://aep.localhost'],
+    'notify-webhook': phone.url,
+    'notify-webhook-secret': 'a secret of the webhook',
+    'notify-buttons': 'public-url',
+    'notify-text': true,
+    'notify-delay-ms': 0,
+  });
+});
+
+afterAll(async () => {
+  await laptop.close();
+  await central.close();
+  phone.close();
+  await dir.remove();
+});
+
+async function ownerToken({ data }: Collector): Promise<string> {
+  return (await proveOwner(ownerTokenFile(data)))?.token ?? '';
+}
+
+async function call(collector: Collector, path: string, body?: object, headers: object = {}) {
+  return fetch(`${collector.url}${path}`, {
+    headers: {
+      authorization: `Bearer ${await ownerToken(collector)}`,
+      'content-type': 'application/json',
+      ...headers,
+    },
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
+}
+
+/** Returns the JSON text of all Events in the history. */
+async function readHistory({ data }: Collector): Promise<string> {
+  const history = openData(data);
+  const lines = Array.fromAsync(history.events(), ({ json }) => json);
+  return (await lines.finally(() => history.close())).join('\n');
+}
+
+async function findRequest(collector: Collector, session: string) {
+  const response = await call(collector, '/api/requests');
+  const { requests } = (await response.json()) as {
+    requests: { session: string; sessionId: number; event: string }[];
+  };
+  return requests.find((request) => request.session === session);
+}
+
+/** Asks as Claude Code does. `agent` settles with the response to its hook. */
+async function ask(tool: string, input: object, headers: object = {}) {
+  sessions += 1;
+  const session = `s${sessions}`;
+  const payload = {
+    session_id: session,
+    hook_event_name: 'PermissionRequest',
+    tool_name: tool,
+    tool_input: input,
+  };
+  const agent = call(laptop, '/hooks/claude-code', payload, { 'aep-hold': '60000', ...headers })
+    .then((response) => response.json())
+    .catch(() => undefined);
+  const { event } = await vi.waitUntil(() => findRequest(laptop, session), PATIENT);
+
+  return {
+    session,
+    agent,
+    previewPath: `/api/preview?session=${session}&event=${event}`,
+
+    async decide(decision: object, collector = laptop): Promise<unknown> {
+      const { sessionId } = await vi.waitUntil(() => findRequest(collector, session), PATIENT);
+      const path = `/api/sessions/${sessionId}/requests/${event}/decision`;
+      return (await call(collector, path, { decision })).json();
+    },
+
+    /** Sends a command on a WebSocket, as any program can. Returns its outcome. */
+    async command(answer: JsonObject, collector = laptop): Promise<unknown> {
+      const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk' });
+      const token = await ownerToken(collector);
+      const client = connectSocket({ url: `${collector.url}/socket`, token, role: 'consumer' });
+      const subscription = client.subscribe({ filter: { session } });
+      void (async () => {
+        for await (const item of subscription) {
+          if (item.type === 'event') sender.observe(item.event.event);
+        }
+      })();
+      await subscription.opened;
+
+      const request = { session, subject: event, cause: event, data: { answer } };
+      const { wire, outcome } = sender.command('control.attention.respond', request);
+      const receipt = await client.command(wire);
+      const result = receipt.type === 'rejected' ? receipt : await outcome;
+      sender.close();
+      await client.close();
+      return result;
+    },
+
+    async notification() {
+      for (;;) {
+        const { json } = await phone.next();
+        if (json.session === session) return { ...json, labels: json.buttons.map((b) => b.label) };
+      }
+    },
+  };
+}
+
+it.each([
+  ['hidden code', HIDDEN_CODE, {}],
+  ['no text', { command: 'ls' }, { 'aep-capture': 'metadata' }],
+])('no client can allow a command with %s, and each can deny it', async (_name, input, headers) => {
+  const asked = await ask('Bash', input, headers);
+  expect((await asked.notification()).labels).toEqual(['Deny']);
+  expect(await asked.decide({ option: 'allow' })).toMatchObject({ error: 'not-shown' });
+  for (const answer of [{ option: 'allow' }, { text: 'Allow' }]) {
+    expect(await asked.command(answer)).toMatchObject({
+      type: 'rejected',
+      detail: expect.stringContaining('terminal') as string,
+    });
+  }
+  await asked.decide({ option: 'deny' });
+  expect(await asked.agent).toMatchObject({ decision: { behavior: 'deny' } });
+});
+
+it('a new file can be allowed only where its preview is, and is never stored', async () => {
+  const asked = await ask('Write', { file_path: dir.file('new.txt'), content: 'papaya' });
+  expect((await asked.notification()).labels).toEqual(['Deny']);
+  expect(await (await call(central, asked.previewPath)).json()).toEqual({ preview: null });
+  await expect
+    .poll(() => asked.command({ option: 'allow' }, central), PATIENT)
+    .toMatchObject({ type: 'rejected', reason: 'invalid' });
+
+  expect(await (await call(laptop, asked.previewPath)).json()).toMatchObject({
+    preview: { blocks: [{ type: 'create', text: 'papaya' }] },
+  });
+  await asked.decide({ option: 'allow' });
+  expect(await asked.agent).toMatchObject({ decision: { behavior: 'allow' } });
+  expect(await (await call(laptop, asked.previewPath)).json()).toEqual({ preview: null });
+
+  const stored = await readHistory(laptop);
+  expect(stored).toContain('new.txt');
+  expect(stored).not.toContain('papaya');
+});
+
+it('a notification with a whole command has Allow, and warns if it leaves the sandbox', async () => {
+  const asked = await ask('Bash', { command: 'ls\u00a0x', dangerouslyDisableSandbox: true });
+  const { labels, text } = await asked.notification();
+  expect(labels).toEqual(['Allow', 'Deny']);
+  expect(text).toMatch(/outside the sandbox[^]*ls\\u00a0x/);
+});
+
+it("a preview needs the right to answer, and only the owner's has news of files", async () => {
+  const file_path = dir.file('fruit.txt');
+  writeFileSync(file_path, 'apple\nbanana\n');
+  const edit = { file_path, old_string: 'banana', new_string: 'lychee' };
+  const firstBlock = async ({ previewPath }: { previewPath: string }) => {
+    const response = await call(laptop, previewPath);
+    return ((await response.json()) as { preview: { blocks: object[] } }).preview.blocks[0];
+  };
+
+  const own = await ask('Edit', edit);
+  const asReader = { authorization: `Bearer ${READER_TOKEN}` };
+  expect((await call(laptop, own.previewPath, undefined, asReader)).status).toBe(403);
+  expect(await firstBlock(own)).toMatchObject({ line: 2 });
+  const write = await ask('Write', { file_path, content: '' });
+  expect(await firstBlock(write)).toMatchObject({ type: 'replace' });
+
+  const other = await ask('Edit', edit, { authorization: `Bearer ${LAPTOP_TOKEN}` });
+  expect(await firstBlock(other)).not.toHaveProperty('line');
+});
+
+it('a reason reaches the agent as typed, and both collectors store it without its secret', async () => {
+  const asked = await ask('Bash', { command: 'make' });
+  const decision = { option: 'deny', text: 'use password=papaya42' };
+  await expect
+    .poll(() => asked.decide(decision, central), PATIENT)
+    .toMatchObject({ outcome: { type: 'accepted' } });
+  expect(await asked.agent).toMatchObject({ decision: { message: decision.text } });
+
+  for (const collector of [laptop, central]) {
+    const stored = await readHistory(collector);
+    expect(stored).toContain('use password=[REDACTED:secret]');
+    expect(stored).not.toContain('papaya42');
+  }
+});

@@ -1,0 +1,64 @@
+// What the collector says about the input of a call. An agent cannot write in these footers.
+import {
+  describeObstacle,
+  leavesSandbox,
+  PLAIN_SECRET_NOTE,
+  type Preview,
+  SANDBOX_WARNING,
+  shownIn,
+} from '@aepkit/preview';
+
+import type { Question } from '../live.js';
+
+const IN_TERMINAL = 'You can allow this only in the terminal, where you see all of it.';
+
+/** Why a permission cannot be given here, and where it can. */
+export interface Hindrance {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+/** Returns why this page cannot show all of a permission prompt. Undefined if it can. */
+export function findHindrance(
+  { kind, command, question }: Question,
+  preview: Preview | null | undefined,
+): Hindrance | undefined {
+  if (kind !== 'permission') return undefined;
+  if (command === null) return { reason: 'The text was not stored.', remedy: IN_TERMINAL };
+  if (preview?.obstacle !== undefined) {
+    return { reason: describeObstacle(preview.obstacle), remedy: IN_TERMINAL };
+  }
+  const place = shownIn(question);
+  if (place === 'terminal') return { reason: 'A part of this is hidden.', remedy: IN_TERMINAL };
+  if (place !== 'preview' || preview) return undefined;
+  return {
+    reason: 'This is only a part of the call.',
+    remedy: 'Allow it in its terminal, or in aepkit on the machine of the agent.',
+  };
+}
+
+interface RemarksProps {
+  readonly question: Question;
+  readonly preview: Preview | null | undefined;
+  readonly hindrance: Hindrance | undefined;
+}
+
+/** The footers of a call: its warning, and what is hidden. */
+export function Remarks({ question, preview, hindrance }: RemarksProps) {
+  return (
+    <>
+      {leavesSandbox(question.question) && <footer class="note warning">{SANDBOX_WARNING}</footer>}
+      {hindrance !== undefined && preview !== undefined && (
+        <footer class="note">
+          <b>{hindrance.reason}</b> {hindrance.remedy}
+        </footer>
+      )}
+      {hindrance === undefined && Boolean(preview?.secrets) && (
+        <footer class="note">
+          {PLAIN_SECRET_NOTE}
+          {preview?.blocks[0]?.type === 'command' && ' The command runs with it.'}
+        </footer>
+      )}
+    </>
+  );
+}
