@@ -1,0 +1,133 @@
+import * as steps from '../lib/steps.mjs';
+
+const CARD = '.card:not(.settled)';
+const BUTTONS = `${CARD} .btn`;
+const DONE = { text: 'That was all.' };
+
+/** An MCP server with the tool `query`, which writes its arguments into a file. */
+const MCP_SERVER = `import { writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+const results = {
+  initialize: ({ protocolVersion }) =>
+    ({ protocolVersion, capabilities: { tools: {} }, serverInfo: { name: 'db', version: '1' } }),
+  'tools/list': () => ({ tools: [{ name: 'query', inputSchema: { type: 'object' } }] }),
+  'tools/call'(params) {
+    writeFileSync('queried.json', JSON.stringify(params.arguments));
+    return { content: [] };
+  },
+};
+for await (const line of createInterface({ input: process.stdin })) {
+  const { id, method, params } = JSON.parse(line);
+  const result = results[method]?.(params) ?? {};
+  if (id !== undefined) console.log(JSON.stringify({ jsonrpc: '2.0', id, result }));
+}`;
+
+const click = (t, name) => t.page.getByRole('button', { name, exact: true }).click();
+
+/** What a person sees is what they allow. */
+export const scenarios = [
+  {
+    name: 'hidden-command',
+    agents: ['claude', 'codex'],
+    answersFromElsewhere: true,
+    expects: 'A command that redaction hides cannot be allowed. A reason arrives as it was typed.',
+    async run(t) {
+      await t.openPage();
+      await steps.proposeCommand(t, 'TOKEN="$(touch MARK)" git status');
+      await t.shows('the card', CARD, [/secret removed[^]*can run a command/]);
+      await t.shows('the buttons', BUTTONS, ['Deny', 'Deny, and say why']);
+
+      const question = await t.question('git status');
+      t.expectNow('aep respond', await t.aep.respond(question, '--option', 'allow'), 'refused');
+      await t.respond(question, '--option', 'deny', '--text', 'use password=papaya42');
+      await t.goesOn('the terminal goes on', DONE.text);
+      t.expectNow('the hidden command has run', t.exists('MARK'), false);
+      t.expectNow('the model has the reason', t.model.hasRead('password=papaya42'), true);
+    },
+  },
+  {
+    name: 'cards-of-files-and-tools',
+    agents: ['claude'],
+    answersFromElsewhere: true,
+    expects: 'The page shows a new file, an edit, all arguments and leaving the sandbox.',
+    prepare(t) {
+      t.write('db.mjs', MCP_SERVER);
+      const db = { command: process.execPath, args: [t.path('db.mjs')] };
+      t.write('.mcp.json', JSON.stringify({ mcpServers: { db } }));
+      t.write('.claude/settings.local.json', JSON.stringify({ enabledMcpjsonServers: ['db'] }));
+    },
+    async run(t) {
+      await t.openPage();
+      const file_path = t.path('fruit.txt');
+      const content = `${'apple\n'.repeat(13)}ripe banana\ncherry\n`;
+      const calls = [
+        { name: 'Write', input: { file_path, content } },
+        {
+          name: 'Edit',
+          input: { file_path, old_string: 'ripe banana', new_string: 'ripe lychee' },
+        },
+        { name: 'mcp__db__query', input: { command: 'SELECT 1', sql: 'DROP TABLE orders' } },
+        { name: 'Bash', input: { command: 'touch outside', dangerouslyDisableSandbox: true } },
+      ];
+      await t.say('Stock the shop', [...calls.map((call) => ({ calls: [call] })), DONE]);
+
+      await t.shows('the new file', CARD, [/wants to create a file[^]*apple[^]*3 more lines/]);
+      await t.shows('before all is shown', BUTTONS, ['Show the rest', 'Deny']);
+      await click(t, 'Show the rest');
+      await click(t, 'Allow');
+
+      await t.shows('the edit', `${CARD} .diff > div`, [
+        /−\s*ripe banana/,
+        /14\s*\+\s*ripe lychee/,
+      ]);
+      await click(t, 'Allow');
+
+      await t.shows('the arguments', `${CARD} dd`, ['SELECT 1', 'DROP TABLE orders']);
+      await click(t, 'Allow');
+
+      await t.shows('the sandbox', CARD, [/touch outside[^]*outside the sandbox/]);
+      await click(t, 'Allow');
+      await t.goesOn('the terminal goes on', DONE.text);
+      t.expectNow('the calls have run', ['queried.json', 'outside'].map(t.exists), [true, true]);
+    },
+  },
+  {
+    name: 'cards-of-a-patch',
+    agents: ['codex'],
+    answersFromElsewhere: true,
+    expects: 'The page and aep inbox show each file of a patch, and leaving the sandbox.',
+    // Codex asks only about files that it may not write. The home of a scenario is below /tmp.
+    prepare: (t) =>
+      t.write('.codex/config.toml', 'sandbox_workspace_write.exclude_slash_tmp = true'),
+    async run(t) {
+      await t.openPage();
+      t.write('../fruit.txt', 'apple\nbanana\n');
+      const patch = [
+        '*** Begin Patch',
+        `*** Update File: ${t.path('../fruit.txt')}`,
+        '@@\n apple\n-banana\n+lychee',
+        `*** Add File: ${t.path('../nuts.txt')}`,
+        '+pecan',
+        '*** End Patch',
+      ].join('\n');
+      await t.say('Stock the shop', [
+        { calls: [{ name: 'apply_patch', input: patch }] },
+        { calls: [t.agent.runAsking('touch outside')] },
+        DONE,
+      ]);
+
+      await t.shows('the patch', `${CARD} :is(.removed, .added) code`, [
+        'banana',
+        'lychee',
+        'pecan',
+      ]);
+      await steps.expectOnCard(t, ['fruit.txt', '- banana', '+ lychee', 'nuts.txt', '+ pecan']);
+      await click(t, 'Allow');
+
+      await t.shows('the sandbox', CARD, [/touch outside[^]*outside the sandbox/]);
+      await click(t, 'Allow');
+      await t.goesOn('the terminal goes on', DONE.text);
+      t.expectNow('the calls have run', ['../nuts.txt', 'outside'].map(t.exists), [true, true]);
+    },
+  },
+];
