@@ -123,6 +123,9 @@ importers:
       '@aepkit/plugin-hooks':
         specifier: workspace:^
         version: link:../../packages/plugins/hooks
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../packages/preview
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
@@ -299,6 +302,9 @@ importers:
       '@aepkit/api':
         specifier: workspace:*
         version: link:../../packages/api
+      '@aepkit/preview':
+        specifier: workspace:*
+        version: link:../../packages/preview
       '@aepkit/utils':
         specifier: workspace:*
         version: link:../../packages/utils
@@ -308,6 +314,9 @@ importers:
       idb-keyval:
         specifier: 6.3.0
         version: 6.3.0
+      marked:
+        specifier: 18.2.1
+        version: 18.2.1
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -426,6 +435,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../preview
       '@aepkit/redaction':
         specifier: workspace:^
         version: link:../redaction
@@ -651,6 +663,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../preview
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -1275,6 +1290,9 @@ importers:
       '@aepkit/plugin-api':
         specifier: workspace:^
         version: link:../api
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../storage
@@ -1342,12 +1360,18 @@ importers:
       '@aepkit/plugin-api':
         specifier: workspace:^
         version: link:../api
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../../spool
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
@@ -1367,9 +1391,6 @@ importers:
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:*
         version: link:../../adapters/gemini-cli
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../../taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
@@ -1406,6 +1427,9 @@ importers:
       '@aepkit/plugin-history-api':
         specifier: workspace:^
         version: link:../history-api
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../storage
@@ -1544,6 +1568,15 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
+
+  packages/preview:
+    dependencies:
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      diff:
+        specifier: 9.0.0
+        version: 9.0.0
 
   packages/quic:
     dependencies:
@@ -3685,6 +3718,11 @@ packages:
   magic-string@1.4.5:
     resolution: {integrity: sha512-oLLC2+YvQUfAa+vxoufE/yc1icb87M9iXIRqAoR/2EhE/8cb3SF/+Gi0c2By1B+5Vz2e2vQtUvHiu1+63Znh+w==}
 
+  marked@18.2.1:
+    resolution: {integrity: sha512-ii4bxCTCqqwpT86XZWgJNs+ZnAIZksmLGYMViWA7PDIXYIeNo1x6cDdX3JOip9NM/cI6p8z57FxliACboTruMA==}
+    engines: {node: '>= 20'}
+    hasBin: true
+
   minimatch@11.0.22:
     resolution: {integrity: sha512-1/hfIjxy9W/DwrhEJSixQiEok82IMlLFK8Wsov3AkQrDz4nYD2jkRhSApxw0enJAodDGUf6Z14aS0IFj5f9SxA==}
     engines: {node: 20 || >=22}
@@ -5630,6 +5668,8 @@ snapshots:
   magic-string@1.4.5:
     dependencies:
       '@jridgewell/sourcemap-codec': 1.6.0
+
+  marked@18.2.1: {}
 
   minimatch@11.0.22:
     dependencies:
