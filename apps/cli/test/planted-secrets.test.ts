@@ -1,6 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type Launched, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -129,10 +131,11 @@ async function play(capture: string): Promise<
   await tail.output(/tool\.completed/);
   // One call is reduced by the hook command, the others by the collector.
   await aep.run(['hook', 'claude-code'], { input: CALLS[EARLY] ?? '', env: hookEnv });
+  const owner = await readOwnerToken(ownerTokenFile(data));
   for (const body of CALLS.slice(EARLY + 1)) {
     const response = await fetch(`${hookEnv.AEP_URL}/hooks/claude-code`, {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
+      headers: { 'content-type': 'application/json', authorization: `Bearer ${owner?.token}` },
       body,
     });
     expect(response.status).toBe(202);

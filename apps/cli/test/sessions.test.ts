@@ -19,6 +19,7 @@ function session(name: string): Session {
   return {
     ...toOverview(buildActivity(event.source, event.session ?? '', [event]), NOW),
     sessionId: 1,
+    sender: 'owner',
     pinned: false,
     seenAt: 0,
     name,

@@ -109,7 +109,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
       writeFileSync(dir.file('password'), `${server.password}\n`, { mode: 0o600 });
       writeFileSync(
         dir.file('tokens'),
-        `team emit,observe,control ${TOKEN}\nreader observe ${TOKEN}r\nother observe,control ${TOKEN}o agent=other\n`,
+        `team emit,observe,control ${TOKEN}\nreader observe ${TOKEN}r\nother observe,control ${TOKEN}o agent=other\nlaptop emit,observe ${TOKEN}l only=own\n`,
         { mode: 0o600 },
       );
       await Promise.all(numbers(3).map(start));
@@ -175,6 +175,23 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         ).toBe(202);
         expect(await storedAt(round + 1, `quick-${round}`)).toEqual([0, 1]);
       }
+    });
+
+    it('all collectors reject the second sender of a session, and show a limited token only its own', async () => {
+      const laptop = { authorization: `Bearer ${TOKEN}l` };
+      const live = await fetch(`${replica(2).url}/stream`, { headers: laptop });
+      await post(replica(0).url, eventsOf('of-team', [0]), headers);
+      expect((await post(replica(1).url, eventsOf('of-team', [1]), laptop)).status).toBe(409);
+      await post(replica(1).url, eventsOf('of-laptop', [0]), laptop);
+
+      const own = [expect.stringContaining('of-laptop')];
+      expect(await readLive(live, 1)).toEqual(own);
+      expect((await readReplay(replica(0).url, { from: 'all' }, laptop)).data).toEqual(own);
+      expect(
+        await (await fetch(`${replica(0).url}/api/senders`, { headers: laptop })).json(),
+      ).toMatchObject({
+        senders: [{ sender: 'laptop', sessions: 1, bytes: expect.any(Number) as number }],
+      });
     });
 
     it('each collector answers questions about all sessions, and none takes hooks', async () => {

@@ -203,7 +203,7 @@ describe('a token that is limited to its own sessions', () => {
   });
 
   it('no route shows a limited token anything of the session of another person', async () => {
-    const values: Record<string, unknown> = {
+    const values: Record<string, string | number> = {
       sessionId: await team.idOf(SECRET),
       id: `${SECRET}-question`,
     };

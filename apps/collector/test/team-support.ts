@@ -49,7 +49,7 @@ export function happen(
 
 /** Returns a question with the id `<session>-question`, which aepkit can answer. */
 export function question(session: string, seq: number, prompt = 'Run make?'): WireEvent {
-  const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
+  const options = ['Allow', 'Deny'].map((label) => ({ id: label.toLowerCase(), label }));
   return happen(session, seq, {
     id: `${session}-question`,
     type: 'attention.requested',

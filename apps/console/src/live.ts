@@ -103,9 +103,9 @@ export function agentName(agent: string): string {
 export function describeSession({ agent, startedAt, model, branch, sender }: Session): string {
   const parts = [
     `${agentName(agent)} since ${formatTime(startedAt, minute.value)}`,
+    team.value?.describeSender(sender),
     model,
     branch && `on ${branch}`,
-    team.value?.describeSender(sender),
   ];
   return visible(parts.filter(Boolean).join(', '));
 }

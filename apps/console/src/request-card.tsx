@@ -173,7 +173,9 @@ function CardHeader({
         <span class="quiet cut">{question.kind === 'permission' ? action : 'asks'}</span>
         <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
-      {session && (isNameShared(name) || team.value) && <WhichSession session={session} />}
+      {session && (isNameShared(name) || team.value?.labelSender(session.sender)) && (
+        <WhichSession session={session} />
+      )}
       {session && isKeyless(session.sender) && (
         <p class="note fail">Sent without a key. Any user of that machine can have written this.</p>
       )}

@@ -134,7 +134,8 @@ export function describeDecision({ decision }: Pick<Question, 'decision'>): stri
 
 /** Returns who gave a decision: `by kim`. Undefined on the page of one person. */
 export function describeApprover({ approver }: Pick<Question, 'approver'>): string | undefined {
-  return approver === null ? undefined : team.value && `by ${team.value.nameSender(approver)}`;
+  const name = approver === null ? undefined : team.value?.labelSender(approver);
+  return name && `by ${name}`;
 }
 
 /** Where a decision came from, by the name of its sender. */

@@ -55,6 +55,7 @@ const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
  */
 export function Strip({ session }: { session: Session }) {
   const { sessionId, state, since, name, agent, turn, pinned, seenAt } = session;
+  const sender = team.value?.labelSender(session.sender);
   // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
@@ -77,7 +78,7 @@ export function Strip({ session }: { session: Session }) {
             <SessionName name={name} id={sessionId} />
           </h3>
           <small class="cut">
-            {team.value && `${team.value.nameSender(session.sender)}, `}
+            {sender && `${sender}, `}
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>

@@ -26,8 +26,19 @@ export async function loadPeople(wanted: readonly (string | null)[]): Promise<vo
   for (const sender of wanted) asked.add(sender);
 }
 
+/**
+ * Returns the name to show beside a session or an answer. Undefined if it would say nothing, as for
+ * the owner of a collector without tokens.
+ */
+export function labelSender(sender: string): string | undefined {
+  const hasTokens = senders.value.some(
+    (each) => !NAMES.has(each.sender) && !isKeyless(each.sender),
+  );
+  return sender === UNKNOWN || (sender === OWNER && !hasTokens) ? undefined : nameSender(sender);
+}
+
 /** Returns the person of a sender, or else the sender in words. */
-export function nameSender(sender: string): string {
+function nameSender(sender: string): string {
   if (isKeyless(sender)) {
     const deliverer = findDeliverer(sender);
     return deliverer === sender ? 'no key' : `no key at ${deliverer}`;
@@ -37,9 +48,12 @@ export function nameSender(sender: string): string {
   );
 }
 
-/** Returns who has sent a session: `sent by kim (kim-laptop)`. */
-export function describeSender(sender: string): string {
-  const name = nameSender(sender);
+/**
+ * Returns who has sent a session: `sent by kim (kim-laptop)`. Undefined as for {@link labelSender}.
+ */
+export function describeSender(sender: string): string | undefined {
+  const name = labelSender(sender);
+  if (name === undefined) return undefined;
   if (isKeyless(sender)) return `sent with ${name}`;
   return name === sender || NAMES.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
 }

@@ -239,7 +239,7 @@ const DELETE = `
 `;
 
 /**
- * Gives sessions to another sender. It locks `head`, so that no commit of the old sender runs
+ * Moves sessions to another sender. It locks `head`, so that no commit of the old sender runs
  * meanwhile. Each activity gets its own revision, so that `changes` can continue after any.
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it

@@ -30,7 +30,7 @@ export async function findSessions(query: Query, wanted: readonly string[]): Pro
   return rows.map(({ name }) => unescaped(name));
 }
 
-/** Gives sessions to another sender, and returns their number. */
+/** Moves sessions to another sender, and returns their number. */
 export async function move(query: Query, { from, to, sessions }: Move): Promise<number> {
   const keys = sessions?.map(digestName) ?? null;
   const [row] = await query<{ total: number }>(

@@ -115,7 +115,7 @@ it('processes that commit at the same time emit the same Events in the same orde
   expect(emitted).toEqual(replicas.map(() => emitted[0]));
 });
 
-it('of two senders that start a session at different processes, one gets it', async () => {
+it('only one sender gets a session that several start at different processes', async () => {
   const { replicas } = await topology.start({});
   const results = await Promise.allSettled(
     replicas.map(async ({ log }, seq) => await log.append([at(seq)], sender(`laptop-${seq}`))),

@@ -14,6 +14,8 @@ import { ANCHORED, LOOSE, NO_SOURCE, readState, SEQUENCED } from './schema.js';
 const STEP_EVENTS = 200;
 /** Pages of the index of words that one step merges. */
 const MERGE_PAGES = 200;
+const MANY_SOURCE_BYTES = 256 * 1024;
+const DELETE_UNUSED_SOURCES = 'DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)';
 
 /** Sessions that were deleted. */
 export interface Deleted {
@@ -146,6 +148,20 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
   db.run('UPDATE state SET erase = 0');
 }
 
+/**
+ * Deletes the sources and names that only deleted Events had. A sender chooses their length, so
+ * they could otherwise fill the space of the others.
+ */
+export function deleteUnusedNames(db: Database): void {
+  db.run(
+    `DELETE FROM sessions WHERE source = ${NO_SOURCE} AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session)`,
+  );
+  // This reads a whole index of the Events, so it waits until it can free much.
+  if ((db.value('SELECT sum(octet_length(uri)) FROM sources') ?? 0) > MANY_SOURCE_BYTES) {
+    db.run(DELETE_UNUSED_SOURCES);
+  }
+}
+
 /** Deletes some Events of a session, and returns their number. */
 function deleteEvents(db: Database, session: number): number {
   const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
@@ -177,7 +193,7 @@ export function mergeIndex(db: Database, pages: number = MERGE_PAGES): boolean {
 /** SQLite leaves deleted text in the file, until it writes the file anew. */
 function rewriteFile(db: Database, path: string): void {
   // The address of a source can contain the name of its session.
-  db.exec('DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)');
+  db.run(DELETE_UNUSED_SOURCES);
   // Copies that an upgrade or a restore has left can contain the text, too.
   for (const copy of listCopies(path)) rmSync(copy, { force: true });
   try {

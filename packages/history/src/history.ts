@@ -122,7 +122,7 @@ export interface History extends EventLog, HistoryReader {
    */
   prune(retention: Retention): Promise<Deleted>;
   /**
-   * Gives sessions to another sender, and returns their number. Their Events keep the sender that
+   * Moves sessions to another sender, and returns their number. Their Events keep the sender that
    * was stored with them. Removes the checkpoints `received from … <to>`.
    */
   move(move: Move): Promise<number>;

@@ -18,7 +18,7 @@ export interface Retention {
   readonly keepAfter?: number | undefined;
 }
 
-/** What a retention deletes as a whole: a session, or the `LOOSE` Events of a sender. */
+/** Events that a retention deletes together: a session, or the `LOOSE` Events of a sender. */
 export interface Unit {
   /** Null for loose Events. */
   readonly sessionId: number | null;

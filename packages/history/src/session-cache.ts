@@ -110,7 +110,7 @@ export class SessionCache {
     return named;
   }
 
-  /** Gives a session to a sender, if an older version has stored it without one. */
+  /** Assigns a session to a sender, if an older version has stored it without one. */
   adopt(name: string, sender: string): void {
     const named = this.named(name);
     if (named.sender !== UNKNOWN) return;

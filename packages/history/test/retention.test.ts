@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 
 import type { History } from '../src/index.js';
 import { chooseExpired, type Unit } from '../src/retention.js';
-import { arrive, at, query, sender, testStore } from './support.js';
+import { arrive, at, command, query, sender, testStore } from './support.js';
 
 const HOUR_MS = 3_600_000;
 const LIMIT = { maxBytes: 600_000 };
@@ -53,7 +53,20 @@ it.each([
   },
 );
 
-/** Returns the places of the units that go. Each is a sender, a size, and an age in hours. */
+it('prune by size frees the long names that a flood has left', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await arrive(history, '2020-01-01', [at(0, { session: 'mine' })]);
+  const events = Array.from({ length: 50 }, () => {
+    const name = randomBytes(10_000).toString('hex');
+    return command(name, { source: `aep://test/${name}` });
+  });
+  await history.append(events, sender('hostile'));
+  await history.prune(LIMIT);
+  expect(await query(history)).toMatchObject([{ sender: 'owner' }]);
+});
+
+/** Returns the places of the units to delete. Each is a sender, a size, and an age in hours. */
 function choose(
   units: readonly [string, number, number, Partial<Unit>?][],
   maxBytes: number,

@@ -45,7 +45,7 @@ it.each([
   expect(await query(history)).toHaveLength(1);
 });
 
-it('in one commit the first sender gets a session, and only the batch of the second fails', async () => {
+it('a commit gives a session to its first sender, and fails only the batch of the second', async () => {
   await using store = await testStore();
   const { history } = store;
   const append = (session: string, by = ALICE) => history.append([at(0, { session })], by);

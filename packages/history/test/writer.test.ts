@@ -29,7 +29,7 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
     commit(...group) {
       const { batches } = writer.commit(group.map((events) => toBatch(events)));
       return {
-        admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)),
+        admissions: batches.flatMap((batch) => ('length' in batch ? batch : [])),
         failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])),
       };
     },

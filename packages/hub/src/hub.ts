@@ -68,9 +68,10 @@ export class Hub {
    *
    * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`,
    *   `invalid-event`, `overloaded` or `closing`. `index` names the invalid Event. The promise
-   *   rejects with `unavailable` if the log could not store the batch, with `session-taken` if it
-   *   adds to the session of another sender, and with `command-refused` if `commands` rejects a
-   *   command later. No Event of the batch is sent to consumers, unless a shared log has stored the
+   *   rejects with `unavailable` if the log could not store the batch, and with `session-taken`
+   *   if it adds to the session of another sender. It rejects with `command-refused` if `commands`
+   *   rejects a command later.
+   *   No Event of the batch is sent to consumers, unless a shared log has stored the
    *   batch but its confirmation was lost.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {

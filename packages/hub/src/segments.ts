@@ -175,11 +175,9 @@ export async function* readReplay(
   });
 
   let scannedChars = 0;
-  const senders = wanted[0]?.senders;
-  const hint =
-    senders === undefined
-      ? toReplayHint(wanted)
-      : await limitToSenders(options.log, toReplayHint(wanted), senders);
+  const hint = wanted.some(isLimited)
+    ? await limitToSenders(options.log, wanted)
+    : toReplayHint(wanted);
   for await (const chunk of options.log.replay(from, upTo, hint)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
@@ -213,12 +211,19 @@ function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
   return { sessions: new Set(subscriptions.flatMap(({ filter }) => [...(filter.sessions ?? [])])) };
 }
 
-/** Leaves only the sessions of some senders in a hint. */
+function isLimited({ senders }: LiveSubscription): boolean {
+  return senders !== undefined;
+}
+
+/**
+ * Returns a hint with only the sessions that a limited token may read. All subscriptions of a
+ * connection have the same senders.
+ */
 async function limitToSenders(
   log: EventLog,
-  { sessions }: ReplayHint,
-  senders: readonly string[],
+  subscriptions: readonly LiveSubscription[],
 ): Promise<ReplayHint> {
-  const own = (await log.findSessions?.(senders)) ?? [];
+  const { sessions } = toReplayHint(subscriptions);
+  const own = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
   return { sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
 }

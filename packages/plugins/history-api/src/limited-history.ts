@@ -30,7 +30,7 @@ export function limitHistory<H extends HistoryReader>(history: H, senders: reado
   const isOwn = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
     (await history.sessions({ ...query, senders, limit: 1 })).length > 0;
 
-  // This lists all methods, so that a new one does not compile before somebody has limited it.
+  // This lists all methods, so that a new one does not compile until it is limited too.
   const reader: HistoryReader = {
     offset: () => history.offset(),
     revision: () => history.revision(),

@@ -50,7 +50,7 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
     }
 
     const keyless = { from: toKeylessSender(from), to: toKeylessSender(to), sessions };
-    // What an uplink has passed on without a key follows the token of that uplink.
+    // Sessions that an uplink has passed on without a key follow the token of that uplink.
     const moved = (await history.move(keyless)) + (await history.move(body));
     if (moved > 0) return { sessions: moved };
     throw new RouteError(

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { EXPORT_PAGE_CHARS, EXPORT_PAGE_SCAN, exportPage } from '../src/export-route.js';
 
 it('export ends a page without matches, so that no request scans all Events', async () => {
-  const event = buildWire();
+  const event = { ...buildWire(), sender: 'owner' };
   async function* events() {
     for (let offset = 6; ; offset += 1) yield await Promise.resolve({ ...event, offset });
   }
