@@ -18,7 +18,7 @@ it('export ends a page without matches, so that no request scans all Events', as
 });
 
 it('export ends a page with the Event that fills it', async () => {
-  const event = buildWire();
+  const event = { ...buildWire(), sender: 'owner' };
   async function* events() {
     for (let offset = 1; ; offset += 1) yield await Promise.resolve({ ...event, offset });
   }
