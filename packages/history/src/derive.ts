@@ -52,6 +52,14 @@ const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id IN (?, ?)
   AND +session IN (SELECT session FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}) ORDER BY offset`;
 
+/** The statement that stores a row, and the names of its values. */
+interface Insert {
+  readonly sql: string;
+  readonly names: readonly string[];
+}
+
+const INSERTS = new Map<Change['kind'], Insert>();
+
 /** The part to derive, and the offset up to which it has to be complete. */
 export interface DeriveGoal {
   readonly part: Derived;
@@ -59,9 +67,13 @@ export interface DeriveGoal {
 }
 
 /** Returns whether all Events up to an offset are derived. */
-export function isDerived(db: Database, { part, upTo }: DeriveGoal): boolean {
+export function isDerived(
+  db: Database,
+  { part, upTo }: DeriveGoal,
+  state: State = readState(db),
+): boolean {
   // The offsets up to which the tables `activities` and `texts` (the index of words) are filled.
-  const { activities, texts } = readState(db);
+  const { activities, texts } = state;
   return (
     activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined
   );
@@ -81,8 +93,10 @@ export function deriveCommit(
   events: readonly SessionEvent[],
   { before, after }: { readonly before: number; readonly after: number },
 ): void {
-  if (after === before || !isDerived(db, { part: 'rows', upTo: before })) return;
-  const step = new Step(db);
+  if (after === before) return;
+  const state = readState(db);
+  if (!isDerived(db, { part: 'rows', upTo: before }, state)) return;
+  const step = new Step(db, state);
   step.addEvents(events, after);
   step.save();
 }
@@ -121,9 +135,9 @@ class Step {
   /** Rows to write, with their session. An Event often changes the row of the one before. */
   readonly #changes = new Map<Change['row'], readonly [session: number, change: Change]>();
 
-  constructor(db: Database) {
+  constructor(db: Database, state: State = readState(db)) {
     this.#db = db;
-    this.#state = readState(db);
+    this.#state = state;
   }
 
   /** Adds stored Events to their activities, in the order of arrival. */
@@ -293,12 +307,20 @@ function writeChange(db: Database, session: number, { kind, row }: Change): void
   }
   const stored =
     kind === 'usage' && row.turn === null ? { ...row, turn: addToOldTurn(db, session, row) } : row;
-  const names = Object.keys(stored);
-  db.run(
-    `INSERT OR REPLACE INTO ${kind}s (sessionId, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`,
-    session,
-    ...Object.values(stored),
-  );
+  const { sql, names } = findInsert(kind, stored);
+  db.run(sql, session, ...names.map((name) => Reflect.get(stored, name) as string | number | null));
+}
+
+/** All rows of one kind have the same columns, so their statement is built only once. */
+function findInsert(kind: Change['kind'], row: object): Insert {
+  let insert = INSERTS.get(kind);
+  if (insert === undefined) {
+    const names = Object.keys(row);
+    const sql = `INSERT OR REPLACE INTO ${kind}s (sessionId, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`;
+    insert = { sql, names };
+    INSERTS.set(kind, insert);
+  }
+  return insert;
 }
 
 /**

@@ -70,8 +70,8 @@ export class Hub {
    *   `invalid-event`, `overloaded` or `closing`. `index` names the invalid Event. The promise
    *   rejects with `unavailable` if the log could not store the batch, and with `session-taken`
    *   if it adds to the session of another sender. It rejects with `command-refused` if `commands`
-   *   rejects a command later.  No Event of the batch is sent to consumers, unless a shared log has stored the
-   *   batch but its confirmation was lost.
+   *   rejects a command later. No Event of the batch is sent to consumers, unless a shared log has
+   *   stored the batch but its confirmation was lost.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
