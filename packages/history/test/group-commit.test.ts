@@ -17,10 +17,10 @@ function setUp() {
   const waiting: (PromiseWithResolvers<Outcome> & { readonly admitted: 'admitted'[][] })[] = [];
   const groups: number[][] = [];
   const commits = new GroupCommit(0, (group) => {
-    groups.push(group.map(({ rows }) => rows.length));
+    groups.push(group.map(([rows]) => rows.length));
     const call = {
       ...Promise.withResolvers<Outcome>(),
-      admitted: group.map(({ rows }) => rows.map(() => 'admitted' as const)),
+      admitted: group.map(([rows]) => rows.map(() => 'admitted' as const)),
     };
     waiting.push(call);
     return call.promise;
