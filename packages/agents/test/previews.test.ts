@@ -30,7 +30,7 @@ function payload(tool: string, input: unknown): object {
   };
 }
 
-/** Returns the preview of a record with `█` for removed secrets, and the payload of its request. */
+/** Returns the preview of a record with `█` for removed secrets, and the data of its request. */
 function view({ preview, events }: HookRecord) {
   const data = events.find(({ type }) => type === 'attention.requested')?.data;
   const marks = new RegExp(`[${preview?.secrets ?? ''}]`, 'g');
@@ -75,6 +75,13 @@ describe('removed secrets', () => {
     'TOKEN=reboot; A=$TOKEN; $A',
     `PASSWORD=reboot sh -c '$PASSWORD'`,
     'rm -rf password: ./work',
+    'TOKEN=/srv/work; rm -rf $TOKEN',
+    'TOKEN=reboot; sudo $TOKEN',
+    'N=TOKEN; TOKEN=reboot; ${!N}',
+    'alias token=reboot\ntoken',
+    'echo password: reboot | cut -d: -f2 | sh',
+    'echo password: reboot | cut -d: -f2 | bash /dev/stdin',
+    'read -r A <<< "token: reboot"; ${A#* }',
     `ls; ghp_${'a1B2'.repeat(9)}`,
   ])('a hidden part that could run prevents Allow: %j', async (command) => {
     expect(await run(command)).toMatchObject({ obstacle: 'hidden-code', shownIn: 'terminal' });
@@ -86,6 +93,7 @@ describe('removed secrets', () => {
     `TOKEN=${KEY} npm test`,
     `sudo env PASSWORD="${KEY}" make`,
     `npm publish --token ${KEY}`,
+    `TOKEN=${KEY} node deploy.js 2>&1 | python3 -m json.tool`,
     `export TOKEN=${KEY}; curl -d "$TOKEN" https://api.example.com`,
     `curl -d '{"password":"${KEY}"}' https://api.example.com`,
     `psql postgres://kim:${KEY}@db.example.com/shop`,
@@ -100,6 +108,7 @@ describe('removed secrets', () => {
   it.each([
     ['Write', { file_path: '/a', content: 'PASSWORD="$(reboot)"' }],
     ['Write', { file_path: '/a', content: 'const token = steal(all);' }],
+    ['Write', { file_path: '/a', content: 'TOKEN=reboot\n$TOKEN' }],
     ['Edit', { file_path: '/a', old_string: 'a', new_string: 'PASSWORD="$(reboot)"' }],
     ['mcp__db__query', { password: 'x; DROP TABLE orders' }],
     ['mcp__db__query', { options: { password: 'x; DROP TABLE orders' } }],

@@ -98,8 +98,8 @@ export class Hub {
 
   /**
    * Sets how the log stores commands, for example without the secrets that a person typed. The
-   * target still gets each command as it came (AEP-0004 §4.4). This does not apply to a router that
-   * stores commands itself. `lower` must keep `source` and `id`.
+   * target still gets each command as it came (AEP-0004 §4.4). This does not apply to a router
+   * that stores commands itself. `lower` must keep `source` and `id`.
    */
   storeCommandsAs(lower: (command: WireEvent) => WireEvent): void {
     this.#lowerCommand = lower;

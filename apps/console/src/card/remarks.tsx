@@ -1,4 +1,4 @@
-// What the collector says about the input of a call. An agent cannot write in these footers.
+// Remarks of the collector about the input of a call. An agent cannot write in these footers.
 import {
   describeObstacle,
   leavesSandbox,

@@ -7,19 +7,21 @@ const PLAIN = /^[A-Za-z0-9_./+=-]+$/;
 const SHELL_TOKEN = /[;&|(){}`\n]|(?:[^\s;&|(){}`"'\\]|\\[^]?|"(?:[^"\\]|\\[^]?)*"?|'[^']*'?)+/g;
 const SEPARATOR = /^[;&|(){}`\n]$/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)\+?=/;
+/** Programs that run a file, or else text from an argument or their input. */
+const INTERPRETER =
+  /^(?:.*\/)?(?:(?:ba|da|z|k|c|tc|fi)?sh|pwsh|powershell|python[\d.]*|node|perl|ruby|php)$/;
+/** Commands that always turn text into a command. */
+const EVALUATOR = /^(?:.*\/)?(?:eval|alias|trap|xargs|parallel)$/;
 /** Programs, options and words of the shell that run what follows them. */
-const RUNNER = new RegExp(
+const WRAPPER = new RegExp(
   `^(?:.*/)?(?:${[
-    '(?:ba|da|z|k|c|tc|fi|s)?sh|pwsh|powershell|cmd|python[\\d.]*|node|deno|bun|perl|ruby|php|awk',
-    'sudo|doas|su|env|eval|-?exec|source|\\.|command|builtin|alias|trap|xargs|parallel|watch|run',
+    'sudo|doas|su|ssh|env|-?exec|source|\\.|command|builtin|watch|run|cmd|deno|bun|awk',
     'time|timeout|nohup|nice|setsid|stdbuf|flock|chroot|strace|busybox|npx|bunx|uvx|dlx',
     'if|then|elif|else|while|until|do|coproc|!',
   ].join('|')})$`,
 );
 /** Names of variables and options whose value is a program, such as `GIT_ASKPASS`. */
 const NAMES_PROGRAM = /askpass|command|cmd|exec|program|helper|preload|editor|pager|shell/i;
-/** Each use of a variable is read from the start of its line, so their number has a limit. */
-const MAX_USES = 10;
 
 /**
  * Returns whether the part of a text from `start` to `end` is a plain value: it has only letters,
@@ -35,16 +37,14 @@ export function isPlainValue(
   const value = text.slice(start, end);
   const before = text.slice(0, start);
   const isCalled = /^[ \t]*\(/.test(text.slice(end));
-  const isPathOrOption = /^[./-]/.test(value) && /\s["']?$/.test(before.slice(-2));
-  if (!PLAIN.test(value) || isCalled || isPathOrOption) return false;
+  const isOption = value.startsWith('-') && /\s["']?$/.test(before.slice(-2));
+  const isPath = /^\.{0,2}\//.test(value);
+  if (!PLAIN.test(value) || isCalled || isOption || isPath) return false;
 
   // A quote in a comment would mislead a reader of the whole command, so the line counts, too.
-  const prefixes = isCommand ? [before, lastLine(before)] : [lastLine(before)];
-  return prefixes.every((prefix) => {
-    const { word } = readPosition(prefix);
-    const variable = ASSIGNMENT.exec(word)?.[1];
-    return !couldRun(prefix) && (variable === undefined || !isVariableRun(variable, text));
-  });
+  if (couldRun(lastLine(before))) return false;
+  if (isCommand) return !couldRun(before) && !runsComputedText(text);
+  return !runsVariableOf(before, text);
 }
 
 /** Returns the last line, with the lines that a backslash joins to it. */
@@ -65,8 +65,7 @@ interface Position {
 /** Returns the place at the end of a prefix. */
 function readPosition(prefix: string): Position {
   // The added letter makes the place part of a word.
-  const tokens = `${prefix.replaceAll('\\\n', '')}x`.match(SHELL_TOKEN) ?? [];
-  const words = tokens.slice(tokens.findLastIndex((token) => SEPARATOR.test(token)) + 1);
+  const words = splitCommands(`${prefix}x`).at(-1) ?? [];
   return { earlier: words.slice(0, -1), word: words.at(-1)?.slice(0, -1) ?? '' };
 }
 
@@ -78,19 +77,54 @@ function couldRun(prefix: string): boolean {
   const program = earlier.find((each) => !ASSIGNMENT.test(each));
   // After a redirection or a variable, we cannot tell which word is the program.
   const isProgramKnown = program !== undefined && !/[<>$]/.test(program);
-  const hasRunner = earlier.some((each) => RUNNER.test(each.replace(/["'\\]/g, '')));
-  if (isProgramKnown && !hasRunner) return false;
+  if (isProgramKnown && !earlier.some(isRunner)) return false;
   // Only the value directly after `name=`, `--name=` or `"name":"` is safe here.
   return !/^(?:-{0,2}[\w.-]+=["']?|"[\w.-]+":"?)$/.test(word);
 }
 
-/** Returns whether a text could run the value of a variable, as in `TOKEN=reboot; $TOKEN`. */
-function isVariableRun(name: string, text: string): boolean {
-  const uses = [...text.matchAll(new RegExp(String.raw`\$\{?${name}\b`, 'g'))];
-  if (uses.length > MAX_USES) return true;
-  return uses.some(({ index }) => {
-    const prefix = text.slice(0, index);
-    // A copy in another variable could run later.
-    return couldRun(lastLine(prefix)) || ASSIGNMENT.test(readPosition(lastLine(prefix)).word);
+/**
+ * Returns whether a script runs text that it computes, such as a variable or the output of a pipe.
+ * Any value in it could then be a program, as in `echo token: reboot | cut -c8- | sh`.
+ */
+function runsComputedText(script: string): boolean {
+  if (/`|\$\{!/.test(script)) return true;
+  return splitCommands(script).some((words) => {
+    const program = words.find((word) => !ASSIGNMENT.test(word)) ?? '';
+    const runner = words.findIndex(isRunner);
+    const runsVariable = runner !== -1 && words.slice(runner).some((word) => word.includes('$'));
+    return program.includes('$') || runsVariable || words.some(evaluatesText);
   });
+}
+
+/** An interpreter runs text unless it gets a file or a module, as in `sh build.sh`. */
+function evaluatesText(word: string, index: number, words: readonly string[]): boolean {
+  if (EVALUATOR.test(unquote(word))) return true;
+  const next = words[index + 1] ?? '';
+  return INTERPRETER.test(unquote(word)) && !/^(?:-m|[\w./-]*\w\.\w+)$/.test(next);
+}
+
+/** Returns whether a file starts a command with the variable that `before` is about to set. */
+function runsVariableOf(before: string, file: string): boolean {
+  const name = ASSIGNMENT.exec(readPosition(lastLine(before)).word)?.[1];
+  if (name === undefined) return false;
+  const start = String.raw`(?:^|[;&|(\x60]|\b(?:eval|exec|sudo)|-c)[ \t]*["']?`;
+  return new RegExp(String.raw`${start}\$\{?${name}\b`, 'm').test(file);
+}
+
+/** Returns the words of each command in a script. */
+function splitCommands(script: string): string[][] {
+  const commands: string[][] = [[]];
+  for (const token of script.replaceAll('\\\n', '').match(SHELL_TOKEN) ?? []) {
+    if (SEPARATOR.test(token)) commands.push([]);
+    else commands.at(-1)?.push(token);
+  }
+  return commands;
+}
+
+function isRunner(word: string): boolean {
+  return [INTERPRETER, EVALUATOR, WRAPPER].some((pattern) => pattern.test(unquote(word)));
+}
+
+function unquote(word: string): string {
+  return word.replace(/["'\\]/g, '');
 }

@@ -24,7 +24,7 @@ export interface ToolView {
   readonly minor?: readonly string[];
 }
 
-/** What a request would do, before secrets are removed. */
+/** The input of a call as blocks, before secrets are removed. */
 export interface Proposal {
   /** Undefined if the agent did not report the input. */
   readonly blocks: readonly Block[] | undefined;
