@@ -9,7 +9,7 @@ import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonom
 import { launch, type Launched, launchNode, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { spoolFor, storedEvents, storyOf } from './hook-support.js';
+import { storedEvents } from './hook-support.js';
 import { type Aep, aepIn, cleanEnv, fakeCollector, startCollector } from './support.js';
 
 const CALL = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'rm -rf build' } };
@@ -175,6 +175,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
       const { code, stdout, stderr } = await held.exit;
       expect([code, JSON.parse(stdout), stderr]).toEqual([0, reply('allow'), '']);
+      await hook(agent, { ...asks(agent), hook_event_name: 'PostToolUse' }, []).exit;
       await desk.event(({ type, session }) => type === 'attention.resolved' && session === agent);
       const [, , , command, ack, answered, resolved] = of(desk, agent);
       expect(mine(of(desk, agent)).map(({ type }) => type)).toEqual([
@@ -189,7 +190,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       expect(ack).toMatchObject({ cause: command?.id, agent, source: request.source });
       expect(answered).toMatchObject({
         subject: request.id,
-        cause: command?.id,
+        cause: ack?.id,
         data: { answer: { option: 'allow' }, by: 'desk', via: 'control' },
       });
       expect(resolved).toMatchObject({
@@ -350,27 +351,27 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   );
 });
 
-describe('a collector that stops', { timeout: 60_000 }, () => {
+describe('a collector that is away', { timeout: 60_000 }, () => {
   it.each(['SIGTERM', 'SIGKILL'] as const)(
-    'a collector that gets %s ends a waiting hook without output, and has stored the call once',
+    'a waiting hook gets its answer from the next collector after %s, and its call is stored once',
     async (signal) => {
       await using fixture = await bench();
       const held = fixture.hook('claude-code', asks('s'));
       const request = await requestOf(fixture.desk, 's');
       await fixture.desk[Symbol.asyncDispose]();
       await fixture.collector.process.stop(signal);
-      expect(await held.exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
-      if (signal === 'SIGTERM') return;
-      const again = await startCollector(fixture.aep, [
-        '--data',
-        fixture.home.file('data'),
-        '--port',
-        new URL(fixture.collector.url).port,
+
+      const data = fixture.home.file('data');
+      const { port } = new URL(fixture.collector.url);
+      const again = await startCollector(fixture.aep, ['--data', data, '--port', port]);
+      await using desk = await deskOf(data, again.url);
+      await expect.poll(() => desk.client.roster(), { timeout: 30_000 }).toHaveLength(1);
+      expect(await desk.answer(request, { option: 'deny' })).toMatchObject({ type: 'accepted' });
+      expect(JSON.parse((await held.exit).stdout)).toEqual(reply('deny'));
+      const stored = await storedEvents(again.url, 's');
+      expect(stored.filter(({ type }) => type.startsWith('attention.'))).toMatchObject([
+        { id: request.id },
       ]);
-      expect(await storyOf(again.url, 's', spoolFor(fixture.home.path, again.url))).toEqual([
-        '0 attention.requested',
-      ]);
-      expect(await storedEvents(again.url, 's')).toMatchObject([{ id: request.id }]);
       await again.process.stop();
     },
   );
@@ -381,6 +382,19 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
   const said = (behavior: string): string =>
     JSON.stringify({ accepted: 1, held: 'answered', decision: { behavior } });
   const interim = 'HTTP/1.1 102 Processing\r\n\r\n';
+
+  it('a question waits longer for the collector than AEP_HOOK_TIMEOUT_MS', async () => {
+    await using home = await tempDir();
+    await using collector = await fakeCollector(home.path, (socket) => {
+      const body = said('allow');
+      socket.end(`${interim}HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+    });
+    const { stdout } = await aepIn(home.path).run(['hook', 'claude-code', '--hold', '60'], {
+      input: JSON.stringify(asks('s')),
+      env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '1' },
+    });
+    expect(stdout).toBe(`${print}\n`);
+  });
 
   it.each([
     ['prints an answer that is whole', said('allow'), {}, `${print}\n`],
@@ -407,8 +421,9 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
         socket.end(body.subarray(0, body.length - dropped));
       };
       await using collector = await fakeCollector(home.path, answer);
+      // If the response is missing, the hook tries again until its time is up.
       const { code, stdout, stderr } = await aepIn(home.path).run(
-        ['hook', 'claude-code', '--hold', '60'],
+        ['hook', 'claude-code', '--hold', text === '' ? '1' : '60'],
         {
           input: JSON.stringify(asks('s')),
           env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000' },

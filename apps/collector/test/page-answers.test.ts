@@ -58,6 +58,18 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     expect(sent).toEqual([{ decision: { option: 'allow' } }]);
   });
 
+  it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed when the command has run', async () => {
+    const agent = test.hook('slow', 'PermissionRequest', 'make slow');
+    await button('Allow').click();
+    await agent;
+    await page.getByText('Allow sent').waitFor();
+    await page.evaluate('{ const { now } = Date; Date.now = () => now() + 30_000; }');
+    await page.getByText('Allow not confirmed').waitFor();
+    expect(await page.locator('.card').innerText()).not.toContain('Allowed');
+    await test.hook('slow', 'PostToolUse', 'make slow');
+    await page.getByText('Allowed here').waitFor();
+  });
+
   it('the announcement for screen readers is empty after an answer, so that the same words can be said again', async () => {
     const agent = test.ask('ask', 'make again');
     await button('Deny').click();
@@ -155,7 +167,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     const agent = test.ask('late', 'make late');
     await button('Deny').waitFor();
     const shown = Promise.withResolvers<undefined>();
-    await page.route('**/api/requests', (route) => shown.promise.then(() => route.continue()));
+    await page.route('**/api/requests?*', (route) => shown.promise.then(() => route.continue()));
     await page.route('**/decision', async (route) => {
       await route.fetch({ postData: { decision: { option: 'allow' } } });
       await route.continue();

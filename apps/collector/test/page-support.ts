@@ -193,18 +193,26 @@ export class PageTest {
     return this.askToUse(session, 'Bash', { command });
   }
 
-  /** As {@link ask}, for any tool. */
+  /** As {@link ask}, for any tool. The agent then confirms the answer. */
   async askToUse(session: string, tool: string, input: object): Promise<string> {
-    const question = {
+    const use = { tool_name: tool, tool_input: input };
+    const response = await this.hook(session, 'PermissionRequest', use);
+    await this.hook(session, response.includes('"deny"') ? 'Stop' : 'PostToolUse', use);
+    return response;
+  }
+
+  /** Sends a hook call of Claude Code about the use of a tool, and returns the response. */
+  async hook(session: string, hook: string, use: object): Promise<string> {
+    const call = {
       session_id: session,
-      prompt_id: 'p',
-      hook_event_name: 'PermissionRequest',
-      tool_name: tool,
-      tool_input: input,
+      // Each use has a turn of its own.
+      prompt_id: digest(JSON.stringify(use)),
+      hook_event_name: hook,
+      ...use,
     };
     const response = await fetch(`${this.collector.url}/hooks/claude-code`, {
       method: 'POST',
-      body: JSON.stringify(question),
+      body: JSON.stringify(call),
       headers: {
         'content-type': 'application/json',
         'aep-hold': '120000',

@@ -33,6 +33,8 @@ export type Question = ApiQuestion & { readonly agent: string; readonly name: st
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
 /** Questions that wait for an answer, oldest first. */
 export const questions = signal<readonly Question[]>([]);
+/** Questions whose agent has yet to confirm the answer. */
+export const sent = signal<readonly Question[]>([]);
 /** Questions that were settled, latest first. */
 export const settled = signal<readonly Question[]>([]);
 /** State of the stream of changes. */
@@ -116,6 +118,8 @@ export function describeSession({ agent, startedAt, model, branch, sender }: Ses
  */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
+/** The page shows this many of the latest open questions. It is the most that one request gets. */
+const MAX_QUESTIONS = 200;
 
 /** Number of the latest change that the page has applied. */
 export let appliedRevision = 0;
@@ -216,8 +220,9 @@ const questionLoads = { started: 0, shown: 0 };
 async function loadQuestions(): Promise<void> {
   questionLoads.started += 1;
   const number = questionLoads.started;
-  const [waiting, past] = await Promise.all([
-    fetchQuestions({}),
+  const [waiting, unconfirmed, past] = await Promise.all([
+    fetchQuestions({ limit: MAX_QUESTIONS }),
+    fetchQuestions({ state: 'sent' }),
     fetchQuestions({ state: 'settled', limit: 20 }),
   ]);
   if (number < questionLoads.shown) return;
@@ -225,7 +230,8 @@ async function loadQuestions(): Promise<void> {
   questionLoads.shown = number;
   noticeSenders(past.map(({ approver }) => approver));
   settled.value = past;
-  questions.value = waiting;
+  sent.value = unconfirmed;
+  questions.value = waiting.reverse();
 }
 
 async function fetchQuestions(input: Input<'GET /api/requests'>): Promise<Question[]> {

@@ -1,14 +1,16 @@
 // Lists of the questions that agents ask, which the API calls requests.
 // A click must never answer a card that has just moved under the pointer.
+import { computeOutcome, QUIET_AFTER_MS } from '@aepkit/activity';
+import type { Request } from '@aepkit/api';
 import { signal } from '@preact/signals';
 import type { TargetedEvent, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { api, type Payload } from './api.js';
 import { LazyCard } from './card/lazy-card.js';
-import { formatTime } from './format.js';
+import { formatTime, visible } from './format.js';
 import { useListener } from './keys.js';
-import { hasLoaded, now, type Question, questions, settled } from './live.js';
+import { hasLoaded, minute, now, type Question, questions, sent, settled } from './live.js';
 import { address } from './route.js';
 import { team } from './senders.js';
 import { SessionName } from './strip.js';
@@ -21,7 +23,7 @@ const SETTLE_MS = 500;
 
 /**
  * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them
- * moves: an answered one keeps its place.
+ * moves: an answered one keeps its place. It also stays until its agent confirms the answer.
  *
  * @param sessionId only questions of this session
  * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row
@@ -34,17 +36,22 @@ export function Requests({
   sessionId?: number;
   rowsAbove?: number | undefined;
 }) {
-  const waiting =
-    sessionId === undefined
-      ? questions.value
-      : questions.value.filter((question) => question.sessionId === sessionId);
+  const waiting = questions.value;
+  // An agent that stays silent must not fill the list with its answers for ever.
+  const unconfirmed = sent.value.filter(
+    ({ settledAt }) => minute.value - (settledAt ?? 0) < QUIET_AFTER_MS,
+  );
+  const current = [...waiting, ...unconfirmed].filter(
+    (question) => sessionId === undefined || question.sessionId === sessionId,
+  );
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
   // A map keeps the order in which its keys were first added.
   const shown = useRef(new Map<string, Question>()).current;
-  for (const question of waiting) shown.set(questionKey(question), question);
+  const isInUse = hasPointer || hasFocus;
+  for (const question of current) shown.set(questionKey(question), question);
   for (const [key, question] of shown) {
-    if (!hasPointer && !hasFocus && !waiting.includes(question)) shown.delete(key);
+    if (!isInUse && !current.includes(question)) shown.delete(key);
   }
   const list = useClickGuard([...shown.keys()].join(), rowsAbove);
   return (
@@ -61,7 +68,12 @@ export function Requests({
       }
     >
       {[...shown].map(([key, question]) => (
-        <Slot key={key} question={question} isWaiting={waiting.includes(question)} />
+        <Slot
+          key={key}
+          question={question}
+          isWaiting={waiting.includes(question)}
+          keepsHeight={isInUse}
+        />
       ))}
     </div>
   );
@@ -126,7 +138,7 @@ export function questionKey({ sessionId, event }: Question): string {
   return `${sessionId} ${event}`;
 }
 
-/** Returns the decision of a person: `Allowed`. */
+/** Returns a decision that the agent has confirmed: `Allowed`. */
 export function describeDecision({ decision }: Pick<Question, 'decision'>): string {
   if (decision === 'allow') return 'Allowed';
   return decision === 'deny' ? 'Denied' : 'Answered';
@@ -136,6 +148,23 @@ export function describeDecision({ decision }: Pick<Question, 'decision'>): stri
 export function describeApprover({ approver }: Pick<Question, 'approver'>): string | undefined {
   const name = approver === null ? undefined : team.value?.labelSender(approver);
   return name && `by ${name}`;
+}
+
+const SENT_WORDS = new Map<string | null, string>([
+  ['allow', 'Allow'],
+  ['deny', 'Deny'],
+]);
+
+/** Returns a decision that the agent has not confirmed: `Allow sent`. Undefined for any other. */
+export function describeUnconfirmed(request: Request): string | undefined {
+  const word = SENT_WORDS.get(request.decision) ?? 'Answer';
+  if (request.outcome === 'unconfirmed') return `${word} not confirmed`;
+  if (request.outcome !== 'sent') return undefined;
+  return isOverdue(request) ? `${word} not confirmed` : `${word} sent`;
+}
+
+function isOverdue(request: Request): boolean {
+  return computeOutcome(request, now.value) === 'unconfirmed';
 }
 
 /** Where a decision came from, by the name of its sender. */
@@ -150,7 +179,9 @@ const SENDERS = new Map<string | null, string>([
  */
 function describeResult(question: Question | undefined, page: 'here' | 'elsewhere'): string {
   if (question?.outcome === 'expired') return 'Nobody answered in time';
-  if (question?.outcome !== 'answered') return 'No longer asked';
+  if (question?.outcome !== 'answered') {
+    return (question && describeUnconfirmed(question)) ?? 'No longer asked';
+  }
   const where =
     question.decidedVia === 'control'
       ? (SENDERS.get(question.decidedBy) ?? page)
@@ -158,11 +189,15 @@ function describeResult(question: Question | undefined, page: 'here' | 'elsewher
   return `${describeDecision(question)} ${describeApprover(question) ?? where}`;
 }
 
-/**
- * Place of a question. It keeps its height when the question is answered, so that those below do
- * not move.
- */
-function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean }) {
+interface SlotProps {
+  readonly question: Question;
+  readonly isWaiting: boolean;
+  /** Whether it keeps its height after the answer, so that the questions below do not move. */
+  readonly keepsHeight: boolean;
+}
+
+/** Place of a question, and then of its answer. */
+function Slot({ question, isWaiting, keepsHeight }: SlotProps) {
   const slot = useRef<HTMLDivElement>(null);
   const height = useRef(0);
   const hasFocus = slot.current?.contains(document.activeElement) === true;
@@ -170,6 +205,8 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
   // In the first render after the question has ended, the page still shows the open card. So this
   // measures the height of that card.
   if (!isWaiting) height.current ||= slot.current?.offsetHeight ?? 0;
+  // Once it has shrunk, it must not grow under a pointer that returns.
+  if (!isWaiting && !keepsHeight) height.current = 1;
   // If a button had the focus, the result takes it, so that the keyboard keeps its place.
   useLayoutEffect(() => {
     if (hasFocus) slot.current?.querySelector('article')?.focus();
@@ -196,19 +233,32 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
       </div>
     );
   }
-  const ended = settled.value.find((each) => questionKey(each) === questionKey(question));
+  const isSame = (each: Question): boolean => questionKey(each) === questionKey(question);
+  const unconfirmed = sent.value.find(isSame);
+  const ended = unconfirmed ?? settled.value.find(isSame);
+  const isLate = unconfirmed !== undefined && isOverdue(unconfirmed);
   return (
     <div ref={slot} style={{ minHeight: `${height.current}px` }}>
-      <article class="card box settled" tabIndex={-1}>
+      <article class={isLate ? 'card box settled late' : 'card box settled'} tabIndex={-1}>
         <header class="line">
           <h3 class="line">
             <SessionName name={question.name} id={question.sessionId} />
           </h3>
-          <span class="quiet">
+          <span class={isLate ? 'ask' : 'quiet'} role="status">
             {describeResult(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
             {formatTime(ended?.settledAt ?? now.value, now.value)}
           </span>
         </header>
+        {unconfirmed && (
+          <>
+            <p class="mono cut">{visible(question.text ?? question.tool ?? '')}</p>
+            <p class="note">
+              {isLate
+                ? 'The agent may not have got it. Check its terminal.'
+                : 'Waiting for the agent to confirm it.'}
+            </p>
+          </>
+        )}
       </article>
     </div>
   );

@@ -5,6 +5,7 @@ import type { CeilingOptions, Ceilings, RequestMemory } from '@aepkit/taxonomy/p
 import type { HookEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { Observation } from './observation.js';
+import type { SentAnswer } from './sent-answers.js';
 
 /**
  * When an agent asks in its own terminal: while its hook waits for an answer, or after that. With
@@ -92,6 +93,21 @@ export interface EventDraft {
   readonly data?: JsonObject | undefined;
 }
 
+/** A command that answers a request. */
+export interface AnswerDraft {
+  /** Id of the request. */
+  readonly request: string;
+  /** Id of the command. */
+  readonly command: string;
+  /** The member `answer` of `attention.answered`. */
+  readonly answer: JsonObject;
+  /** Name of the sender of the command. */
+  readonly by: string;
+}
+
+/** A request that is not closed. `sent`: its answer, until the agent confirms it. */
+export type RequestState = RequestMemory & { readonly sent?: SentAnswer };
+
 /**
  * Turns the hook calls of one agent into Events (AEP-0002 Annex A, AEP-0003 §9).
  *
@@ -163,8 +179,20 @@ export interface HookAdapter {
    * `unknown-session`.
    */
   createEvent(session: string, draft: EventDraft): WireEvent;
+  /**
+   * Makes the `control.accepted` for a command that answers a request. The request stays open until
+   * a hook call shows what the agent has done. {@link place} then makes `attention.answered`: with
+   * this answer, or with the one from the terminal if that came first. Throws {@link AdapterError}
+   * `unknown-session`.
+   */
+  acceptAnswer(session: string, draft: AnswerDraft): WireEvent;
+  /**
+   * Makes the Events that close a request with its sent answer, if you have seen the effect in
+   * another way than by a hook. Returns none if the request has no such answer.
+   */
+  confirmAnswer(session: string, request: string): readonly WireEvent[];
   /** Returns the open requests of a session. */
-  requests(session: string): readonly RequestMemory[];
+  requests(session: string): readonly RequestState[];
   /**
    * Returns when the agent's terminal asks the question of a call; undefined if the hook cannot
    * answer it. Throws {@link AdapterError} `invalid-payload`.

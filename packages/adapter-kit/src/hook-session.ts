@@ -12,6 +12,7 @@ import {
   isFinal,
   type OpenCall,
   type OpenRequest,
+  REQUEST_ENDS,
   RUN_ENDS,
   SessionState,
   startsUnit,
@@ -22,6 +23,7 @@ import type { Payload, RecordedEvent } from './hook-event.js';
 import { ADDED_PROMPT } from './prompts.js';
 import type { RequestFacts } from './request-end.js';
 import { BACKGROUND, COMPACTION, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { parseSentAnswer, type SentAnswer } from './sent-answers.js';
 import { NAMED } from './transcript.js';
 
 /** Maximum number of open calls and ended runs that are remembered for each session. */
@@ -81,6 +83,8 @@ export class HookSession extends SessionState {
    * unknown.
    */
   permissionAnsweredAt: number = Number.NaN;
+  /** Answers that the agent has not confirmed yet, by the id of their open request. */
+  readonly sentAnswers: Map<string, SentAnswer> = new Map<string, SentAnswer>();
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #start: { readonly time: number; readonly digest: string } | undefined;
@@ -123,6 +127,7 @@ export class HookSession extends SessionState {
     this.#trackRun(event, time);
     this.#trackRequest(event, time);
     this.#trackPrompt(event);
+    this.#trackSentAnswer(event);
     if (event.type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
       this.permissionAnsweredAt = time;
     }
@@ -169,6 +174,14 @@ export class HookSession extends SessionState {
   #trackPrompt({ type, data }: AepEvent): void {
     if (type === 'run.started') this.#prompt = digest(ownString(data, 'prompt') ?? '');
     if (type.endsWith(`.${ADDED_PROMPT}`)) this.#prompt = digest(ownString(data, 'text') ?? '');
+  }
+
+  #trackSentAnswer(event: AepEvent): void {
+    const { type, subject = '' } = event;
+    if (REQUEST_ENDS.has(type)) this.sentAnswers.delete(subject);
+    if (type === 'control.accepted' && this.request(subject) !== undefined) {
+      this.sentAnswers.set(subject, parseSentAnswer(event));
+    }
   }
 
   #trackLifecycle(event: AepEvent, time: number): void {

@@ -7,6 +7,8 @@ const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const ULID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 const TIME_DIGITS = 10;
 const RANDOM_DIGITS = 16;
+/** A request is among this many Events of its hook call. Those before it close reminders. */
+const FIRST_EVENTS = 8;
 
 /** Returns whether a value can be an idempotency key: a ULID in capitals. */
 export function isIdempotencyKey(value: unknown): value is string {
@@ -33,6 +35,11 @@ export function idAfter(key: string, steps: number): string {
   let random = 0n;
   for (const digit of key.slice(TIME_DIGITS)) random = random * 32n + BigInt(DIGITS.indexOf(digit));
   return key.slice(0, TIME_DIGITS) + lowestDigits(random + BigInt(steps)).join('');
+}
+
+/** Returns whether an id is that of one of the first Events of the hook call with this key. */
+export function isEventOfCall(id: string, key: string): boolean {
+  return Array.from({ length: FIRST_EVENTS }, (_, steps) => idAfter(key, steps)).includes(id);
 }
 
 /** Returns the digits of a number that fit after the time of a ULID. */

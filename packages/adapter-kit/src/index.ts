@@ -6,7 +6,7 @@ export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
 export { isToken, MAX_PAYLOAD_DEPTH } from './hook-call.js';
 export { parsePayload } from './parse-payload.js';
 export { promptEvent } from './prompts.js';
-export { deriveIdempotencyKey, isIdempotencyKey } from './idempotency-key.js';
+export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,
   questionAnswers,
@@ -54,13 +54,16 @@ export type { LineReader, SessionHeader } from './session-reader.js';
 export type { AdapterErrorCode } from './errors.js';
 export type {
   AdapterOptions,
+  AnswerDraft,
   Decision,
   EventDraft,
   HookAdapter,
   PlaceOptions,
   ReadOptions,
+  RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
+export type { SentAnswer } from './sent-answers.js';
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hook-event.js';
 export type {
   Observation,

@@ -24,6 +24,7 @@ import { dataDigest, type HookSession } from './hook-session.js';
 import { idAfter } from './idempotency-key.js';
 import { ADDED_PROMPT } from './prompts.js';
 import { BACKGROUND, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { isSameAnswer, toBarePayload } from './sent-answers.js';
 
 /**
  * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later
@@ -50,6 +51,20 @@ export function linkEvents(record: HookRecord, options: LinkOptions): readonly W
   return linker.events;
 }
 
+/** The parts of a record that say when Events are made, and at which capture level. */
+type Occasion = Omit<HookRecord, 'v' | 'hook' | 'session' | 'events'>;
+
+/** Makes the Events that close a request with the answer that was sent to it, if there is one. */
+export function confirmAnswer(
+  request: string,
+  occasion: Occasion,
+  options: LinkOptions,
+): readonly WireEvent[] {
+  const linker = new Linker(occasion, options);
+  linker.confirm(request);
+  return linker.events;
+}
+
 type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
 
 /** Attributes of an Event that no hook reports. */
@@ -61,7 +76,7 @@ interface InferredAttributes extends Link {
 /** Collects the Events of one hook call. */
 export class Linker {
   readonly events: WireEvent[] = [];
-  readonly #record: HookRecord;
+  readonly #record: Occasion;
   readonly #options: LinkOptions;
   readonly #session: HookSession;
   /**
@@ -71,7 +86,7 @@ export class Linker {
    */
   #isNextCallRepeated = false;
 
-  constructor(record: HookRecord, options: LinkOptions) {
+  constructor(record: Occasion, options: LinkOptions) {
     this.#record = record;
     this.#options = options;
     this.#session = options.session;
@@ -102,7 +117,7 @@ export class Linker {
       // Only the id is known, so a match by name does not count.
       const call = this.#session.findCall({ name: '', call: id });
       if (call?.callId !== id) continue;
-      for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
+      for (const request of this.#session.requestsAbout(call.id)) this.#closeAsNotRun(request);
       if (!call.unfinished) this.#markUnfinished(call);
     }
   }
@@ -120,6 +135,25 @@ export class Linker {
     const end = { type: 'run.finished', ...proposedEnd.payload, endsCalls: true };
     this.#closeWithRun(end);
     this.#emit(end, { run: run.id, cause: run.event }, proposedEnd.time);
+  }
+
+  /** Closes a request with the answer that was sent to it. */
+  confirm(id: string): void {
+    const sent = this.#session.sentAnswers.get(id);
+    if (sent === undefined) return;
+    const level = captureRank(ceilingOf(this.#record, 'attention.answered'));
+    const { whole } = sent;
+    const { capture, data } =
+      whole !== undefined && captureRank(whole.capture) <= level ? whole : toBarePayload(sent);
+    const run = this.#session.request(id)?.run;
+    this.#closeAsAnswered(data, { subject: id, run, cause: sent.ack, capture });
+  }
+
+  /** The agent has continued without the call of a request. That confirms a denial. */
+  #closeAsNotRun(request: OpenRequest): void {
+    const { id } = request.memory;
+    if (this.#session.sentAnswers.get(id)?.option === 'deny') this.confirm(id);
+    else this.#dismiss(request);
   }
 
   /**
@@ -274,7 +308,10 @@ export class Linker {
     const endsCalls = end.endsCalls === true || end.type === 'run.cancelled';
     for (const request of this.#session.requests()) {
       const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
-      if (endsCalls || isWithoutCall) this.#dismiss(request);
+      if (!endsCalls && !isWithoutCall) continue;
+      // The person may have interrupted a call that they had allowed in the terminal.
+      if (end.type === 'run.cancelled') this.#dismiss(request);
+      else this.#closeAsNotRun(request);
     }
     if (endsCalls) this.#markAllUnfinished();
   }
@@ -380,7 +417,12 @@ export class Linker {
     const call = this.#findCall(event);
     const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.#requestsAbout(event, call);
-    if (request !== undefined) this.#settle(request, answerTo(request, option), { run: call?.run });
+    if (request !== undefined) {
+      // A denied form has no answer, and so must not confirm the values that were sent.
+      const isDeclined = option === 'deny' && request.memory.kind === 'form';
+      if (isDeclined) this.#dismiss(request, 'dismissed', call?.run);
+      else this.#settle(request, answerTo(request, option), { run: call?.run });
+    }
     if (call === undefined || call.unfinished) return;
     if (option === 'deny') {
       this.#markUnfinished(call);
@@ -429,24 +471,23 @@ export class Linker {
   }
 
   /**
-   * Records an answer that was given in the interface of the agent (`oob`: out of band), and closes
-   * the request.
+   * Closes a request with the answer that the agent has applied. Unless that answer was sent to it,
+   * the person gave it in the interface of the agent (`oob`: out of band).
    */
   #settle(
     { memory: { id } }: OpenRequest,
     answer: JsonObject,
     { run = this.#session.run?.id, capture = 'metadata' }: InferredAttributes = {},
   ): void {
-    const cause = this.#emitInferred(
-      'attention.answered',
-      { answer, via: 'oob' },
-      { subject: id, run, cause: id, capture },
-    );
-    this.#emitInferred(
-      'attention.resolved',
-      { resolution: 'answered' },
-      { subject: id, run, cause },
-    );
+    const sent = this.#session.sentAnswers.get(id);
+    if (sent !== undefined && isSameAnswer(sent, answer)) this.confirm(id);
+    else this.#closeAsAnswered({ answer, via: 'oob' }, { subject: id, run, cause: id, capture });
+  }
+
+  #closeAsAnswered(data: JsonObject, attributes: InferredAttributes): void {
+    const { subject, run } = attributes;
+    const cause = this.#emitInferred('attention.answered', data, attributes);
+    this.#emitInferred('attention.resolved', { resolution: 'answered' }, { subject, run, cause });
   }
 
   /**

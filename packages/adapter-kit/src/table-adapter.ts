@@ -15,22 +15,23 @@ import {
   lowerCeilings,
   lowerLevel,
   REQUEST_ENDS,
-  type RequestMemory,
   resolveCeilings,
   UNFINISHED,
   UNITS,
 } from '@aepkit/taxonomy/producer';
-import { BoundedMap, checkLimit, defined } from '@aepkit/utils';
+import { BoundedMap, checkLimit, defined, ownString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './define-adapter.js';
 import { AdapterError } from './errors.js';
 import type {
   AdapterOptions,
+  AnswerDraft,
   Decision,
   EventDraft,
   HookAdapter,
   PlaceOptions,
   ReadOptions,
+  RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
 import { DEFAULT_SEVERITIES, lowerPayload } from './hook-event.js';
@@ -76,6 +77,7 @@ export class TableAdapter implements HookAdapter {
       ...UNITS.keys(),
       ...REQUEST_ENDS,
       'attention.requested',
+      'control.accepted',
       'session.started',
       'session.ended',
       ...[UNFINISHED, PROPOSED_END, OTHER_ANSWER, CONTINUED, NAMED, 'session.ended'].map(
@@ -188,9 +190,43 @@ export class TableAdapter implements HookAdapter {
     return session.place(event, placement);
   }
 
-  requests(session: string): readonly RequestMemory[] {
-    const open = this.#sessions.get(session)?.requests() ?? [];
-    return open.map(({ memory }) => memory);
+  acceptAnswer(name: string, { request, command, answer, by }: AnswerDraft): WireEvent {
+    const session = this.#sessions.get(name);
+    const memory = session?.request(request);
+    const ack = this.createEvent(name, {
+      type: 'control.accepted',
+      subject: request,
+      run: memory?.run,
+      cause: command,
+      data: defined({ option: ownString(answer, 'option'), by }),
+    });
+
+    const { lowering } = this.#reader;
+    const type = 'attention.answered';
+    const fields = memory?.fields as readonly JsonObject[] | undefined;
+    const given = { type, subject: request, fields, data: { answer, by, via: 'control' } };
+    const { capture, data } = lowerPayload(given, ceilingOf(lowering.ceilings, type), lowering);
+    const sent = session?.sentAnswers.get(request);
+    if (sent !== undefined && data !== undefined) {
+      session?.sentAnswers.set(request, { ...sent, whole: { capture, data } });
+    }
+    return ack;
+  }
+
+  confirmAnswer(name: string, request: string): readonly WireEvent[] {
+    const { lowering, now } = this.#reader;
+    const occasion = { agent: this.agent, time: now(), ...lowering.ceilings };
+    return this.#update(name, (session) =>
+      confirmAnswer(request, occasion, { session, createId: this.#createId, namedRuns: false }),
+    );
+  }
+
+  requests(name: string): readonly RequestState[] {
+    const session = this.#sessions.get(name);
+    return (session?.requests() ?? []).map(({ memory }) => ({
+      ...memory,
+      ...defined({ sent: session?.sentAnswers.get(memory.id) }),
+    }));
   }
 
   question(payload: unknown): TerminalPrompt | undefined {

@@ -10,7 +10,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
-import { BoundedMap, own } from '@aepkit/utils';
+import { BoundedMap, own, ownString } from '@aepkit/utils';
 
 /** Types of the Events that open and close requests. */
 export const REQUEST_TYPES: readonly string[] = [
@@ -18,6 +18,7 @@ export const REQUEST_TYPES: readonly string[] = [
   'attention.answered',
   'attention.resolved',
   'attention.timeout',
+  'control.accepted',
   'session.ended',
 ];
 
@@ -30,6 +31,9 @@ const MAX_REQUESTS = 10_000;
  * Finds the open questions in a stream of Events. An answer closes its question even if the answer
  * arrives first. `session.ended` closes only questions that have already arrived. Only the source
  * of a question can close it. Otherwise any emitter could hide a question.
+ *
+ * A question also stops being open at its `expires_at`, and with a `control.accepted` that has it
+ * as its subject: an answer is then on its way. `@aepkit/activity` has the same rule.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
@@ -42,7 +46,8 @@ export class OpenRequests {
   push(wire: WireEvent): void {
     const { event } = wire;
     if (event.type === 'attention.requested') {
-      this.#add(wire);
+      // `idle_prompt` only says that the agent waits for the next prompt.
+      if (event.subject !== 'idle_prompt') this.#add(wire);
     } else if (event.type === 'session.ended') {
       this.#endSession(event);
     } else if (event.subject !== undefined && REQUEST_TYPES.includes(event.type)) {
@@ -52,17 +57,17 @@ export class OpenRequests {
 
   /** Returns the open questions, oldest first. */
   list(): readonly WireEvent[] {
-    return [...this.#open.values()].sort(
-      (one, other) => Date.parse(one.event.time) - Date.parse(other.event.time),
-    );
+    return [...this.#open.values()]
+      .filter(({ event }) => !hasExpired(event))
+      .sort((one, other) => Date.parse(one.event.time) - Date.parse(other.event.time));
   }
 
   /** Returns whether the question is open. */
   has(request: AepEvent): boolean {
-    return this.#open.has(dedupeKey(request));
+    return this.#open.has(dedupeKey(request)) && !hasExpired(request);
   }
 
-  /** Returns the Event that ended the question. */
+  /** Returns the latest Event that ended the question. An expired one may have none. */
   endOf(request: AepEvent): AepEvent | undefined {
     return this.#ended.get(dedupeKey(request));
   }
@@ -100,6 +105,10 @@ export class OpenRequests {
     this.#open.delete(key);
     this.#ended.set(key, by);
   }
+}
+
+function hasExpired({ data }: AepEvent): boolean {
+  return Date.parse(ownString(data, 'expires_at') ?? '') <= Date.now();
 }
 
 /**

@@ -3,10 +3,8 @@ import { connect, isIP, type Socket } from 'node:net';
 
 import { describeParent } from '@aepkit/agents/process';
 
-import { exitWithParent } from './exit-with-parent.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
-import { report } from './report.js';
 import { ResponseReader } from './response-reader.js';
 
 /**
@@ -30,40 +28,8 @@ const MAX_DECISION_BYTES = 262_144;
  */
 export const APPROVAL_SLACK_MS = 3000;
 
-/**
- * Result of sending a call. `rejected` is final. After `failed`, the collector may accept the call
- * later, or with another token.
- */
-export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
-
-/**
- * Sends a new call, and waits for the decision if it is a question that may wait. Never rejects.
- */
-export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
-  try {
-    const response = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
-    if (response !== '') await call.printReply(response);
-    return 'taken';
-  } catch (error) {
-    report(error);
-    return error instanceof StatusError ? classifyStatus(error.status) : 'failed';
-  }
-}
-
-/**
- * Client errors that can pass later: a wrong token (401, 403), a timeout (408), too early (425),
- * too many requests (429).
- */
-const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
-
-function classifyStatus(status: number): SendResult {
-  if (status === 413) return 'too-large';
-  const isClientError = status >= 400 && status < 500;
-  return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
-}
-
 /** An error response of the collector. */
-class StatusError extends Error {
+export class StatusError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -77,7 +43,7 @@ class StatusError extends Error {
  * empty string. The error for a rejected request has its `status`.
  *
  * Rejects if there is no response within `timeoutMs`, connecting included. If the collector says in
- * that time that a permission prompt waits for its decision, `approvalWaitMs` counts from then on.
+ * that time that a permission prompt waits for its decision, the limit is `approvalWaitMs`.
  *
  * Nothing is sent before the other side has proved that it is the collector: by its certificate, or
  * on plain HTTP by the secret that both know. While the collector is not running, another user may
@@ -100,8 +66,8 @@ export async function postHook(
 
   const stopAfter = (ms: number): NodeJS.Timeout =>
     setTimeout(() => socket.destroy(new Error(`no answer from ${url.host} within ${ms} ms`)), ms);
+  const deadline = Date.now() + approvalWaitMs + APPROVAL_SLACK_MS;
   let timer = stopAfter(timeoutMs);
-  let parentCheck: NodeJS.Timeout | undefined;
   try {
     const responses = new ResponseReader(socket);
     if (url.protocol === 'http:') await checkProof(target, socket, responses);
@@ -116,11 +82,8 @@ export async function postHook(
       if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);
-      timer = stopAfter(approvalWaitMs + APPROVAL_SLACK_MS);
-      // If the user answers in the terminal, the agent may end only the parent shell of this
-      // process. Exiting then loses nothing: the collector has the call.
-      if (request.onPending === undefined) parentCheck = exitWithParent();
-      else request.onPending();
+      timer = stopAfter(deadline - Date.now());
+      request.onPending?.();
     }
 
     const { status } = head;
@@ -129,7 +92,6 @@ export async function postHook(
     throw new StatusError(status, `${url.host} answered ${status}: ${detail}`);
   } finally {
     clearTimeout(timer);
-    clearInterval(parentCheck);
     socket.destroy();
   }
 }

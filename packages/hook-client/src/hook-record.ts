@@ -16,10 +16,11 @@ import { describeParent, findAgentProcess } from '@aepkit/agents/process';
 import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
 import { defined } from '@aepkit/utils';
 
-import { type HookRequest, postHook, sendCall } from './hook-post.js';
+import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { captureOptions } from './protocol/capture-options.js';
 import { report } from './report.js';
+import { sendCall } from './send-call.js';
 import { collectorLog, startCollector } from './start-collector.js';
 
 export { loadAgent } from '@aepkit/agents';
@@ -107,19 +108,17 @@ async function sendRecord(
   if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
     const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
-    const result = await sendCall(call, {
-      ...toRequest([JSON.stringify({ ...waiting, process: record.process })]),
-      approvalWaitMs,
-    });
+    const line = JSON.stringify({ ...waiting, process: record.process });
+    const result = await sendCall(call, toRequest([line]));
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary
     // call.
     if (result !== 'rejected') return result === 'taken';
   }
 
-  const result = await sendCall(call, {
-    ...toRequest([JSON.stringify(record)]),
-    approvalWaitMs: 0,
-  });
+  const result = await sendCall(
+    { ...call, approvalWaitMs: 0 },
+    toRequest([JSON.stringify(record)]),
+  );
   // A record that is rejected or too large is dropped, since another attempt would end the same
   // way.
   return result !== 'failed';

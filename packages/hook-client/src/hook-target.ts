@@ -84,6 +84,8 @@ export interface HookCall {
    * all.
    */
   readonly approvalWaitMs: number;
+  /** How long such a question waits for a collector that is busy or restarts, in milliseconds. */
+  readonly patienceMs: number;
   /**
    * Called when the question starts to wait. Default: from then on, this process ends with its
    * parent.

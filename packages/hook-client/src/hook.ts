@@ -1,14 +1,23 @@
 import { passLines } from './hook-lines.js';
-import { APPROVAL_SLACK_MS, describeNotRunning, sendCall } from './hook-post.js';
+import { APPROVAL_SLACK_MS, describeNotRunning } from './hook-post.js';
 import { findHookTarget, type HookCall } from './hook-target.js';
 import { createIdempotencyKey, readSentIdempotencyKey } from './idempotency-key.js';
 import { readInput } from './read-input.js';
 import { report } from './report.js';
+import { sendCall } from './send-call.js';
 
 /** How long writing a call to the spool may take, in milliseconds. */
 const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
+/**
+ * How long a question waits for a collector that is busy or restarts, in milliseconds. If the
+ * terminal asks only after the hook, the person is kept waiting as well.
+ */
+const PATIENCE_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
+
+type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'patienceMs'>;
+const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, patienceMs: 0 };
 
 /**
  * Loads adapters, redaction and spool. A usual call does not need them, so import them only here:
@@ -52,8 +61,7 @@ async function takeCall(
     // broken hook.
     const body = pluginCall?.line ?? (await readInput(process.stdin));
     const payload = parseOnDemand(body);
-    const approvalWaitMs =
-      options.length === 0 ? 0 : await findApprovalWait(agent, payload, options);
+    const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
     const target = await findHookTarget(agent, process.env);
     const sentIdempotencyKey = readSentIdempotencyKey(process.env);
 
@@ -62,7 +70,7 @@ async function takeCall(
       target,
       payload,
       idempotencyKey: sentIdempotencyKey ?? createIdempotencyKey(),
-      approvalWaitMs,
+      ...wait,
       onPending: pluginCall?.onPending,
       printReply: async (response) => (await loadSlowPart()).printReply(call, response),
     };
@@ -102,14 +110,14 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
 const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-(?:subagents|helpers) (\d{1,4}))?$/;
 
 /**
- * Returns how long a call may wait for a decision, in milliseconds. A call with a problem does not
+ * Returns how long a call may wait for a decision. A call with a problem does not
  * wait, but is still passed on.
  */
 async function findApprovalWait(
   agent: string,
   payload: HookCall['payload'],
   options: readonly string[],
-): Promise<number> {
+): Promise<ApprovalWait> {
   try {
     const match = WAIT_OPTIONS.exec(options.join(' '));
     if (match === null) {
@@ -124,16 +132,17 @@ async function findApprovalWait(
     const { adapter, hookSettings } = await loadAgent(agent);
     // Without a person at its terminal, the agent continues without a decision, and must not wait
     // for one.
-    if (hookSettings.isAttended?.(process.env) === false) return 0;
+    if (hookSettings.isAttended?.(process.env) === false) return NO_WAIT;
 
     const terminal = adapter.question(await payload());
-    if (terminal === undefined) return 0;
+    if (terminal === undefined) return NO_WAIT;
     // `either`: the agent may ask in its terminal only after this wait, so a separate limit
     // applies. This is so for subagents of Claude Code.
-    return 1000 * (terminal === 'either' ? subagentWaitS : waitS);
+    const approvalWaitMs = 1000 * (terminal === 'either' ? subagentWaitS : waitS);
+    return { approvalWaitMs, patienceMs: PATIENCE_MS[terminal] };
   } catch (error) {
     report(error);
-    return 0;
+    return NO_WAIT;
   }
 }
 

@@ -10,6 +10,7 @@ import { openLink, storedEvents } from '../control/control-link.js';
 import { outcomeText } from '../control/outcome-text.js';
 import { loadPreview } from '../control/preview-text.js';
 import { requestLines } from '../control/request-text.js';
+import { SentAnswers } from '../control/sent-answers.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
 import { paint, print, say } from '../terminal.js';
@@ -75,20 +76,25 @@ async function show(
 /** Returns why a question can no longer be answered. */
 function explainEnd(event: AepEvent, requests: OpenRequests): string {
   if (requests.isDisputed(event)) return DISPUTED;
-  return ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere';
+  return (
+    ENDS[requests.endOf(event)?.type ?? 'attention.timeout'] ??
+    'the question was answered elsewhere'
+  );
 }
 
 /** Asks for the answer to each open question, oldest first. */
 async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Promise<void> {
   const requests = new OpenRequests();
   const changed = new Wakeup();
-  const onEvent = (wire: WireEvent): void => {
+  const sent = new SentAnswers(() => changed.wake());
+  const onEvent = (wire: WireEvent, isResult: boolean): void => {
     requests.push(wire);
+    sent.push(wire.event, isResult);
     changed.wake();
   };
   // Subscribe before reading the stored Events, so that none is missed in between.
   await using link = await openLink(endpoint, {
-    filter: defined({ type: [...REQUEST_TYPES, 'control.accepted', 'control.rejected'], session }),
+    filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
     onEvent,
   });
   using input = openInput(isTerminal(), changed);
@@ -109,10 +115,12 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
       if (isOver()) break;
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
+      sent.add(event);
       const { outcome } = await link.send(event.session ?? '', (sender, window) =>
         sender.respond(event, answer, window),
       );
-      await print(outcomeText(outcome));
+      await print(outcome.type === 'accepted' ? 'sent' : outcomeText(outcome));
+      if (outcome.type !== 'accepted') sent.delete(event);
       // After an invalid answer, the question stays open.
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
@@ -126,7 +134,19 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
   const seen = new Set<string>();
   const unseen = (): AepEvent | undefined =>
     requests.list().find(({ event }) => !seen.has(dedupeKey(event)))?.event;
+
+  /** Prints the results of sent answers, until all have one or a question waits. */
+  async function reportResults(): Promise<void> {
+    for (;;) {
+      const [result, ...more] = sent.takeResults();
+      if (result !== undefined) await print([result, ...more]);
+      else if (sent.isWaiting && !input.hasEnded() && unseen() === undefined) await changed.wait();
+      else return;
+    }
+  }
+
   while (!input.hasEnded()) {
+    await reportResults();
     const event = unseen();
     if (event === undefined) {
       const nobody = seen.size === 0 ? 'no agent' : 'no other agent';

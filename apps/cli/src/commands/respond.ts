@@ -7,6 +7,7 @@ import { defined } from '@aepkit/utils';
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag } from '../command.js';
 import { type CreateCommand, storedEvents } from '../control/control-link.js';
 import { controlCommand, type IsAwaited, sendCommand } from '../control/send-command.js';
+import { closesRequest, ENDED_OTHERWISE } from '../control/sent-answers.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { HistoryClient } from '../history.js';
 
@@ -19,7 +20,7 @@ export const respondCommand = controlCommand('respond')
   .option('--values <json>', 'Answers to a form, a JSON object')
   .addHelpText(
     'after',
-    '\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
+    '\nWith --wait, it succeeds only if the agent confirms your answer.\n\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
   );
 respondCommand.action(respond);
 
@@ -58,9 +59,9 @@ async function respond(targets: readonly string[], flags: RespondFlags): Promise
       ...window,
     });
   };
-  const isAwaited: IsAwaited = ({ type, subject }) =>
-    subject === request && (type === 'attention.resolved' || type === 'attention.timeout');
-  await sendCommand(session, create, { flags, isAwaited });
+  const isAwaited: IsAwaited = (event) => event.subject === request && closesRequest(event);
+  const isResult = await sendCommand(session, create, { flags, isAwaited });
+  if (isResult === false) throw new CliError(ENDED_OTHERWISE, EXIT.rejected);
 }
 
 function readAnswer({ option, text, values }: RespondFlags): JsonObject {

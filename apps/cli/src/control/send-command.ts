@@ -41,7 +41,7 @@ export function controlCommand(name: string) {
     )
     .addHelpText(
       'after',
-      '\nExit codes: 0 accepted; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.',
+      '\nExit codes: 0 sent; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.',
     );
 }
 
@@ -77,16 +77,16 @@ export async function sendToSession(
 
 /**
  * Sends a command, and prints the answer of the agent. With `--wait` it also prints the awaited
- * Event.
+ * Event, and returns whether that is a result of the command.
  */
 export async function sendCommand(
   session: string,
   create: CreateCommand,
   { flags, isAwaited = (_event, isResult) => isResult }: SendOptions,
-): Promise<void> {
-  const awaited = Promise.withResolvers<WireEvent>();
+): Promise<boolean | undefined> {
+  const awaited = Promise.withResolvers<{ wire: WireEvent; isResult: boolean }>();
   const onEvent = (wire: WireEvent, isResult: boolean): void => {
-    if (isAwaited(wire.event, isResult)) awaited.resolve(wire);
+    if (isAwaited(wire.event, isResult)) awaited.resolve({ wire, isResult });
   };
   await using link = await openLink(await findEndpoint(flags), {
     ...flags,
@@ -96,23 +96,25 @@ export async function sendCommand(
 
   const { id, outcome } = await link.send(session, create);
   if (flags.json === true) await print(outcomeJson(id, session, outcome));
-  else if (outcome.type === 'accepted') await print(`accepted  ${escapeText(id)}`);
+  else if (outcome.type === 'accepted') await print(`sent  ${escapeText(id)}`);
   else say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
     throw new CliError(`to send the same command again, add --id ${id}`, EXIT.timeout);
   }
   if (outcome.type !== 'accepted') {
     process.exitCode = EXIT.rejected;
-    return;
+    return undefined;
   }
 
-  if (flags.wait === undefined) return;
-  const wire = await within(systemTimers, flags.wait * 1000, awaited.promise);
-  if (wire === undefined) {
+  if (flags.wait === undefined) return undefined;
+  const result = await within(systemTimers, flags.wait * 1000, awaited.promise);
+  if (result === undefined) {
     throw new CliError(
-      `no result within ${flags.wait} s. To wait again, add --id ${id}`,
+      `not confirmed within ${flags.wait} s. To wait again, add --id ${id}`,
       EXIT.timeout,
     );
   }
+  const { wire, isResult } = result;
   await print(flags.json === true ? wire.json : eventLine(wire.event));
+  return isResult;
 }

@@ -140,7 +140,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
       '--id',
       String(result?.command),
     ]);
-    expect([again.code, again.stdout]).toEqual([0, `accepted  ${String(result?.command)}\n`]);
+    expect([again.code, again.stdout]).toEqual([0, `sent  ${String(result?.command)}\n`]);
     await acksCame(2);
     expect(acks[1]).toBe(acks[0]);
     await reader.cancel();
@@ -301,7 +301,7 @@ describe('aep inbox', { timeout: 60_000 }, () => {
     ]);
     expect(asked.stdout).toContain('maybe is not an option');
     expect(asked.stdout).toContain('this value is not valid');
-    expect(asked.stdout.match(/accepted/g)).toHaveLength(3);
+    expect(asked.stdout.match(/sent$/gm)).toHaveLength(3);
     const { code, stderr } = await demo.process.exit;
     expect([code, stderr]).toEqual([
       0,

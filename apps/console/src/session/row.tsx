@@ -13,7 +13,7 @@ import {
   visible,
 } from '../format.js';
 import { now } from '../live.js';
-import { describeApprover, describeDecision } from '../requests.js';
+import { describeApprover, describeDecision, describeUnconfirmed } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
 
 const BAR_WIDTH = 144;
@@ -162,7 +162,7 @@ function SettledQuestion({ request }: { request: Request }) {
     <>
       <Icon shape="asks-you" />
       <span class="note cut">
-        {results[request.outcome] ?? 'Asked you'}{' '}
+        {results[request.outcome] ?? describeUnconfirmed(request) ?? 'Asked you'}{' '}
         <span class="mono">{visible(request.text ?? request.tool ?? '')}</span>
       </span>
       <span class="num note">

@@ -53,11 +53,14 @@ export type FirstDecision = Data<typeof FIRST_DECISION>;
 /** Routes for questions. */
 export const REQUEST_ROUTES = routeTable(
   defineRoute('GET /api/requests', {
-    summary: 'questions of agents that wait for you, or those that were settled',
+    summary: 'questions of agents, the latest first',
     scope: 'observe',
     parameters: {
       state: withDefault(
-        Type.Enum(['open', 'settled'], { description: 'which questions' }),
+        Type.Enum(['open', 'sent', 'settled'], {
+          description:
+            'those that wait for you, those whose agent has yet to confirm the decision, or the others',
+        }),
         'open',
       ),
       person: PERSON,
@@ -74,6 +77,7 @@ export const REQUEST_ROUTES = routeTable(
   defineRoute('POST /api/sessions/{sessionId}/requests/{event}/decision', {
     summary:
       'answers a question, such as `{"decision":{"option":"allow"}}`. ' +
+      'Success means that the decision is sent: its request shows when the agent confirms it. ' +
       '409 `settled` if another decision came first',
     scope: 'control',
     parameters: { sessionId: SESSION_ID, event: string('`event` of the question') },

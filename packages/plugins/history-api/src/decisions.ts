@@ -1,5 +1,6 @@
 // Passes the decision of a person to the agent that has asked.
 import type { Principal } from '@aepkit/access';
+import { computeOutcome, findWaitingRequests } from '@aepkit/activity';
 import { FIRST_DECISION, type FirstDecision } from '@aepkit/api';
 import { mayReadContent, visibleTo } from '@aepkit/api/server';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
@@ -58,10 +59,20 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
   throw new RouteError(
     409,
     'not-accepted',
-    'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere',
+    explainFailure(outcome),
     {},
     { outcome, first: await findFirstDecision(request, given) },
   );
+}
+
+function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
+  if (outcome.type === 'timeout') {
+    return 'the agent has not responded, but may still get the answer. Check its terminal';
+  }
+  if (outcome.type === 'refused' && outcome.code === 'no-route') {
+    return 'the agent is not connected now. Try again in a moment, or answer in its terminal';
+  }
+  return 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere';
 }
 
 /** Returns the Event with the question. Rejects with RouteError `unknown-request` or `settled`. */
@@ -73,8 +84,8 @@ async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   }
 
   const summary = await findSummary(history, sessionId);
-  const openRequests = summary?.activity?.openRequests ?? [];
-  if (openRequests.some(({ event }) => event === request.id)) return request;
+  const waiting = summary?.activity && findWaitingRequests(summary.activity, Date.now());
+  if (waiting?.some(({ event }) => event === request.id)) return request;
   throw new RouteError(
     409,
     'settled',
@@ -94,12 +105,14 @@ async function findFirstDecision(
     since: Date.parse(request.time),
     limit: MAX_PER_MILLISECOND,
   });
-  const row = rows.find(({ event, outcome }) => event === request.id && outcome !== 'open');
+  const row = rows.find(({ event }) => event === request.id);
   if (row === undefined) return undefined;
+  const outcome = computeOutcome(row, Date.now());
+  if (outcome === 'open') return undefined;
 
   // This goes into an error response, which the schema of the route does not cover.
   return visibleTo(principal, FIRST_DECISION, {
-    outcome: row.outcome,
+    outcome,
     decision: row.answer,
     by: row.answeredBy,
     approver: row.approver,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
-import { readPermission } from '@aepkit/activity';
+import { computeOutcome, readPermission } from '@aepkit/activity';
 import { type Question, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/control';
@@ -21,8 +21,13 @@ const MAX_REMEMBERED = 1000;
 export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
-    const requests = await Promise.all(rows.map((row) => viewQuestion(history, row, caller)));
-    return { now: Date.now(), next, requests };
+    const now = Date.now();
+    // An agent that was killed does not report that its question has expired.
+    const listed = rows.filter(
+      (row) => query.state !== 'open' || computeOutcome(row, now) === 'open',
+    );
+    const requests = await Promise.all(listed.map((row) => viewQuestion(history, row, caller)));
+    return { now, next, requests };
   });
 
   const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
@@ -38,21 +43,29 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
   });
 }
 
+/** Stored outcomes of the questions in each list. */
+const OUTCOMES = {
+  open: ['open'],
+  sent: ['sent'],
+  settled: SETTLED.filter((outcome) => outcome !== 'sent'),
+};
+
 interface RequestQuery {
-  readonly state: 'open' | 'settled';
+  readonly state: keyof typeof OUTCOMES;
   /** `next` of the previous page. */
   readonly before?: number | undefined;
   readonly limit: number;
 }
 
+/** Reads the latest questions first, so that no number of old ones can hide a new one. */
 async function readRequestPage(history: History, { state, before, limit }: RequestQuery) {
-  const outcomes = state === 'settled' ? SETTLED : ['open'];
-  // Open questions are listed oldest first, so for them `before` is a lower limit.
-  const since = before === undefined ? undefined : before + 1;
-  const page =
-    state === 'settled'
-      ? await history.rows('requests', { outcomes, limit, order: 'descending', until: before })
-      : await history.rows('requests', { outcomes, limit, order: 'ascending', since });
+  const outcomes = OUTCOMES[state];
+  const page = await history.rows('requests', {
+    outcomes,
+    limit,
+    order: 'descending',
+    until: before,
+  });
 
   const next = page[limit - 1]?.askedAt;
   if (next === undefined) return { rows: page };
@@ -63,6 +76,7 @@ async function readRequestPage(history: History, { state, before, limit }: Reque
     outcomes,
     since: next,
     until: next + 1,
+    order: 'descending',
     limit: MAX_PER_MILLISECOND,
   });
   return { rows: [...page.filter(({ askedAt }) => askedAt !== next), ...lastMillisecond], next };

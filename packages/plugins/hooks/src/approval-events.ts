@@ -1,72 +1,57 @@
-// The Events that end a pending approval.
-import type { EventDraft, HookAdapter } from '@aepkit/adapter-kit';
-import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+// The Events that end a pending approval without a decision.
+import type { HookAdapter } from '@aepkit/adapter-kit';
+import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
 
 /** Creates the Events that close a request, at the next positions of its session. */
 export type CloseRequest = (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[];
 
-/**
- * The agent asks in its terminal now, so there is a new request. Its `oob` (out of band) says that
- * aepkit cannot answer it.
- */
-export const askInTerminal: CloseRequest = (adapter, request) => {
-  const { id, session = '', subject, run, cause, data } = request;
-  const { expires_at: _, ...question } = data ?? {};
+/** The time for an answer from elsewhere is up, and the agent asks in its terminal. */
+export const expire: CloseRequest = (adapter, request) => {
+  const { id, session = '', run } = request;
   return [
     adapter.createEvent(session, { type: 'attention.timeout', subject: id, run, cause: id }),
-    adapter.createEvent(session, {
-      type: 'attention.requested',
-      subject,
-      run,
-      cause,
-      ...(data === undefined ? {} : { data: { ...question, respond_via: ['oob'] } }),
-    }),
+    ...askAgain(adapter, request),
+  ];
+};
+
+/** No hook waits for the answer any more, but the terminal still asks. */
+export const askInTerminal: CloseRequest = (adapter, request) => {
+  const { id, session = '', run } = request;
+  const data = { resolution: 'auto' };
+  return [
+    adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: id, data }),
+    ...askAgain(adapter, request),
   ];
 };
 
 /** The person has decided in the terminal. We do not learn how. */
-export const closeAsAnsweredInTerminal: CloseRequest = (adapter, request) =>
-  closeAsAnswered(adapter, request, {
-    answered: { cause: request.id, data: { answer: {}, via: 'oob' } },
-  });
-
-/** Returns the Events that close a request with the answer of a command. */
-export function closeAsAnsweredByCommand(
-  adapter: HookAdapter,
-  request: AepEvent,
-  { command, answer }: { readonly command: AepEvent; readonly answer: JsonObject },
-): readonly WireEvent[] {
-  const latencyMs = Math.max(0, Math.round(Date.now() - Date.parse(request.time)));
-  return closeAsAnswered(adapter, request, {
-    answered: { cause: command.id, data: { answer, by: command.agent, via: 'control' } },
-    resolved: { latency_ms: latencyMs },
-  });
-}
-
-interface AnswerDetails {
-  /** Parts of `attention.answered`. */
-  readonly answered: Pick<EventDraft, 'cause' | 'data'>;
-  /** More data for `attention.resolved`. */
-  readonly resolved?: JsonObject;
-}
-
-function closeAsAnswered(
-  adapter: HookAdapter,
-  { id, session = '', run }: AepEvent,
-  details: AnswerDetails,
-): readonly WireEvent[] {
+export const closeAsAnsweredInTerminal: CloseRequest = (adapter, { id, session = '', run }) => {
   const answered = adapter.createEvent(session, {
     type: 'attention.answered',
     subject: id,
     run,
-    ...details.answered,
+    cause: id,
+    data: { answer: {}, via: 'oob' },
   });
   const resolved = adapter.createEvent(session, {
     type: 'attention.resolved',
     subject: id,
     run,
     cause: answered.event.id,
-    data: { resolution: 'answered', ...details.resolved },
+    data: { resolution: 'answered' },
   });
   return [answered, resolved];
+};
+
+/**
+ * Returns a copy of a request at its own capture level. Its `oob` (out of band) says that aepkit
+ * cannot answer it. `replaces` tells consumers that the question is not a new one.
+ */
+function askAgain(adapter: HookAdapter, request: AepEvent): readonly WireEvent[] {
+  const copy = { ...request, id: createId(), time: new Date().toISOString() };
+  if (request.data !== undefined) {
+    const { expires_at: _expiresAt, held_by: _heldBy, ...question } = request.data;
+    copy.data = { ...question, respond_via: ['oob'], replaces: request.id };
+  }
+  return adapter.append(request.session ?? '', [copy]);
 }

@@ -1,17 +1,30 @@
 import type { Principal } from '@aepkit/access';
-import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/adapter-kit';
+import type { Decision, HookAdapter, HookRecord } from '@aepkit/adapter-kit';
 import { acceptsRespond, checkAnswer, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@aepkit/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { callbackSink, type Connection, type Hub, type PeerConnection } from '@aepkit/hub';
+import { STOPPING } from '@aepkit/hook-client/protocol';
+import {
+  callbackSink,
+  type Connection,
+  type Hub,
+  type Ingress,
+  type PeerConnection,
+} from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { after, backgroundTimers, BoundedMap, defined } from '@aepkit/utils';
+import { after, backgroundTimers, BoundedMap, defined, delay, ownString } from '@aepkit/utils';
 
 import {
   askInTerminal,
-  closeAsAnsweredByCommand,
   closeAsAnsweredInTerminal,
   type CloseRequest,
+  expire,
 } from './approval-events.js';
+import {
+  findRequestOfCall,
+  markAsHeld,
+  readHeldRequests,
+  type RequestHistory,
+} from './held-requests.js';
 import type { HookIngest } from './ingest.js';
 import { checkAllow } from './previews.js';
 
@@ -22,6 +35,10 @@ import { checkAllow } from './previews.js';
 const MAX_PENDING_APPROVALS = 64;
 /** Commands whose ack is remembered, so that a retry gets the same one. */
 const MAX_REMEMBERED_ACKS = 10_000;
+/** Time in which a hook command can reconnect after its connection broke, in milliseconds. */
+const RECONNECT_MS = 1000;
+/** The same after a start of the collector, when the machine is often busy. */
+const RECONNECT_AFTER_START_MS = 5000;
 
 /**
  * The options that every agent offers. They are assumed if a request has no data that lists its
@@ -40,6 +57,7 @@ const ADAPTER: Principal = {
 export interface ApprovalsParts {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
+  readonly history: RequestHistory;
   /**
    * Longest wait of each agent in milliseconds. Prompts of an agent that is missing here never
    * wait.
@@ -54,13 +72,13 @@ export interface ApprovalsParts {
   readonly log: Log;
 }
 
-/**
- * Result of a pending approval. With anything but `answered` the agent asks in its own
- * terminal.
- */
+/** Result of a pending approval. */
 export interface ApprovalResult {
-  /** `released`: the agent has continued without our decision, or the collector stops. */
-  readonly outcome: 'answered' | 'expired' | 'released';
+  /**
+   * `expired`: the agent asks in its own terminal. `released`: it has continued without our
+   * decision. `stopping`: the hook command can reconnect to the next collector.
+   */
+  readonly outcome: 'answered' | 'expired' | 'released' | typeof STOPPING;
   readonly decision?: Decision;
 }
 
@@ -70,8 +88,8 @@ export interface PendingApproval {
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
   /**
-   * Call this when the hook command is gone: the person has answered in the terminal, or the agent
-   * asks there now.
+   * Call this when the connection of the hook command has ended. Unless it reconnects, the person
+   * has answered in the terminal, or the agent asks there now.
    */
   readonly abandon: () => void;
 }
@@ -119,6 +137,7 @@ export interface StoredCall {
 export function createApprovals({
   hub,
   hookIngest,
+  history,
   times,
   instance,
   mayStillWait,
@@ -131,39 +150,53 @@ export function createApprovals({
   const connections: Connection[] = [];
   /** Prompts that are not in `open` yet. They count for the limit, too. */
   let beingStored = 0;
-  let isClosed = false;
+  const closing = new AbortController();
 
   const end = (pending: Pending, result: ApprovalResult): void => {
     pending.cancelTimer();
-    open.delete(pending.request.id);
+    if (open.get(pending.request.id) === pending) open.delete(pending.request.id);
     pending.settle(result);
   };
 
-  /**
-   * Ends a wait without a decision, and stores Events that say so. It stores none if a hook call
-   * has closed the request meanwhile.
-   */
-  const giveUp = (
-    pending: Pending,
-    outcome: 'expired' | 'released',
-    closeRequest: CloseRequest,
-  ): void => {
-    const { agent, request } = pending;
-    const { id, session = '' } = request;
-    if (pending.isDecided || !open.has(id)) return;
-    // The agent continues first: it must not wait for the disk.
-    end(pending, { outcome });
+  const endAll = (): void => {
+    for (const pending of [...open.values()]) end(pending, { outcome: STOPPING });
+  };
 
-    const isOpen = (adapter: HookAdapter): boolean =>
-      adapter.requests(session).some((request) => request.id === id);
-    hookIngest
-      .add({ agent, session }, (adapter) => (isOpen(adapter) ? closeRequest(adapter, request) : []))
-      .catch((error: unknown) => {
-        log.error(
-          { agent, err: error },
-          'cannot store that a question no longer waits for an answer',
-        );
-      });
+  /** Closes a request, unless it is closed, has an answer, or waits again. Never rejects. */
+  const closeUnlessWaiting = async (request: AepEvent, closeRequest: CloseRequest) => {
+    const { id, agent, session = '' } = request;
+    const createEvents = (adapter: HookAdapter): readonly WireEvent[] => {
+      const state = adapter.requests(session).find((each) => each.id === id);
+      const isOrphan = state !== undefined && state.sent === undefined && !open.has(id);
+      return isOrphan && !closing.signal.aborted ? closeRequest(adapter, request) : [];
+    };
+    try {
+      await hookIngest.add({ agent, session }, createEvents);
+    } catch (error) {
+      log.error(
+        { agent, err: error },
+        'cannot store that a question no longer waits for an answer',
+      );
+    }
+  };
+
+  const isWaiting = (pending: Pending): boolean =>
+    !pending.isDecided && open.get(pending.request.id) === pending;
+
+  const expireWait = (pending: Pending): void => {
+    if (!isWaiting(pending)) return;
+    // The agent continues first: it must not wait for the disk.
+    end(pending, { outcome: 'expired' });
+    void closeUnlessWaiting(pending.request, expire);
+  };
+
+  /** Ends a wait whose connection has ended. */
+  const release = (pending: Pending, closeRequest: CloseRequest): void => {
+    if (!isWaiting(pending)) return;
+    end(pending, { outcome: 'released' });
+    void delay(backgroundTimers, RECONNECT_MS, closing.signal).then(async (hasPassed) => {
+      if (hasPassed) await closeUnlessWaiting(pending.request, closeRequest);
+    });
   };
 
   /** Returns the prompt that a command decides, and how; or why the command is rejected. */
@@ -183,7 +216,7 @@ export function createApprovals({
     return checkDecision(pending, data?.answer, sender);
   };
 
-  /** Stores ack and outcome of a command in one batch, and then tells the hook command. */
+  /** Stores the ack of a command, and then tells the hook command. The agent confirms later. */
   const receive = async (agent: string, command: AepEvent, sender: Principal): Promise<void> => {
     const { session = '' } = command;
     const commandKey = dedupeKey(command);
@@ -195,13 +228,10 @@ export function createApprovals({
       if (known !== undefined) return [known];
 
       verdict = decide(agent, command, sender);
-      const ack = adapter.createEvent(session, { ...toAckDraft(verdict), cause: command.id });
+      if (verdict.type === 'accepted') verdict.pending.isDecided = true;
+      const ack = createAck(adapter, command, verdict);
       acks.set(commandKey, ack);
-      if (verdict.type === 'rejected') return [ack];
-
-      const { pending, answer } = verdict;
-      pending.isDecided = true;
-      return [ack, ...closeAsAnsweredByCommand(adapter, pending.request, { command, answer })];
+      return [ack];
     };
 
     try {
@@ -219,7 +249,7 @@ export function createApprovals({
 
       const { pending } = verdict;
       pending.isDecided = false;
-      if (Date.now() >= pending.deadline) giveUp(pending, 'expired', askInTerminal);
+      if (Date.now() >= pending.deadline) expireWait(pending);
     }
   };
 
@@ -227,16 +257,30 @@ export function createApprovals({
   const startWaiting = (agent: string, request: AepEvent, deadline: number): PendingApproval => {
     const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
     const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () =>
-      giveUp(pending, 'expired', askInTerminal),
+      expireWait(pending),
     );
     const pending: Pending = { agent, request, deadline, cancelTimer, settle, isDecided: false };
+    // A hook command can reconnect before we notice that its old connection is dead.
+    const previous = open.get(request.id);
+    if (previous !== undefined) end(previous, { outcome: 'released' });
     open.set(request.id, pending);
 
     // A request without `expires_at` is shown in the terminal as well. The agent ends the hook
     // command when the person answers there.
     const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
     const closeRequest = isInTerminal ? closeAsAnsweredInTerminal : askInTerminal;
-    return { request, result, abandon: () => giveUp(pending, 'released', closeRequest) };
+    return { request, result, abandon: () => release(pending, closeRequest) };
+  };
+
+  /** Returns the request of a call that comes again, and claims its session with it. */
+  const resume = async (record: HookRecord, from: Ingress): Promise<AepEvent | undefined> => {
+    let request: WireEvent | undefined;
+    const findRequest = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
+      request = await findRequestOfCall(history, adapter, record);
+      return request === undefined ? [] : [request];
+    };
+    await hookIngest.add(record, findRequest, from);
+    return request?.event;
   };
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
@@ -257,7 +301,7 @@ export function createApprovals({
       instance,
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
       send(command, from) {
-        if (isClosed || from === undefined) return false;
+        if (closing.signal.aborted || from === undefined) return false;
         // The hub appends the command to the log after `send` returns, in the same tick. The ack
         // has to come after the command.
         queueMicrotask(() => void receive(agent, command.event, from.principal));
@@ -283,7 +327,7 @@ export function createApprovals({
       // `waitMs` is NaN if the hook command did not offer to wait.
       const canWait = waitMs >= 1;
       const hasRoom = open.size + beingStored < MAX_PENDING_APPROVALS;
-      if (isClosed || limit === undefined || !canWait || !hasRoom) return undefined;
+      if (closing.signal.aborted || limit === undefined || !canWait || !hasRoom) return undefined;
       return Date.now() + Math.min(limit, waitMs);
     },
 
@@ -295,22 +339,47 @@ export function createApprovals({
       const connection = peers.get(agent);
       beingStored++;
       try {
-        const events = await hookIngest.take(record, {
-          principal,
-          ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }),
-        });
-        const request = events.find((wire) => acceptsRespond(wire))?.event;
-        if (request === undefined || connection === undefined || isClosed) return { events };
-        return { events, pending: startWaiting(agent, request, deadline) };
+        const from: Ingress =
+          connection === undefined
+            ? { principal, via: 'adapter' }
+            : { principal, via: 'connection', connection };
+        const events = await hookIngest.take(markAsHeld(record, instance), from);
+        const request =
+          events.length === 0
+            ? await resume(record, from)
+            : events.find((wire) => acceptsRespond(wire))?.event;
+        if (request === undefined || connection === undefined) return { events };
+
+        const pending = startWaiting(agent, request, Math.min(deadline, readExpiry(request)));
+        if (closing.signal.aborted) endAll();
+        return { events, pending };
       } finally {
         beingStored--;
       }
     },
 
-    /** Ends all waits without a decision. Commands reach nobody afterwards. */
+    /**
+     * Call it when hook commands can reach the collector. Requests from before the start then stop
+     * offering an answer, unless their hook command reconnects. Never rejects.
+     */
+    async recover(): Promise<void> {
+      if (!(await delay(backgroundTimers, RECONNECT_AFTER_START_MS, closing.signal))) return;
+      try {
+        for await (const request of readHeldRequests(history, instance)) {
+          await closeUnlessWaiting(
+            request,
+            readExpiry(request) <= Date.now() ? expire : askInTerminal,
+          );
+        }
+      } catch (error) {
+        if (!closing.signal.aborted) log.error({ err: error }, 'cannot read the open questions');
+      }
+    },
+
+    /** Ends all waits, but leaves their requests open. Commands reach nobody afterwards. */
     close(): void {
-      isClosed = true;
-      for (const pending of [...open.values()]) end(pending, { outcome: 'released' });
+      closing.abort();
+      endAll();
       for (const connection of connections) connection.close();
     },
   };
@@ -357,7 +426,26 @@ function reject(detail: string): Rejected {
   return { type: 'rejected', detail };
 }
 
-function toAckDraft(verdict: Accepted | Rejected): EventDraft {
-  if (verdict.type === 'accepted') return { type: 'control.accepted' };
-  return { type: 'control.rejected', data: { reason: 'invalid', detail: verdict.detail } };
+function createAck(
+  adapter: HookAdapter,
+  command: AepEvent,
+  verdict: Accepted | Rejected,
+): WireEvent {
+  const { id, session = '', agent } = command;
+  if (verdict.type === 'rejected') {
+    const data = { reason: 'invalid', detail: verdict.detail };
+    return adapter.createEvent(session, { type: 'control.rejected', cause: id, data });
+  }
+  const { pending, answer } = verdict;
+  return adapter.acceptAnswer(session, {
+    request: pending.request.id,
+    command: id,
+    answer,
+    by: agent,
+  });
+}
+
+/** Returns when a request expires, in milliseconds since 1970; `Infinity` if it does not. */
+function readExpiry({ data }: AepEvent): number {
+  return Date.parse(ownString(data, 'expires_at') ?? '') || Infinity;
 }

@@ -116,6 +116,7 @@ export class HookServer {
     this.#approvals = createApprovals({
       hub,
       hookIngest,
+      history,
       times: this.#approvalTimes,
       instance: id,
       mayStillWait: (request) => this.#reconciler.mayStillWait(request),
@@ -219,6 +220,7 @@ export class HookServer {
         'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool',
       );
     });
+    void this.#approvals.recover();
   }
 
   /**
@@ -237,7 +239,7 @@ export class HookServer {
   async stop(): Promise<void> {
     // Close the sockets first, so that new hook calls go to the spool.
     const closed = Promise.all(this.#socketClosers.map((close) => close()));
-    // An agent with a pending approval then asks in its own terminal.
+    // The hook command of a pending approval then waits for the next collector.
     this.#approvals.close();
     await Promise.all([this.imports.stop(), this.#reconciler.close()]);
     await closed;

@@ -36,13 +36,17 @@ const asks = (members: object = {}): object => ({
   hook_event_name: 'PermissionRequest',
   ...members,
 });
+const RAN = { ...CALL, hook_event_name: 'PostToolUse', tool_use_id: 'u', tool_response: 'done' };
+const STOPS = { session_id: 's', prompt_id: 'p', turn_id: 'p', hook_event_name: 'Stop' };
 let calls = 0;
-const callKey = (): string => `01K0000000000000000${String(++calls).padStart(7, '0')}`;
+const callKey = (): string => `01K0000000000000000${String(++calls).padStart(5, '0')}00`;
 
 interface Bench {
   readonly clock: FakeClock;
   readonly hub: Hub;
-  readonly approvals: Approvals;
+  approvals: Approvals;
+  /** Ends the approvals and starts new ones, with adapters that know no session. */
+  restart(instance?: string): void;
   readonly sender: Sender;
   /** Events of a subscriber. */
   readonly events: AepEvent[];
@@ -62,7 +66,7 @@ interface Bench {
     answer: () => Promise<unknown>;
     key: string;
   }>;
-  take(payload: object): Promise<unknown>;
+  take(payload: object, agent?: string): Promise<unknown>;
   /** Sends a command. Returns the error code of the hub, or `sent`. */
   send(wire: WireEvent): Promise<string>;
   answer(request: AepEvent, answer: Readonly<Record<string, string>>): Promise<unknown>;
@@ -98,17 +102,19 @@ async function bench(
     ]),
   );
   const hookIngest = createHookIngest({ adapters, history, hub });
-  const approvals = createApprovals({
-    hub,
-    hookIngest,
-    times: new Map([
-      ['claude-code', 60_000],
-      ['codex', 60_000],
-    ]),
-    instance: 'c1',
-    log: SILENT_LOG,
-    ...more,
-  });
+  const start = (instance = 'c1'): Approvals =>
+    createApprovals({
+      hub,
+      history,
+      hookIngest,
+      times: new Map([
+        ['claude-code', 60_000],
+        ['codex', 60_000],
+      ]),
+      instance,
+      log: SILENT_LOG,
+      ...more,
+    });
   const events: AepEvent[] = [];
   const texts: string[] = [];
   const sink: Sink = {
@@ -141,7 +147,12 @@ async function bench(
   const fixture: Bench = {
     clock,
     hub,
-    approvals,
+    approvals: start(),
+    restart(instance) {
+      fixture.approvals.close();
+      for (const adapter of adapters.values()) adapter.forget('s');
+      fixture.approvals = start(instance);
+    },
     sender,
     events,
     texts,
@@ -149,7 +160,7 @@ async function bench(
     failing: false,
     gate: undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
-      const deadline = approvals.deadline(agent, waitMs);
+      const deadline = fixture.approvals.deadline(agent, waitMs);
       const record = adapters.get(agent)?.read(payload, {
         idempotencyKey: key,
         isWaiting: deadline !== undefined,
@@ -162,7 +173,7 @@ async function bench(
               events: await hookIngest.take(record, { principal: OWNER, via: 'adapter' }),
               pending: undefined,
             }
-          : await approvals.take(record, deadline, OWNER);
+          : await fixture.approvals.take(record, deadline, OWNER);
       let found: unknown;
       void pending?.result.then((value) => (found = value));
       return {
@@ -175,14 +186,11 @@ async function bench(
         },
       };
     },
-    take: (payload) =>
-      hookIngest.take(
-        claudeCode.create({ host: 'box' }).read(payload, { idempotencyKey: callKey() }),
-        {
-          principal: OWNER,
-          via: 'adapter',
-        },
-      ),
+    take: (payload, agent = 'claude-code') =>
+      hookIngest.take(adapters.get(agent)!.read(payload, { idempotencyKey: callKey() }), {
+        principal: OWNER,
+        via: 'adapter',
+      }),
     async send(wire) {
       try {
         await hub.ingest([wire], { principal: OWNER, via: 'connection', connection: desk });
@@ -201,7 +209,7 @@ async function bench(
   try {
     await use(fixture);
   } finally {
-    approvals.close();
+    fixture.approvals.close();
     await hub.close();
     await history.close();
   }
@@ -260,8 +268,15 @@ describe('a permission prompt that waits', () => {
           outcome: 'answered',
           decision: { behavior, ...(message === undefined ? {} : { message }) },
         });
+        expect(fixture.events.at(-1)).toMatchObject({
+          type: 'control.accepted',
+          subject: request!.id,
+          data: { option: behavior, by: 'desk' },
+        });
+
+        await fixture.take(behavior === 'allow' ? RAN : STOPS, agent);
         const [, command, ack, answered, resolved] = fixture.events;
-        expect(types(fixture.events)).toEqual([
+        expect(types(fixture.events).slice(0, 5)).toEqual([
           'attention.requested',
           'control.attention.respond',
           'control.accepted',
@@ -270,12 +285,16 @@ describe('a permission prompt that waits', () => {
         ]);
         expect([ack?.cause, answered?.cause, resolved?.cause]).toEqual([
           command!.id,
-          command!.id,
+          ack!.id,
           answered!.id,
         ]);
         expect([ack?.seq, answered?.seq, resolved?.seq]).toEqual([1, 2, 3]);
         expect([answered?.subject, resolved?.subject]).toEqual([request!.id, request!.id]);
-        expect(answered?.data).toMatchObject({ answer: { option: behavior }, via: 'control' });
+        expect(answered?.data).toEqual({
+          answer: { option: behavior, text: message },
+          by: 'desk',
+          via: 'control',
+        });
       });
     },
   );
@@ -315,8 +334,12 @@ describe('a permission prompt that waits', () => {
             outcome: 'answered',
             decision: { behavior: 'deny', message: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' },
           });
-          const made = fixture.events.filter(({ agent }) => agent === 'claude-code');
-          expect(made).toHaveLength(5);
+          await fixture.take(STOPS);
+          const made = fixture.events.filter(
+            ({ agent, type }) => agent === 'claude-code' && type !== 'run.finished',
+          );
+          // At `none` the ack does not say that the answer was a denial, so nothing confirms it.
+          expect(made).toHaveLength(ceiling === 'none' ? 3 : 5);
           expect(
             made
               .flatMap((event) => [...validatePayload(event), ...checkEmission(event)])
@@ -346,12 +369,10 @@ describe('a permission prompt that waits', () => {
         multiSelect,
         options: [{ label: 'a' }, { label: 'b' }],
       });
-      const { request, answer } = await fixture.hold(
-        asks({
-          tool_name: 'AskUserQuestion',
-          tool_input: { questions: [question(false), question(true)] },
-        }),
-      );
+      const tool_input = { questions: [question(false), question(true)] };
+      const call = { ...CALL, tool_name: 'AskUserQuestion', tool_input };
+      await fixture.take({ ...call, hook_event_name: 'PreToolUse', tool_use_id: 'q' });
+      const { request, answer } = await fixture.hold(asks(call));
       expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({
         type: 'rejected',
         reason: 'invalid',
@@ -364,6 +385,7 @@ describe('a permission prompt that waits', () => {
         outcome: 'answered',
         decision: { behavior: 'allow', values },
       });
+      await fixture.take({ ...RAN, tool_use_id: 'q', tool_name: 'AskUserQuestion', tool_input });
       expect(fixture.events.find(({ type }) => type === 'attention.answered')?.data).toMatchObject({
         answer: { values },
         via: 'control',
@@ -377,6 +399,7 @@ describe('a permission prompt that waits', () => {
       const { wire, outcome } = fixture.sender.respond(request!, { option: 'allow' });
       await fixture.send(wire);
       await outcome;
+      await fixture.take(RAN);
       await fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
       expect(await fixture.send(wire)).toBe('sent');
       await settle();
@@ -617,12 +640,14 @@ describe('the wait of a permission prompt', () => {
       'the person has answered in the terminal',
       ['attention.answered', 'attention.resolved'],
     ],
-    ['codex', 'the terminal may ask now', ['attention.timeout', 'attention.requested']],
+    ['codex', 'the terminal may ask now', ['attention.resolved', 'attention.requested']],
   ])('a pending approval ends when the hook command of %s has gone: %s', async (agent, _, ends) => {
     await bench(async (fixture) => {
       const { pending, request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent });
       pending?.abandon();
       expect(await answer()).toEqual({ outcome: 'released' });
+      await fixture.clock.advance(1000);
+      await settle();
       expect(types(fixture.events)).toEqual(['attention.requested', ...ends]);
       expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({
         type: 'rejected',
@@ -636,12 +661,87 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.approvals.close();
-      expect(await answer()).toEqual({ outcome: 'released' });
+      expect(await answer()).toEqual({ outcome: 'stopping' });
       expect(await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire)).toBe(
         'no-route',
       );
       expect(fixture.approvals.deadline('claude-code', 1000)).toBeUndefined();
       expect(fixture.clock.pending()).toBe(0);
+    });
+  });
+});
+
+describe('a hook command that loses its connection', () => {
+  /** Lets the time pass in which hook commands can reconnect after a start. */
+  async function recover({ approvals, clock }: Bench): Promise<void> {
+    const recovered = approvals.recover();
+    await clock.advance(5000);
+    await recovered;
+  }
+
+  it.each<[string, (fixture: Bench, pending: PendingApproval) => void]>([
+    ['a restart', (fixture) => fixture.restart()],
+    ['a broken connection', (_, pending) => pending.abandon()],
+    ['a break that the collector has not noticed', () => undefined],
+  ])('a prompt keeps its id and can be answered after %s', async (_, interrupt) => {
+    await bench(async (fixture) => {
+      const { key, request, pending } = await fixture.hold();
+      interrupt(fixture, pending!);
+      const again = await fixture.hold(asks(), { key });
+      // The end of the old connection must not end the new wait.
+      pending!.abandon();
+      await recover(fixture);
+      expect(await fixture.answer(request!, { option: 'deny' })).toMatchObject({
+        type: 'accepted',
+      });
+      expect(await again.answer()).toMatchObject({ decision: { behavior: 'deny' } });
+      expect(types(fixture.events)).not.toContain('attention.resolved');
+    });
+  });
+
+  it('a prompt that waits again expires at its first time', async () => {
+    await bench(async (fixture) => {
+      const { key } = await fixture.hold(asks({ turn_id: 'p' }), { agent: 'codex' });
+      await fixture.clock.advance(50_000);
+      fixture.restart();
+      const { answer } = await fixture.hold(asks({ turn_id: 'p' }), { agent: 'codex', key });
+      await fixture.clock.advance(10_000);
+      expect(await answer()).toEqual({ outcome: 'expired' });
+    });
+  });
+
+  it('a request stops offering an answer if its hook command is gone after a restart', async () => {
+    await bench(async (fixture) => {
+      const { request } = await fixture.hold();
+      fixture.restart();
+      await recover(fixture);
+      expect(fixture.events.slice(1)).toMatchObject([
+        { type: 'attention.resolved', subject: request!.id, data: { resolution: 'auto' } },
+        { type: 'attention.requested', data: { respond_via: ['oob'], replaces: request!.id } },
+      ]);
+    });
+  });
+
+  it('a collector leaves the requests alone that wait at another one', async () => {
+    await bench(async (fixture) => {
+      await fixture.hold();
+      fixture.restart('central');
+      await recover(fixture);
+      expect(types(fixture.events)).toEqual(['attention.requested']);
+    });
+  });
+
+  it('an answer that was sent before a restart is confirmed after it', async () => {
+    await bench(async (fixture) => {
+      const { request } = await fixture.hold();
+      await fixture.answer(request!, { option: 'allow' });
+      fixture.restart();
+      await recover(fixture);
+      await fixture.take(RAN);
+      expect(fixture.events[3]).toMatchObject({
+        type: 'attention.answered',
+        data: { answer: { option: 'allow' }, by: 'desk', via: 'control' },
+      });
     });
   });
 });
@@ -661,7 +761,7 @@ describe('a log that fails', () => {
       expect(await outcome).toMatchObject({ type: 'accepted' });
       expect(await answer()).toMatchObject({ outcome: 'answered' });
       const seqs = fixture.events.flatMap(({ seq }) => (seq === undefined ? [] : [seq]));
-      expect(seqs).toEqual([0, 1, 2, 3]);
+      expect(seqs).toEqual([0, 1]);
     });
   });
 
@@ -709,9 +809,10 @@ describe('a call does not wait', () => {
     });
   });
 
-  it('a hook call does not wait if it was stored before', async () => {
+  it('a hook call does not wait if it was stored and answered before', async () => {
     await bench(async (fixture) => {
-      const { key } = await fixture.hold();
+      const { key, request } = await fixture.hold();
+      await fixture.answer(request!, { option: 'allow' });
       expect((await fixture.hold(asks(), { key })).pending).toBeUndefined();
     });
   });

@@ -4,11 +4,14 @@ import type { Principal } from '@aepkit/access';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { acceptsRespond, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@aepkit/control';
 import type { WireEvent } from '@aepkit/envelope';
+import type { HistoryReader } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
+import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, defined } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
+import { readSentOffset } from './sender.js';
 import type { UplinkSettings } from './settings.js';
 
 /** Beyond this many open questions, the central collector can no longer answer the oldest. */
@@ -32,6 +35,28 @@ const PEER: PeerConnection = {
   role: 'consumer',
   send: () => false,
 };
+
+/** Returns the open questions that the central collector has from before this start. */
+export async function readSentQuestions(
+  history: HistoryReader,
+  uplink: UplinkSettings,
+): Promise<WireEvent[]> {
+  const sentOffset = await readSentOffset(history, uplink);
+  const rows = await history.rows('requests', {
+    outcomes: ['open'],
+    order: 'descending',
+    limit: MAX_OPEN,
+  });
+  const questions: WireEvent[] = [];
+  for (const { sessionId, event } of rows.toReversed()) {
+    const [summary] = await history.sessions({ sessionId });
+    const stored = summary && (await history.event(summary.source, event));
+    if (stored !== undefined && stored.offset <= sentOffset) {
+      questions.push(gate(stored, uplink.capture));
+    }
+  }
+  return questions;
+}
 
 /**
  * Lets people at the central collector answer the questions of agents on this machine. The uplink

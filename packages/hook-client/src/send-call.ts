@@ -1,0 +1,41 @@
+import { type HookRequest, postHook, StatusError } from './hook-post.js';
+import type { HookCall } from './hook-target.js';
+import { waitForDecision } from './hook-wait.js';
+import { report } from './report.js';
+
+/**
+ * Result of sending a call. `rejected` is final. After `failed`, the collector may accept the call
+ * later, or with another token.
+ */
+export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
+
+/**
+ * Client errors that can pass later: a wrong token (401, 403), a timeout (408), too early (425),
+ * too many requests (429).
+ */
+const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
+
+/**
+ * Sends a new call, and waits for the decision if it is a question that may wait. Never rejects.
+ */
+export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
+  const { target, idempotencyKey, approvalWaitMs } = call;
+  try {
+    if (approvalWaitMs === 0) {
+      await postHook(target, { ...request, idempotencyKey }, target.timeoutMs);
+    } else {
+      const response = await waitForDecision(call, request);
+      if (response !== '') await call.printReply(response);
+    }
+    return 'taken';
+  } catch (error) {
+    report(error);
+    return error instanceof StatusError ? classifyStatus(error.status) : 'failed';
+  }
+}
+
+function classifyStatus(status: number): SendResult {
+  if (status === 413) return 'too-large';
+  const isClientError = status >= 400 && status < 500;
+  return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
+}
