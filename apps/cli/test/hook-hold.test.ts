@@ -190,7 +190,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       expect(ack).toMatchObject({ cause: command?.id, agent, source: request.source });
       expect(answered).toMatchObject({
         subject: request.id,
-        cause: ack?.id,
+        cause: command?.id,
         data: { answer: { option: 'allow' }, by: 'desk', via: 'control' },
       });
       expect(resolved).toMatchObject({

@@ -1,8 +1,10 @@
 import { createHmac } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
+import { createId } from '@aepkit/envelope';
 import { type Message } from '@aepkit/plugin-notify';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -31,6 +33,10 @@ beforeAll(async () => {
   home = await tempDir();
   vi.stubEnv('HOME', home.path);
   vi.stubEnv('AEP_STATE', home.file('state'));
+  await start();
+});
+
+async function start(): Promise<void> {
   const program = {
     sources: { userConfig: home.file('config.toml') },
     hookCommand: import.meta.filename,
@@ -47,7 +53,7 @@ beforeAll(async () => {
     { program },
   );
   authorization = `Bearer ${(await proveOwner(ownerTokenFile(collector.data)))?.token}`;
-});
+}
 
 beforeEach(async () => {
   server = await receiver();
@@ -117,7 +123,7 @@ async function tell(
   expect((await post(collector.url, ndjson(events), { authorization })).status).toBe(202);
 }
 
-async function ask(session: string, command: string): Promise<string> {
+async function ask(session: string, command: string, key = createId()): Promise<string> {
   const body = JSON.stringify({
     session_id: session,
     prompt_id: 'p',
@@ -129,7 +135,12 @@ async function ask(session: string, command: string): Promise<string> {
     await fetch(`${collector.url}/hooks/claude-code`, {
       method: 'POST',
       body,
-      headers: { 'content-type': 'application/json', 'aep-hold': '60000', authorization },
+      headers: {
+        'content-type': 'application/json',
+        'aep-hold': '60000',
+        'idempotency-key': key,
+        authorization,
+      },
     })
   ).text();
 }
@@ -288,6 +299,64 @@ it('questions beyond twenty a minute wait', async () => {
   );
   for (let sent = 0; sent < 20; sent += 1) await server.next();
   expect(await minutes(3)).toHaveLength(3);
+  await tell('flood', ['session.ended']);
+});
+
+it('a question is announced once across restarts, also if it was still delayed, and its button keeps working', async () => {
+  await useWebhook({ 'notify-delay-ms': 12_345 });
+  const delays = stopTimers(12_345);
+  const restart = async (): Promise<void> => {
+    await collector.close();
+    await start();
+  };
+  const key = '01K00000000000000000000100';
+  const first = ask('restart', 'make it', key);
+  await delays(1);
+  await restart();
+  await first;
+  const second = ask('restart', 'make it', key);
+  for (const fire of await delays(1)) fire();
+  const { json } = await server.next();
+  expect(json.session).toBe('restart');
+  await expect
+    .poll(() => readFile(home.file('data/notifications.json'), 'utf8'), PATIENCE)
+    .toContain(key);
+
+  await restart();
+  await second;
+  const third = ask('restart', 'make it', key);
+  await tell('after', ['run.started', 'run.finished']);
+  const timers = await delays(1);
+  for (const fire of timers) fire();
+  expect([timers.length, (await server.next()).json.session]).toEqual([1, 'after']);
+  expect(await press(json.buttons[1])).toBe(200);
+  expect(await third).toContain('deny');
+});
+
+it('a person who has pressed a button learns that the agent has not confirmed the answer', async () => {
+  await useWebhook();
+  const waits = stopTimers(30_000);
+  const agent = ask('silent', 'make it');
+  await press((await server.next()).json.buttons[1]);
+  await agent;
+  for (const fire of await waits(1)) fire();
+  expect((await server.next()).json.reason).toBe('not-confirmed');
+});
+
+it('a session that was sent without a key causes no notification', async () => {
+  await useWebhook();
+  const time = new Date().toISOString();
+  const forged = buildWire({ session: 'forged', seq: 0, type: 'attention.requested', time });
+  expect((await post(collector.url, ndjson([forged]))).status).toBe(202);
+  await untilState('forged', 'asks-you');
+  await tell('real', ['run.started', 'run.finished']);
+  expect((await server.next()).json.session).toBe('real');
+});
+
+it('a text is not cut through an emoji', async () => {
+  await useWebhook({ 'notify-text': true });
+  await tell('emoji', ['run.started', 'run.finished'], { summary: `${'a '.repeat(149)}👍🏽` });
+  expect((await server.next()).json.text).toMatch(/a \n… The page/);
 });
 
 it('a message is sent again with the same id if the server fails', async () => {

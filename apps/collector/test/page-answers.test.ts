@@ -59,14 +59,15 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
   });
 
   it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed when the command has run', async () => {
-    const agent = test.hook('slow', 'PermissionRequest', 'make slow');
+    const use = { tool_name: 'Bash', tool_input: { command: 'make slow' } };
+    const agent = test.hook('slow', 'PermissionRequest', use);
     await button('Allow').click();
     await agent;
     await page.getByText('Allow sent').waitFor();
     await page.evaluate('{ const { now } = Date; Date.now = () => now() + 30_000; }');
     await page.getByText('Allow not confirmed').waitFor();
     expect(await page.locator('.card').innerText()).not.toContain('Allowed');
-    await test.hook('slow', 'PostToolUse', 'make slow');
+    await test.hook('slow', 'PostToolUse', use);
     await page.getByText('Allowed here').waitFor();
   });
 

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { digest } from '@aepkit/envelope';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';

@@ -34,4 +34,4 @@ export {
   singleToken,
   type TokenEntry,
 } from './tokens.js';
-export { Secrets } from './secrets.js';
+export { createSecret, Secrets } from './secrets.js';

@@ -186,11 +186,6 @@ export interface HookAdapter {
    * `unknown-session`.
    */
   acceptAnswer(session: string, draft: AnswerDraft): WireEvent;
-  /**
-   * Makes the Events that close a request with its sent answer, if you have seen the effect in
-   * another way than by a hook. Returns none if the request has no such answer.
-   */
-  confirmAnswer(session: string, request: string): readonly WireEvent[];
   /** Returns the open requests of a session. */
   requests(session: string): readonly RequestState[];
   /**

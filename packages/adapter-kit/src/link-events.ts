@@ -51,20 +51,6 @@ export function linkEvents(record: HookRecord, options: LinkOptions): readonly W
   return linker.events;
 }
 
-/** The parts of a record that say when Events are made, and at which capture level. */
-type Occasion = Omit<HookRecord, 'v' | 'hook' | 'session' | 'events'>;
-
-/** Makes the Events that close a request with the answer that was sent to it, if there is one. */
-export function confirmAnswer(
-  request: string,
-  occasion: Occasion,
-  options: LinkOptions,
-): readonly WireEvent[] {
-  const linker = new Linker(occasion, options);
-  linker.confirm(request);
-  return linker.events;
-}
-
 type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
 
 /** Attributes of an Event that no hook reports. */
@@ -76,7 +62,7 @@ interface InferredAttributes extends Link {
 /** Collects the Events of one hook call. */
 export class Linker {
   readonly events: WireEvent[] = [];
-  readonly #record: Occasion;
+  readonly #record: HookRecord;
   readonly #options: LinkOptions;
   readonly #session: HookSession;
   /**
@@ -86,7 +72,7 @@ export class Linker {
    */
   #isNextCallRepeated = false;
 
-  constructor(record: Occasion, options: LinkOptions) {
+  constructor(record: HookRecord, options: LinkOptions) {
     this.#record = record;
     this.#options = options;
     this.#session = options.session;
@@ -138,7 +124,7 @@ export class Linker {
   }
 
   /** Closes a request with the answer that was sent to it. */
-  confirm(id: string): void {
+  #confirm(id: string): void {
     const sent = this.#session.sentAnswers.get(id);
     if (sent === undefined) return;
     const level = captureRank(ceilingOf(this.#record, 'attention.answered'));
@@ -146,13 +132,13 @@ export class Linker {
     const { capture, data } =
       whole !== undefined && captureRank(whole.capture) <= level ? whole : toBarePayload(sent);
     const run = this.#session.request(id)?.run;
-    this.#closeAsAnswered(data, { subject: id, run, cause: sent.ack, capture });
+    this.#closeAsAnswered(data, { subject: id, run, cause: sent.command, capture });
   }
 
   /** The agent has continued without the call of a request. That confirms a denial. */
   #closeAsNotRun(request: OpenRequest): void {
     const { id } = request.memory;
-    if (this.#session.sentAnswers.get(id)?.option === 'deny') this.confirm(id);
+    if (this.#session.sentAnswers.get(id)?.option === 'deny') this.#confirm(id);
     else this.#dismiss(request);
   }
 
@@ -480,7 +466,7 @@ export class Linker {
     { run = this.#session.run?.id, capture = 'metadata' }: InferredAttributes = {},
   ): void {
     const sent = this.#session.sentAnswers.get(id);
-    if (sent !== undefined && isSameAnswer(sent, answer)) this.confirm(id);
+    if (sent !== undefined && isSameAnswer(sent, answer)) this.#confirm(id);
     else this.#closeAsAnswered({ answer, via: 'oob' }, { subject: id, run, cause: id, capture });
   }
 

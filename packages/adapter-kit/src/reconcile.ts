@@ -54,10 +54,29 @@ function closeRequests(observation: Observation, options: ReconcileOptions): rea
   if (!hasSettled(observation, now)) return [];
   const linker = createLinker(now, options);
   for (const request of session.requests().filter(isDialog)) {
-    const end = findRequestEnd(observation, session.describeRequest(request));
+    const end = findEnd(observation, request, session);
     if (end !== undefined) linker.close(request, end);
   }
   return linker.events;
+}
+
+/** If an answer was sent to the request, `answered` confirms it. */
+function findEnd(
+  observation: Observation,
+  request: OpenRequest,
+  session: HookSession,
+): ReturnType<typeof findRequestEnd> {
+  const facts = session.describeRequest(request);
+  const sent = session.sentAnswers.get(request.memory.id);
+  if (sent === undefined) return findRequestEnd(observation, facts);
+
+  // Once the answer is sent, no hook holds the agent back any more.
+  const released = facts.isHeldBack ? { ...facts, isHeldBack: false, askedAt: sent.time } : facts;
+  const end = findRequestEnd(observation, released);
+  // The end of the run knows whether the agent has gone on, or was interrupted.
+  if (end === 'dismissed') return session.run === undefined ? end : undefined;
+  // An agent is also busy if the terminal was quicker, and has allowed the call.
+  return sent.option === 'deny' ? undefined : end;
 }
 
 /** An agent that is idle does wait for input. */

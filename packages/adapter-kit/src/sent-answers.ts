@@ -5,9 +5,9 @@ import { defined, own, ownString } from '@aepkit/utils';
 
 /** An answer that is on its way to the agent. */
 export interface SentAnswer {
-  /** Id of its `control.accepted`. */
-  readonly ack: string;
-  /** Time of that ack, in milliseconds since 1970. */
+  /** Id of its command. */
+  readonly command: string | undefined;
+  /** Time of its ack, in milliseconds since 1970. */
   readonly time: number;
   /** Undefined for a form, and at the capture level `none`. */
   readonly option: string | undefined;
@@ -27,9 +27,9 @@ interface AnswerPayload {
 }
 
 /** Returns the answer that an ack is about. */
-export function parseSentAnswer({ id, time, data }: AepEvent): SentAnswer {
+export function parseSentAnswer({ cause, time, data }: AepEvent): SentAnswer {
   return {
-    ack: id,
+    command: cause,
     time: Date.parse(time),
     option: ownString(data, 'option'),
     by: ownString(data, 'by'),

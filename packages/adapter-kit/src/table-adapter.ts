@@ -213,14 +213,6 @@ export class TableAdapter implements HookAdapter {
     return ack;
   }
 
-  confirmAnswer(name: string, request: string): readonly WireEvent[] {
-    const { lowering, now } = this.#reader;
-    const occasion = { agent: this.agent, time: now(), ...lowering.ceilings };
-    return this.#update(name, (session) =>
-      confirmAnswer(request, occasion, { session, createId: this.#createId, namedRuns: false }),
-    );
-  }
-
   requests(name: string): readonly RequestState[] {
     const session = this.#sessions.get(name);
     return (session?.requests() ?? []).map(({ memory }) => ({

@@ -15,7 +15,8 @@ const definition = defineAdapter({
 
 /** Returns an adapter whose call has asked, and has been sent an answer. */
 function sendAnswer(answer: JsonObject) {
-  const adapter = definition.create({ host: 'box', ceiling: 'redacted' });
+  const clock = { now: 1_000_000 };
+  const adapter = definition.create({ host: 'box', ceiling: 'redacted', now: () => clock.now });
   const call = { session_id: 's', turn_id: 't', tool_name: 'Bash', tool_use_id: 'c1' };
   const hook = (name: string, members = {}, options = {}) =>
     adapter.handle({ ...call, hook_event_name: name, ...members }, options);
@@ -23,7 +24,7 @@ function sendAnswer(answer: JsonObject) {
   hook('PreToolUse');
   const request = hook('PermissionRequest')[0]!.event.id;
   adapter.acceptAnswer('s', { request, command: 'command', answer, by: 'desk' });
-  return { adapter, hook, request };
+  return { adapter, hook, clock };
 }
 
 const confirmed = (option: string) => ({ answer: { option }, by: 'desk', via: 'control' });
@@ -57,11 +58,14 @@ it('the reason of a denial is not stored above the capture level of the call tha
   expect(confirm('metadata')).not.toContain('Not today');
 });
 
-it('confirmAnswer closes a request with its sent answer, once', () => {
-  const { adapter, request } = sendAnswer({ option: 'allow' });
-  expect(adapter.confirmAnswer('s', request).map(({ event }) => event.data)).toEqual([
-    confirmed('allow'),
-    { resolution: 'answered' },
-  ]);
-  expect(adapter.confirmAnswer('s', request)).toEqual([]);
+it.each([
+  ['allow', 'busy', confirmed('allow')],
+  ['allow', 'waiting', undefined],
+  ['allow', 'idle', DISMISSED],
+  ['deny', 'busy', undefined],
+  ['deny', 'gone', DISMISSED],
+] as const)('a sent %s is stored, when the agent is %s, as %j', (option, state, data) => {
+  const { adapter, clock } = sendAnswer({ option });
+  clock.now += 2000;
+  expect(adapter.reconcile('s', { state, since: clock.now - 1000 })[0]?.event.data).toEqual(data);
 });

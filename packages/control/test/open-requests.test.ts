@@ -144,3 +144,16 @@ describe('isAnswerable', () => {
     ).toBe(expected);
   });
 });
+
+it.each([
+  ['has expired', { data: { expires_at: '2020-01-01T00:00:00Z' } }, []],
+  ['only says that the agent is idle', { subject: 'idle_prompt' }, []],
+  ['has an answer on its way', {}, ['control.accepted']],
+])('a question is not open if it %s', (_, members, later) => {
+  const requests = new OpenRequests();
+  const question = make('attention.requested', { id: 'asked', ...members });
+  for (const wire of [question, ...later.map((type) => make(type, { subject: 'asked' }))]) {
+    requests.push(wire);
+  }
+  expect([requests.list(), requests.has(question.event)]).toEqual([[], false]);
+});

@@ -54,11 +54,8 @@ export function createAepkit({ env, cwd, log }) {
       return sessions.sort((a, b) => b.startedAt - a.startedAt);
     },
 
-    /** The Events that `aep inbox` lists. The reminder of an idle agent is left out. */
-    async inbox() {
-      const all = await rows('inbox');
-      return all.filter(({ subject }) => subject !== 'idle_prompt');
-    },
+    /** The Events that `aep inbox` lists. */
+    inbox: () => rows('inbox'),
 
     /** Answers with `aep respond`. Returns `accepted` or `refused`. */
     async respond(question, ...flags) {

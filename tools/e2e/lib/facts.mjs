@@ -2,7 +2,8 @@
 
 /**
  * Returns the facts about the session with the id `id`, by default the one that started last.
- * `calls` are those of the latest turn.
+ * `calls` are those of the latest turn. `answers` has the confirmed decision of each request, or
+ * else its outcome.
  */
 export async function readFacts(aep, id) {
   const sessions = await aep.sessions();
@@ -10,10 +11,11 @@ export async function readFacts(aep, id) {
   if (session === undefined) return { state: 'no session' };
 
   const { sessionId } = session;
-  const [{ rows: turns }, { rows: allCalls }, { requests }] = await Promise.all([
+  const [{ rows: turns }, { rows: allCalls }, { requests }, { rows: asked }] = await Promise.all([
     aep.call('GET /api/sessions/{sessionId}/turns', { sessionId }),
     aep.call('GET /api/sessions/{sessionId}/calls', { sessionId }),
     aep.call('GET /api/requests'),
+    aep.call('GET /api/sessions/{sessionId}/requests', { sessionId }),
   ]);
   turns.sort((a, b) => a.startedAt - b.startedAt);
   const latest = turns.at(-1);
@@ -26,6 +28,7 @@ export async function readFacts(aep, id) {
     title: session.turn?.prompt ?? null,
     doing: session.doing?.text ?? null,
     questions: requests.filter((each) => each.sessionId === sessionId).length,
+    answers: asked.map(({ outcome, decision }) => (outcome === 'answered' ? decision : outcome)),
     turns: turns.map(({ outcome }) => outcome),
     prompts: turns.map(({ prompt }) => prompt),
     answer: latest?.answer,

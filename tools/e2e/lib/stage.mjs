@@ -72,6 +72,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
   const t = {
     agent,
+    home,
     aep,
     trace,
     faults: [],

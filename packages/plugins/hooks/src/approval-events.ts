@@ -10,19 +10,21 @@ export const expire: CloseRequest = (adapter, request) => {
   const { id, session = '', run } = request;
   return [
     adapter.createEvent(session, { type: 'attention.timeout', subject: id, run, cause: id }),
-    ...askAgain(adapter, request),
+    ...askAgain(adapter, request, { replaces: id }),
   ];
 };
 
 /** No hook waits for the answer any more, but the terminal still asks. */
-export const askInTerminal: CloseRequest = (adapter, request) => {
-  const { id, session = '', run } = request;
-  const data = { resolution: 'auto' };
-  return [
-    adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: id, data }),
-    ...askAgain(adapter, request),
-  ];
-};
+export const askInTerminal: CloseRequest = (adapter, request) => [
+  withdraw(adapter, request),
+  ...askAgain(adapter, request, { replaces: request.id }),
+];
+
+/** The answer that was sent has not arrived. That is news, so the new request replaces none. */
+export const askAfterLostAnswer: CloseRequest = (adapter, request) => [
+  withdraw(adapter, request),
+  ...askAgain(adapter, request, {}),
+];
 
 /** The person has decided in the terminal. We do not learn how. */
 export const closeAsAnsweredInTerminal: CloseRequest = (adapter, { id, session = '', run }) => {
@@ -43,15 +45,30 @@ export const closeAsAnsweredInTerminal: CloseRequest = (adapter, { id, session =
   return [answered, resolved];
 };
 
+function withdraw(adapter: HookAdapter, { id, session = '', run }: AepEvent): WireEvent {
+  const data = { resolution: 'auto' };
+  return adapter.createEvent(session, {
+    type: 'attention.resolved',
+    subject: id,
+    run,
+    cause: id,
+    data,
+  });
+}
+
 /**
  * Returns a copy of a request at its own capture level. Its `oob` (out of band) says that aepkit
  * cannot answer it. `replaces` tells consumers that the question is not a new one.
  */
-function askAgain(adapter: HookAdapter, request: AepEvent): readonly WireEvent[] {
+function askAgain(
+  adapter: HookAdapter,
+  request: AepEvent,
+  members: { readonly replaces?: string },
+): readonly WireEvent[] {
   const copy = { ...request, id: createId(), time: new Date().toISOString() };
   if (request.data !== undefined) {
     const { expires_at: _expiresAt, held_by: _heldBy, ...question } = request.data;
-    copy.data = { ...question, respond_via: ['oob'], replaces: request.id };
+    copy.data = { ...question, respond_via: ['oob'], ...members };
   }
   return adapter.append(request.session ?? '', [copy]);
 }

@@ -69,6 +69,8 @@ export interface ApprovalsParts {
    * Looks at the agent just before an answer is accepted. Default: it waits as long as its hook.
    */
   readonly mayStillWait?: (request: AepEvent) => boolean;
+  /** Looks whether the terminal of a request shows a dialog. Default: not once its hook is gone. */
+  readonly showsDialog?: (request: AepEvent) => boolean;
   readonly log: Log;
 }
 
@@ -141,6 +143,7 @@ export function createApprovals({
   times,
   instance,
   mayStillWait,
+  showsDialog,
   log,
 }: ApprovalsParts) {
   /** By id of the request. */
@@ -190,12 +193,24 @@ export function createApprovals({
     void closeUnlessWaiting(pending.request, expire);
   };
 
+  /**
+   * A request without `expires_at` is shown in the terminal as well. The agent ends the hook
+   * command when the person answers there. So if the only dialog is still there, something else has
+   * ended it.
+   */
+  const closeAbandoned: CloseRequest = (adapter, request) => {
+    const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
+    const isOnlyRequest = adapter.requests(request.session ?? '').length === 1;
+    const isAnswered = isInTerminal && !(isOnlyRequest && showsDialog?.(request) === true);
+    return (isAnswered ? closeAsAnsweredInTerminal : askInTerminal)(adapter, request);
+  };
+
   /** Ends a wait whose connection has ended. */
-  const release = (pending: Pending, closeRequest: CloseRequest): void => {
+  const release = (pending: Pending): void => {
     if (!isWaiting(pending)) return;
     end(pending, { outcome: 'released' });
     void delay(backgroundTimers, RECONNECT_MS, closing.signal).then(async (hasPassed) => {
-      if (hasPassed) await closeUnlessWaiting(pending.request, closeRequest);
+      if (hasPassed) await closeUnlessWaiting(pending.request, closeAbandoned);
     });
   };
 
@@ -264,12 +279,7 @@ export function createApprovals({
     const previous = open.get(request.id);
     if (previous !== undefined) end(previous, { outcome: 'released' });
     open.set(request.id, pending);
-
-    // A request without `expires_at` is shown in the terminal as well. The agent ends the hook
-    // command when the person answers there.
-    const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
-    const closeRequest = isInTerminal ? closeAsAnsweredInTerminal : askInTerminal;
-    return { request, result, abandon: () => release(pending, closeRequest) };
+    return { request, result, abandon: () => release(pending) };
   };
 
   /** Returns the request of a call that comes again, and claims its session with it. */

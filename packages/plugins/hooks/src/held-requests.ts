@@ -1,9 +1,18 @@
 // A wait for a decision lives in memory, but its request is in the history. These functions find
-// the request again: for a hook command that reconnects, and after a restart.
-import { type HookAdapter, type HookRecord, isEventOfCall } from '@aepkit/adapter-kit';
+// the request again: for a hook command that reconnects, after a restart, and if its answer is
+// lost.
+import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import {
+  type HookAdapter,
+  type HookRecord,
+  isEventOfCall,
+  type Observation,
+} from '@aepkit/adapter-kit';
 import { acceptsRespond } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+
+import { askAfterLostAnswer } from './approval-events.js';
 
 /** After a start, only this many of the latest open requests are checked. */
 const MAX_OPEN_REQUESTS = 1000;
@@ -37,6 +46,25 @@ export async function findRequestOfCall(
 
   const stored = await history.event(first.source, request.id);
   return stored !== undefined && acceptsRespond(stored) ? stored : undefined;
+}
+
+/**
+ * Returns the Events that open a request again, if its agent still shows the dialog long after the
+ * answer was sent. With several requests, nothing says which one the dialog is for.
+ */
+export async function reopenIfAnswerIsLost(
+  history: Pick<History, 'event' | 'sessions'>,
+  adapter: HookAdapter,
+  { session, state, since }: Observation & { readonly session: string },
+): Promise<readonly WireEvent[]> {
+  const [request, ...others] = adapter.requests(session);
+  if (state !== 'waiting' || request?.sent === undefined || others.length > 0) return [];
+  if (since > request.sent.time || Date.now() - request.sent.time < CONFIRM_WITHIN_MS) return [];
+
+  const summaries = await history.sessions({ session });
+  const summary = summaries.find(({ agent }) => agent === adapter.agent);
+  const stored = summary && (await history.event(summary.source, request.id));
+  return stored === undefined ? [] : askAfterLostAnswer(adapter, stored.event);
 }
 
 /** Yields the open requests that have waited at this collector. */

@@ -120,6 +120,7 @@ export class HookServer {
       times: this.#approvalTimes,
       instance: id,
       mayStillWait: (request) => this.#reconciler.mayStillWait(request),
+      showsDialog: (request) => this.#reconciler.showsDialog(request),
       log,
     });
     this.#proofs = createHookProofs(() => access.tokenHashes(), values['public-url']);

@@ -285,7 +285,7 @@ describe('a permission prompt that waits', () => {
         ]);
         expect([ack?.cause, answered?.cause, resolved?.cause]).toEqual([
           command!.id,
-          ack!.id,
+          command!.id,
           answered!.id,
         ]);
         expect([ack?.seq, answered?.seq, resolved?.seq]).toEqual([1, 2, 3]);

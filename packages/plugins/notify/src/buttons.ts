@@ -1,13 +1,15 @@
-import { Secrets } from '@aepkit/access';
+import { hash } from 'node:crypto';
+
+import { createSecret } from '@aepkit/access';
 import { type Log, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 import { bearer, resolveBelow } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
+import type { ButtonAction, SentLog } from './sent-log.js';
 import type { NotifyValues } from './settings.js';
 
 const LIFETIME_MS = 3_600_000;
-const MAX_BUTTONS = 1000;
 /**
  * A connection to the push service ntfy is replaced after this time. If it broke while the machine
  * slept, it would never end.
@@ -25,39 +27,45 @@ const TOKEN = /\{"token":"(aepk_[\w-]{43})"\}/g;
  */
 const OVERLAP_CHARS = 100;
 
+interface ButtonParts {
+  readonly sent: SentLog;
+  readonly log: Log;
+  /** Carries out the action of a button. */
+  readonly onPress: (action: ButtonAction) => Promise<void>;
+}
+
 /**
  * Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens
- * become invalid when the collector stops.
+ * become invalid when the settings change.
  */
 export class Buttons {
   readonly #values: NotifyValues;
-  readonly #log: Log;
+  readonly #parts: ButtonParts;
   readonly #signal: AbortSignal;
-  readonly #actions = new Secrets<() => Promise<unknown>>(MAX_BUTTONS, LIFETIME_MS);
-  #lastExpiresAt = 0;
   #isListening = false;
 
-  constructor(values: NotifyValues, log: Log, signal: AbortSignal) {
+  constructor(values: NotifyValues, parts: ButtonParts, signal: AbortSignal) {
     this.#values = values;
-    this.#log = log;
+    this.#parts = parts;
     this.#signal = signal;
   }
 
   /** Returns a button for an action, or none if buttons are off. */
-  create(label: string, action: () => Promise<unknown>): Message['buttons'] {
+  create(label: string, action: ButtonAction): Message['buttons'] {
     const way = this.#values['notify-buttons'];
     if (way === 'off') return [];
 
-    const token = this.#actions.create(action);
-    this.#lastExpiresAt = Date.now() + LIFETIME_MS;
+    const token = createSecret();
+    const button = { ...action, hash: this.#hash(token), expiresAt: Date.now() + LIFETIME_MS };
+    this.#parts.sent.buttons.set(button.hash, button);
 
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
     const url =
       way === 'ntfy'
-        ? `${this.#values['notify-ntfy']}-answers`
+        ? this.#topicUrl
         : resolveBelow(this.#values['public-url'][0] ?? '', '/api/notifications/decision');
-    if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
+    this.listen();
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a
     // POST.
     return [{ label, url, body: JSON.stringify({ token }) }];
@@ -67,22 +75,42 @@ export class Buttons {
    * Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does.
    */
   async press(token: string): Promise<void> {
-    const action = this.#actions.take(token);
-    if (action === undefined) {
+    const { sent, onPress } = this.#parts;
+    const button = sent.buttons.get(this.#hash(token));
+    if (button === undefined || button.expiresAt <= Date.now()) {
       throw new RouteError(
         403,
         'invalid-button',
         'this button was used before or has expired. Answer in the page or in the terminal',
       );
     }
-    await action();
+    sent.buttons.delete(button.hash);
+    void sent.save();
+    await onPress(button);
+  }
+
+  /** Starts to read decisions from ntfy, if buttons send them there. */
+  listen(): void {
+    if (this.#values['notify-buttons'] === 'ntfy' && !this.#isListening) {
+      void this.#listen(this.#topicUrl);
+    }
+  }
+
+  get #topicUrl(): string {
+    return `${this.#values['notify-ntfy']}-answers`;
+  }
+
+  /** The settings are part of the hash, because they can also change while no collector runs. */
+  #hash(token: string): string {
+    const settings = Object.entries(this.#values).filter(([name]) => name.startsWith('notify-'));
+    return hash('sha256', JSON.stringify([token, settings]));
   }
 
   /** Reads the topic for decisions until all buttons have expired. */
   async #listen(url: string): Promise<void> {
     this.#isListening = true;
     let hasFailed = false;
-    while (Date.now() < this.#lastExpiresAt && !this.#signal.aborted) {
+    while (this.#parts.sent.listButtons().length > 0 && !this.#signal.aborted) {
       // The pause runs during the connection, so it delays only the attempt after a quick failure.
       const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);
@@ -90,7 +118,7 @@ export class Buttons {
         () => timeout.aborted || this.#signal.aborted,
       );
       if (!isRead && !hasFailed) {
-        this.#log.warn(
+        this.#parts.log.warn(
           {},
           'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers',
         );

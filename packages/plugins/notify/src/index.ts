@@ -3,10 +3,11 @@ import { ConfigError } from '@aepkit/config';
 import { definePlugin, type Host, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { DECISIONS } from '@aepkit/plugin-history-api';
-import { HISTORY } from '@aepkit/storage';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { checkTopicReaders } from './check-topic.js';
 import { Notifier } from './notifier.js';
+import { SentLog } from './sent-log.js';
 import { checkNotifySettings, settings } from './settings.js';
 
 export type { Message } from './message.js';
@@ -15,11 +16,13 @@ export type { Message } from './message.js';
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
-  needs: { api: API, history: HISTORY, decide: DECISIONS },
+  needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS },
   check: checkNotifySettings,
   doctor: checkTopicReaders,
-  setup(host, values, { api, history, decide }) {
-    const parts = { history, decide, log: host.log };
+  async setup(host, values, { api, history, data, decide }) {
+    const sent = new SentLog(data, host.log);
+    await sent.load();
+    const parts = { history, decide, sent, log: host.log };
     let notifier = new Notifier(values, parts);
 
     api(ROUTES['POST /api/notifications/test'], async () => {
@@ -37,7 +40,8 @@ export const notifyPlugin = definePlugin({
       reload(changed) {
         // The buttons of sent notifications stop working, too: a person may have changed the ntfy
         // topic because others know it.
-        notifier.close();
+        void notifier.close();
+        sent.buttons.clear();
         notifier = new Notifier(changed, parts);
         notifier.start();
       },

@@ -3,6 +3,7 @@ import { AGENTS } from '@aepkit/agents';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { leavesSandbox, SANDBOX_WARNING, shownIn, toMarkedString } from '@aepkit/preview';
+import { cutText } from '@aepkit/utils';
 
 import type { Trigger } from './triggers.js';
 
@@ -10,8 +11,11 @@ import type { Trigger } from './triggers.js';
 export interface Message {
   /** The same in every attempt to deliver it. */
   readonly id: string;
-  /** `too-late` reports that a decision from a button did not count. */
-  readonly reason: Trigger['reason'] | 'test' | 'too-late';
+  /**
+   * `too-late`: a decision from a button did not count. `not-confirmed`: its agent has given no
+   * sign that it did.
+   */
+  readonly reason: Trigger['reason'] | 'test' | 'too-late' | 'not-confirmed';
   readonly title: string;
   /** One sentence without content, such as `Claude Code wants to use Bash.` */
   readonly summary: string;
@@ -58,11 +62,13 @@ export async function composeMessage(
     isPartial = false,
   } = await readDetails(history, trigger);
 
-  // One character more than is shown, to notice a cut.
+  const whole = values['notify-text'] ? content : '';
+  const beginning = cutText(whole, MAX_CHARS);
   const mark = reason === 'asks-you' ? toMarkedString : visibleText;
-  const visible = values['notify-text'] ? mark(content.slice(0, MAX_CHARS + 1)) : '';
-  const shown = visible.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
-  const isCut = shown !== visible || (isPartial && shown !== '');
+  // Codes for invisible characters make the text longer again.
+  const visible = mark(beginning);
+  const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
   const isWhole = values['notify-text'] && !isCut && !isPartial;
 
   const summary = `${agent} ${action}.`;
@@ -149,5 +155,5 @@ function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 
  * of agents, sessions and tools.
  */
 function shortenName(name: string): string {
-  return visibleText(name.replace(/\s+/g, ' ')).slice(0, MAX_NAME_CHARS).toWellFormed();
+  return cutText(visibleText(name.replace(/\s+/g, ' ')), MAX_NAME_CHARS).toWellFormed();
 }

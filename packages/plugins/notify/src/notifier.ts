@@ -2,18 +2,19 @@
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
-import { OWNER } from '@aepkit/access';
 import type { History } from '@aepkit/history';
-import { type Log, RouteError } from '@aepkit/plugin';
+import type { Log } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-history-api';
-import { backgroundTimers, delay } from '@aepkit/utils';
+import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
+import { checkConfirmation, describeFailure, sendDecision } from './button-decisions.js';
 import { Buttons } from './buttons.js';
 import { type Channel, createChannels, SendError } from './channels.js';
 import { composeMessage, createMessage, type Message } from './message.js';
+import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
-import { findTriggers, type Trigger, watchTriggers } from './triggers.js';
+import { findTriggers, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
@@ -21,21 +22,12 @@ const MAX_PER_MINUTE = 20;
 const MAX_PENDING = 1000;
 /** Delay before each attempt to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
-/** Sender of decisions from buttons. The page shows this name as "from a notification". */
-const SENDER = 'aepkit-notification';
-const PRINCIPAL = {
-  name: SENDER,
-  sender: OWNER,
-  scopes: new Set(['observe', 'control'] as const),
-  authenticated: true,
-  // A notification shows only the stored prompt, so it cannot allow a call that needs its preview.
-  ceiling: 'redacted' as const,
-};
 
 /** Parts of the collector that {@link Notifier} needs. */
 interface NotifierParts {
   readonly history: History;
   readonly decide: Decide;
+  readonly sent: SentLog;
   readonly log: Log;
 }
 
@@ -62,20 +54,25 @@ export class Notifier {
     this.#values = values;
     this.#parts = parts;
     this.#channels = createChannels(values);
-    this.buttons = new Buttons(values, parts.log, signal);
+    this.buttons = new Buttons(
+      values,
+      { ...parts, onPress: (action) => this.#press(action) },
+      signal,
+    );
     this.#revision = parts.history.revision();
   }
 
-  /** Begins to notify. Changes since the construction count, too. */
+  /**
+   * Begins to notify. Changes since the construction count, and so do questions that still wait.
+   */
   start(): void {
     const { signal } = this.#closing;
     const values = this.#values;
     const parts = this.#parts;
-    const onError = (error: unknown): void => {
-      if (!signal.aborted) parts.log.error({ err: error }, 'cannot prepare a notification');
-    };
+    const onError = (error: unknown): void => this.#logError(error);
     const onTrigger = (trigger: Trigger): void => {
       if (!values['notify-on'].includes(trigger.reason) || this.#pending >= MAX_PENDING) return;
+      if (parts.sent.questions.has(trigger.id)) return;
       this.#pending += 1;
       void this.#notify(trigger)
         .catch(onError)
@@ -83,9 +80,12 @@ export class Notifier {
           this.#pending -= 1;
         });
     };
-    if (this.#channels.length > 0) {
-      watchTriggers(parts.history, { since: this.#revision, signal, onTrigger, onError });
-    }
+    if (this.#channels.length === 0) return;
+
+    const askedSince = parts.sent.since;
+    watchTriggers(parts.history, { since: this.#revision, askedSince, signal, onTrigger, onError });
+    this.buttons.listen();
+    void parts.sent.save();
   }
 
   /**
@@ -96,15 +96,19 @@ export class Notifier {
     return Promise.all(this.#channels.map((channel) => this.#testChannel(channel)));
   }
 
-  /** Drops the notifications that wait, and stops reading decisions. */
-  close(): void {
+  /** Drops the notifications that wait, and stops reading decisions. Never rejects. */
+  async close(): Promise<void> {
     this.#closing.abort();
+    if (this.#channels.length > 0) await this.#parts.sent.save();
+  }
+
+  #logError(error: unknown): void {
+    if (this.#closing.signal.aborted) return;
+    this.#parts.log.error({ err: error }, 'cannot prepare a notification');
   }
 
   async #testChannel(channel: Channel): Promise<TestResult> {
-    const buttons = this.buttons.create('Try this button', () =>
-      this.#deliver(channel, createMessage('test', 'aepkit', 'Buttons work.')),
-    );
+    const buttons = this.buttons.create('Try this button', { channel: channel.name });
     const message = createMessage('test', 'aepkit', 'Notifications work.');
     const [url] = this.#values['public-url'].map((base) => resolveBelow(base, '/'));
     try {
@@ -116,19 +120,32 @@ export class Notifier {
   }
 
   async #notify(trigger: Trigger): Promise<void> {
+    if (await this.#repeatsQuestion(trigger)) return;
     if (!(await this.#waitUntilDue(trigger))) return;
     const { message, options } = await composeMessage(this.#parts.history, trigger, this.#values);
     const [publicUrl] = this.#values['public-url'];
     const url =
       publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
     await Promise.all(
-      this.#channels.map((channel) => {
+      this.#channels.map(async (channel) => {
         const buttons = options.flatMap((option) =>
           this.#createDecisionButton(channel, trigger, option),
         );
-        return this.#deliver(channel, { ...message, url, buttons }, trigger);
+        const isSent = await this.#deliver(channel, { ...message, url, buttons }, trigger);
+        if (!isSent || trigger.reason !== 'asks-you') return;
+        this.#parts.sent.questions.set(trigger.id, true);
+        await this.#parts.sent.save();
       }),
     );
+  }
+
+  /** A question that moves from aepkit to the terminal gets a new request, but is no news. */
+  async #repeatsQuestion(trigger: Trigger): Promise<boolean> {
+    if (trigger.reason !== 'asks-you') return false;
+    const { history, sent } = this.#parts;
+    const stored = await history.event(trigger.activity.source, trigger.request.event);
+    const replaced = ownString(stored?.event.data, 'replaces');
+    return replaced !== undefined && sent.questions.has(toTriggerId(trigger.sessionId, replaced));
   }
 
   /**
@@ -161,13 +178,14 @@ export class Notifier {
     );
   }
 
-  async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<void> {
+  /** Returns whether the channel has taken the message. */
+  async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<boolean> {
     const { signal } = this.#closing;
     for (const waitMs of ATTEMPTS_MS) {
-      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return;
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return false;
       try {
         await channel.send(message, signal);
-        return;
+        return true;
       } catch (error) {
         if (!signal.aborted) {
           this.#parts.log.warn(
@@ -175,31 +193,36 @@ export class Notifier {
             `cannot send a notification: ${(error as Error).message}`,
           );
         }
-        if (!(error instanceof SendError && error.code === 'unavailable')) return;
+        if (!(error instanceof SendError && error.code === 'unavailable')) break;
       }
     }
+    return false;
   }
 
   #createDecisionButton(channel: Channel, trigger: Trigger, option: string): Message['buttons'] {
     if (trigger.reason !== 'asks-you') return [];
-    const given = {
-      principal: PRINCIPAL,
-      name: SENDER,
-      sessionId: trigger.sessionId,
-      event: trigger.request.event,
-      decision: { option },
+    const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
+    const label = option === 'allow' ? 'Allow' : 'Deny';
+    return this.buttons.create(label, { channel: channel.name, decision });
+  }
+
+  /** Carries out the action of a button. Rejects if its decision cannot be sent. */
+  async #press({ channel: name, decision }: ButtonAction): Promise<void> {
+    const { decide, history } = this.#parts;
+    const channel = this.#channels.find((each) => each.name === name);
+    const report = async (message: Message | undefined): Promise<void> => {
+      if (channel !== undefined && message !== undefined) await this.#deliver(channel, message);
     };
-    return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () =>
-      this.#parts.decide(given).catch((error: unknown) => {
-        // The phone shows a success as soon as ntfy has the decision, so a failure needs its own
-        // message.
-        const cause = error instanceof RouteError ? error.message : 'the collector has failed';
-        void this.#deliver(
-          channel,
-          createMessage('too-late', 'Your answer did not count', `The reason: ${cause}.`),
-        );
-        throw error;
-      }),
-    );
+    if (decision === undefined) return report(createMessage('test', 'aepkit', 'Buttons work.'));
+
+    try {
+      await sendDecision(decide, decision);
+    } catch (error) {
+      void report(describeFailure(error));
+      throw error;
+    }
+    checkConfirmation(history, decision, this.#closing.signal)
+      .then(report)
+      .catch((error: unknown) => this.#logError(error));
   }
 }

@@ -1,4 +1,11 @@
-import { computeStatus, type Request, type SessionActivity, type Turn } from '@aepkit/activity';
+import { isKeyless } from '@aepkit/access/principal';
+import {
+  computeStatus,
+  findWaitingRequests,
+  type Request,
+  type SessionActivity,
+  type Turn,
+} from '@aepkit/activity';
 import type { History, SessionSummary } from '@aepkit/history';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
@@ -17,32 +24,39 @@ export type Trigger = {
   | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn }
 );
 
-/** Older triggers cause no notification. They come from an import, or have waited on disk. */
+/** Older ends of turns cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
+/** The same for questions. They stay urgent while they wait, unless their agent is long gone. */
+const MAX_QUESTION_AGE_MS = 86_400_000;
+/** At the start, the sessions of this many of the latest open questions are checked. */
+const MAX_EARLIER_QUESTIONS = 200;
 /**
- * Triggers from this long before the start still count, because a hook call can itself start the
- * collector.
+ * Ends of turns from this long before the start still count, because a hook call can itself start
+ * the collector.
  */
 const BEFORE_START_MS = 10_000;
 /** Shortest time between two reads of the changes, in milliseconds. */
 const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
 
+/** Returns the id of the trigger for an Event of a session. */
+export function toTriggerId(sessionId: number, event: string | null): string {
+  return `${sessionId} ${event}`;
+}
+
 /** Returns why a session needs a person now. */
 export function findTriggers(
-  { sessionId, activity, marks: { name, seenAt } }: SessionSummary,
+  { sessionId, sender, activity, marks: { name, seenAt } }: SessionSummary,
   now: number,
 ): readonly Trigger[] {
-  if (activity === undefined) return [];
+  // Any user of this machine can send without a key, and must not reach the phone of the owner.
+  if (activity === undefined || isKeyless(sender)) return [];
   const session = { sessionId, name, activity };
   const { state } = computeStatus(activity, now);
   if (state === 'asks-you') {
-    const waiting = activity.openRequests.filter(
-      ({ expiresAt }) => expiresAt === null || expiresAt > now,
-    );
-    return waiting.map((request) => ({
+    return findWaitingRequests(activity, now).map((request) => ({
       ...session,
-      id: `${sessionId} ${request.event}`,
+      id: toTriggerId(sessionId, request.event),
       reason: 'asks-you',
       since: request.askedAt,
       request,
@@ -52,7 +66,7 @@ export function findTriggers(
   const turn = activity.recentTurns.at(-1);
   // `seenAt` is when a person last looked at the session.
   if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
-  const end = { ...session, id: `${sessionId} ${turn.endEvent}`, since: turn.endedAt, turn };
+  const end = { ...session, id: toTriggerId(sessionId, turn.endEvent), since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn'
@@ -63,6 +77,8 @@ export function findTriggers(
 interface WatchOptions {
   /** Revision of the history after which changes count. */
   readonly since: number;
+  /** Questions from this time on count even without a change, in milliseconds since 1970. */
+  readonly askedSince: number;
   readonly signal: AbortSignal;
   readonly onTrigger: (trigger: Trigger) => void;
   readonly onError: (error: unknown) => void;
@@ -71,7 +87,7 @@ interface WatchOptions {
 /** Reports each new trigger once, until the signal is aborted. */
 export function watchTriggers(
   history: History,
-  { since, signal, onTrigger, onError }: WatchOptions,
+  { since, askedSince, signal, onTrigger, onError }: WatchOptions,
 ): void {
   const known = new BoundedMap<true>(MAX_KNOWN);
   const startedAt = Date.now();
@@ -80,8 +96,10 @@ export function watchTriggers(
 
   const reportNew = (sessions: readonly SessionSummary[]): void => {
     const now = Date.now();
-    const earliest = Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS);
+    const earliestEnd = Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS);
+    const earliestQuestion = Math.max(askedSince, now - MAX_QUESTION_AGE_MS);
     for (const trigger of sessions.flatMap((summary) => findTriggers(summary, now))) {
+      const earliest = trigger.reason === 'asks-you' ? earliestQuestion : earliestEnd;
       if (known.has(trigger.id) || trigger.since < earliest) continue;
       known.set(trigger.id, true);
       onTrigger(trigger);
@@ -106,4 +124,19 @@ export function watchTriggers(
   });
   signal.addEventListener('abort', stop);
   if (revision < history.revision()) read().catch(onError);
+  findAskingSessions(history).then(reportNew).catch(onError);
+}
+
+/** Returns the sessions with open questions, the one with the latest question first. */
+async function findAskingSessions(history: History): Promise<SessionSummary[]> {
+  const rows = await history.rows('requests', {
+    outcomes: ['open'],
+    order: 'descending',
+    limit: MAX_EARLIER_QUESTIONS,
+  });
+  const sessionIds = new Set(rows.map(({ sessionId }) => sessionId));
+  const found = await Promise.all(
+    Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
+  );
+  return found.flat();
 }

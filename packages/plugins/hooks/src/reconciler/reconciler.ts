@@ -15,6 +15,7 @@ import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { Log } from '@aepkit/plugin';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepkit/utils';
 
+import { reopenIfAnswerIsLost } from '../held-requests.js';
 import { FROM_TRANSCRIPTS, type TranscriptParts } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
@@ -133,6 +134,11 @@ export class Reconciler {
     return findRequestEnd(live.observe(), { askedAt: timeMs(time), isHeldBack }) === undefined;
   }
 
+  /** Looks at the agent now. Returns true only if its terminal certainly shows a dialog. */
+  showsDialog({ agent, session = '' }: AepEvent): boolean {
+    return this.#sessions.get(toKey({ agent, session }))?.observe().state === 'waiting';
+  }
+
   /** Returns which signals of an agent have worked in its latest session. */
   describeSignals(name: string): HookState['signals'] {
     const agent = this.#parts.agents.find(({ adapter }) => adapter.agent === name);
@@ -228,7 +234,8 @@ export class Reconciler {
     live.name = name;
     const events = adapter.reconcile(session, { ...observation, name: newName }, levels);
     if (isGone && events.length === 0) live.end();
-    return events;
+    if (events.length > 0) return events;
+    return reopenIfAnswerIsLost(this.#parts.history, adapter, { ...observation, session });
   }
 
   async #isStored({ saved: { agent, session } }: LiveSession): Promise<boolean> {

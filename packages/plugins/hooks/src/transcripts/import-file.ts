@@ -59,7 +59,7 @@ export interface TranscriptParts {
    */
   readonly createAdapter: (agent: string) => HookAdapter | undefined;
   readonly hookIngest: Pick<HookIngest, 'add'>;
-  readonly history: Pick<History, 'events' | 'has' | 'sessions' | 'deletedPosition'>;
+  readonly history: Pick<History, 'event' | 'events' | 'has' | 'sessions' | 'deletedPosition'>;
   /** Waits until hook calls in the spools are stored, so that the import sees them. */
   readonly flushSpools: () => Promise<void>;
 }

@@ -1,0 +1,12 @@
+/** No emoji is longer than this, in UTF-16 units. */
+const MAX_EMOJI_LENGTH = 32;
+
+/**
+ * Returns the beginning of a string, of at most `maxLength` UTF-16 units. It does not cut through
+ * what a reader sees as one character, such as an emoji with a skin tone, or a flag.
+ */
+export function cutText(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const characters = new Intl.Segmenter().segment(text.slice(0, maxLength + MAX_EMOJI_LENGTH));
+  return text.slice(0, characters.containing(maxLength)?.index);
+}
