@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import type { Session, SessionList } from '@aepkit/api';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
@@ -351,6 +352,29 @@ it('a session that was sent without a key causes no notification', async () => {
   await untilState('forged', 'asks-you');
   await tell('real', ['run.started', 'run.finished']);
   expect((await server.next()).json.session).toBe('real');
+});
+
+it('a look at a session hides the ends of turns before it, but not later ones, whatever the clock said', async () => {
+  await useWebhook({ 'notify-delay-ms': 12_345 });
+  const delays = stopTimers(12_345);
+  const read = async (): Promise<Session> => {
+    const response = await fetch(`${collector.url}/api/sessions?prefix=looked`);
+    return ((await response.json()) as SessionList).sessions[0]!;
+  };
+  await tell('looked', ['run.started', 'run.finished']);
+  const timers = await delays(1);
+  await fetch(`${collector.url}/api/sessions/${(await read()).sessionId}/marks`, {
+    method: 'PUT',
+    headers: { authorization },
+    body: JSON.stringify({ seenAt: Date.now() + 8 * 3_600_000 }),
+  });
+  for (const fire of timers) fire();
+
+  await tell('looked', ['run.started', 'run.failed']);
+  for (const fire of await delays(1)) fire();
+  expect((await server.next()).json).toMatchObject({ session: 'looked', reason: 'failed' });
+  const { seenAt, since } = await read();
+  expect(seenAt).toBeLessThan(since);
 });
 
 it('a text is not cut through an emoji', async () => {

@@ -107,7 +107,8 @@ export async function mark(
   // activity.
   const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
       reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
-    UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at) FROM changed WHERE session = $1`;
+    UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at),
+      seen_pos = CASE WHEN $5::bigint IS NULL THEN seen_pos ELSE coalesce(last_pos, 0) END FROM changed WHERE session = $1`;
   await query(
     sql,
     session,

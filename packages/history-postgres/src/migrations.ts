@@ -14,6 +14,7 @@ const VERSION_4_TO_5 = `
   CREATE INDEX loose_events ON events (sender, pos) WHERE ${LOOSE};
   ALTER TABLE repeats ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}';
   ALTER TABLE sessions ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
+  ALTER TABLE sessions ADD COLUMN seen_pos bigint NOT NULL DEFAULT 0;
   CREATE INDEX sessions_by_sender ON sessions (sender);
   UPDATE sessions SET arrived_at = least(last_time, extract(epoch FROM now()) * 1000) WHERE last_time IS NOT NULL;
   TRUNCATE activities, facts, search;

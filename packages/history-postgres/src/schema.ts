@@ -37,7 +37,7 @@ const TABLES = `
     session bigserial PRIMARY KEY, name_key uuid NOT NULL, name text NOT NULL, source text, agent text NOT NULL,
     first_pos bigint NOT NULL, start_known boolean NOT NULL, events bigint NOT NULL DEFAULT 0, bytes bigint NOT NULL DEFAULT 0,
     first_time bigint, last_time bigint, last_pos bigint, last_type text, ended boolean NOT NULL DEFAULT false,
-    label text, pinned boolean NOT NULL DEFAULT false, seen_at bigint NOT NULL DEFAULT 0,
+    label text, pinned boolean NOT NULL DEFAULT false, seen_at bigint NOT NULL DEFAULT 0, seen_pos bigint NOT NULL DEFAULT 0,
     sender text NOT NULL DEFAULT '${UNKNOWN}', arrived_at bigint
   );
   CREATE INDEX sessions_by_sender ON sessions (sender);

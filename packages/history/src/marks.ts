@@ -12,7 +12,10 @@ export function setMarks(
   };
   if (name !== undefined) set('label', name);
   if (pinned !== undefined) set('pinned', Number(pinned));
-  if (seenAt !== undefined) set('seen_at', seenAt);
+  if (seenAt !== undefined) {
+    set('seen_at', seenAt);
+    db.run('UPDATE sessions SET seen_offset = ifnull(last_offset, 0) WHERE session = ?', sessionId);
+  }
   reportChange(db, sessionId);
 }
 

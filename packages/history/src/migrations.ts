@@ -28,6 +28,7 @@ const VERSION_5_TO_6 = `
   ALTER TABLE sessions ADD COLUMN sender TEXT NOT NULL DEFAULT '${UNKNOWN}';
   ALTER TABLE sessions ADD COLUMN arrived_at INTEGER;
   ALTER TABLE sessions ADD COLUMN bytes INTEGER NOT NULL DEFAULT 0;
+  ALTER TABLE sessions ADD COLUMN seen_offset INTEGER NOT NULL DEFAULT 0;
   CREATE INDEX sessions_by_sender ON sessions (sender);
   UPDATE sessions SET arrived_at = min(last_time, unixepoch() * 1000),
     bytes = (SELECT ifnull(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED});

@@ -37,6 +37,11 @@ export interface SessionSummary {
   /** Number of the latest change of its activity; 0 if there is none. */
   readonly revision: number;
   readonly marks: SessionMarks;
+  /**
+   * Its {@link offset} when `seenAt` was last set. Unlike that time, it does not depend on a clock.
+   * `setCheckpoint('seenOffset', offset)` of the history sets a minimum for all sessions.
+   */
+  readonly seenOffset: LogOffset;
 }
 
 /** Marks that people have set on a session. */
@@ -106,7 +111,8 @@ export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
  */
 const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label, sender,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
-  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt`;
+  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt,
+  max(seen_offset, ifnull((SELECT value FROM checkpoints WHERE checkpoints.name = 'seenOffset'), 0)) AS seenOffset`;
 
 /**
  * A {@link SessionSummary} as the tables of a store have it. `json` is the activity, and `label`

@@ -1,6 +1,7 @@
 // Marks are what people add to the history: names of sessions, pins, and when they last looked.
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
+import { timeMs } from '@aepkit/envelope';
 import type { History, HistoryReader } from '@aepkit/history';
 import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
@@ -21,7 +22,7 @@ const MAX_CLOCK_SKEW_MS = 300_000;
 /** Adds `GET /api/seen`. */
 export function seenRoute(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/seen'], async () => {
-    const seenAt = (await history.checkpoint('seenAt')) ?? 0;
+    const seenAt = await readSeenAt(history);
 
     const turns = await history.rows('turns', {
       since: seenAt - LONGEST_TURN_MS,
@@ -44,6 +45,20 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
   });
 }
 
+/**
+ * If the clock was ahead when a person looked, the last Event that they saw has to tell the time.
+ */
+async function readSeenAt(history: HistoryReader): Promise<number> {
+  const seenAt = (await history.checkpoint('seenAt')) ?? 0;
+  if (seenAt <= Date.now()) return seenAt;
+  const seenOffset = (await history.checkpoint('seenOffset')) ?? 0;
+  if (seenOffset === 0) return 0;
+  for await (const { event } of history.events({ after: seenOffset - 1 })) {
+    return Math.min(timeMs(event.time), Date.now());
+  }
+  return Date.now();
+}
+
 /** Adds `PUT /api/seen`. Its time counts for all sessions. */
 export function markSeenRoute(api: AddRoute, history: History): void {
   api(ROUTES['PUT /api/seen'], async ({ body }) => {
@@ -58,6 +73,7 @@ export function markSeenRoute(api: AddRoute, history: History): void {
 
     // A time in the future would mark work as seen that has not happened yet.
     const seenAt = Math.min(Math.floor(body.at), now);
+    await history.setCheckpoint('seenOffset', history.offset());
     await history.setCheckpoint('seenAt', seenAt);
     return { seenAt };
   });

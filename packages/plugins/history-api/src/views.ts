@@ -62,6 +62,7 @@ export function viewSession(
   const { activity, marks } = summary;
   if (activity === undefined) return undefined;
 
+  const seenAt = findSeenAt(summary, now);
   // The name of a session comes from its label or its folder.
   const named = mayReadContent(caller)
     ? { ...activity, label: marks.name ?? activity.label }
@@ -70,9 +71,19 @@ export function viewSession(
     sessionId: summary.sessionId,
     sender: summary.sender,
     pinned: marks.pinned,
-    seenAt: marks.seenAt,
-    ...toOverview(named, now, marks.seenAt),
+    seenAt,
+    ...toOverview(named, now, seenAt),
   };
+}
+
+/**
+ * Returns the time up to which a person has seen a session. Times that lie ahead come from a wrong
+ * clock, so then the order of arrival decides.
+ */
+function findSeenAt({ marks, offset, seenOffset, lastTime }: SessionSummary, now: number): number {
+  const hasSeenAll = offset <= seenOffset;
+  if (hasSeenAll) return lastTime > now ? Math.max(lastTime, marks.seenAt) : marks.seenAt;
+  return marks.seenAt > now ? 0 : marks.seenAt;
 }
 
 /** Returns the summary of a session. Undefined if the history has no such session. */

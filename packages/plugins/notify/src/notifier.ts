@@ -14,7 +14,7 @@ import { type Channel, createChannels, SendError } from './channels.js';
 import { composeMessage, createMessage, type Message } from './message.js';
 import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
-import { findTriggers, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
+import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
@@ -171,11 +171,7 @@ export class Notifier {
   /** Waits, and returns whether the session still needs a person for the same reason. */
   async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
-    if (trigger === undefined) return true;
-    const [summary] = await this.#parts.history.sessions({ sessionId: trigger.sessionId });
-    return (
-      summary !== undefined && findTriggers(summary, Date.now()).some(({ id }) => id === trigger.id)
-    );
+    return trigger === undefined || isStillNeeded(this.#parts.history, trigger);
   }
 
   /** Returns whether the channel has taken the message. */

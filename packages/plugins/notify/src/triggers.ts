@@ -45,8 +45,8 @@ export function toTriggerId(sessionId: number, event: string | null): string {
 }
 
 /** Returns why a session needs a person now. */
-export function findTriggers(
-  { sessionId, sender, activity, marks: { name, seenAt } }: SessionSummary,
+function findTriggers(
+  { sessionId, sender, activity, marks: { name } }: SessionSummary,
   now: number,
 ): readonly Trigger[] {
   // Any user of this machine can send without a key, and must not reach the phone of the owner.
@@ -64,14 +64,27 @@ export function findTriggers(
   }
 
   const turn = activity.recentTurns.at(-1);
-  // `seenAt` is when a person last looked at the session.
-  if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
+  if (typeof turn?.endedAt !== 'number') return [];
   const end = { ...session, id: toTriggerId(sessionId, turn.endEvent), since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn'
     ? [{ ...end, reason: 'your-turn' }]
     : [];
+}
+
+/**
+ * Returns whether a session still needs a person for the same reason. The end of a turn does not if
+ * they have looked at it. That goes by the order of arrival, because clocks can jump.
+ */
+export async function isStillNeeded(history: History, trigger: Trigger): Promise<boolean> {
+  const [summary] = await history.sessions({ sessionId: trigger.sessionId });
+  if (summary === undefined) return false;
+  if (!findTriggers(summary, Date.now()).some(({ id }) => id === trigger.id)) return false;
+  if (trigger.reason === 'asks-you') return true;
+
+  const end = await history.event(summary.source, trigger.turn.endEvent ?? '');
+  return end !== undefined && end.offset > summary.seenOffset;
 }
 
 interface WatchOptions {
