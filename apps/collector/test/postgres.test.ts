@@ -313,7 +313,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         await expect.poll(allow, PATIENT).toMatchObject({ outcome: { type: 'accepted' } });
         expect(await (await hook).text()).toContain('"allow"');
         await expect.poll(question, PATIENT).toBeUndefined();
-        expect(await allow()).toMatchObject({ error: 'settled', first: { outcome: 'answered' } });
+        expect(await allow()).toMatchObject({ error: 'settled', first: { outcome: 'sent' } });
       },
     );
 

@@ -103,7 +103,7 @@ export const scenarios = [
     name: 'answers-confirmed-before-the-turn-ends',
     agents: ['claude', 'codex'],
     answersFromElsewhere: true,
-    expects: 'A Deny and an Allow are both confirmed while the turn still goes on.',
+    expects: 'A Deny and an Allow are both confirmed before the turn ends.',
     async run(t) {
       await t.say('Release the shop', [
         { calls: [t.agent.runAsking('touch released.txt')] },

@@ -89,6 +89,13 @@ export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' 
   return Number(code) === 0 ? 'success' : 'error';
 }
 
+/** Returns whether Codex has answered a call with its refusal to start the command. */
+export function isRejection(output: JsonValue): boolean {
+  return (
+    typeof output === 'string' && /^\w+ failed: CreateProcess \{ message: "Rejected\(/.test(output)
+  );
+}
+
 /** Arguments and some outputs are JSON in a string. Any other string stays as it is. */
 function parseIfJson(text: JsonValue | undefined): JsonValue {
   return typeof text === 'string'

@@ -8,6 +8,7 @@ import {
   ownString,
   ownTime,
   parsePayload,
+  permissionAnswer,
   type StepParts,
   type SubagentFiles,
   type TranscriptFormat,
@@ -25,6 +26,7 @@ import { AGENT } from './adapter.js';
 import {
   addedTokens,
   type CallOutcome,
+  isRejection,
   parseOutcome,
   parseStatus,
   parseTokens,
@@ -69,7 +71,8 @@ export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
   // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
-  missedHooks: ['Stop', 'Interrupt'],
+  // No hook reports that a call was denied either.
+  missedHooks: ['Stop', 'Interrupt', 'PermissionReply'],
   createReader: () => new Reader(),
 };
 
@@ -337,11 +340,15 @@ class Reader implements TranscriptReader {
     if (call === undefined || output === undefined) return [];
     this.#calls.delete(id);
     const status = call.ended?.status ?? parseStatus(output);
+    const { name, input } = call;
+    const runAndCall = `${String(this.#run)} ${id}`;
+    if (isRejection(output)) {
+      const event = permissionAnswer({ name, input, call: id }, 'deny');
+      return [this.#step('PermissionReply', { id: `denial ${runAndCall}`, time, event })];
+    }
     // A denied call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
 
-    const { name, input } = call;
-    const runAndCall = `${String(this.#run)} ${id}`;
     const result = this.#step('PostToolUse', {
       id: `result ${runAndCall}`,
       time,
