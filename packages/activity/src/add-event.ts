@@ -6,6 +6,7 @@ import {
   type Change,
   emptyActivity,
   type EventOrder,
+  findFolderName,
   type SessionActivity,
   type Step,
   stringAt,
@@ -139,8 +140,12 @@ function setBranch({ activity, data }: Step): void {
   activity.branch = stringAt(data, 'branch') ?? activity.branch;
 }
 
+/** Agents name most sessions after their task. The folder stays, so that lists show the project. */
 function setName({ activity, data }: Step): void {
-  activity.label = stringAt(data, 'name') ?? activity.label;
+  const name = stringAt(data, 'name');
+  if (name === null) return;
+  const folder = findFolderName(activity);
+  activity.label = folder === undefined || folder === name ? name : `${folder} · ${name}`;
 }
 
 function endSession(step: Step): void {
@@ -201,7 +206,7 @@ function correctEnd(step: Step): void {
 /** A hook has made the agent continue after the end of its turn. The last answer counts. */
 function correctAnswer(step: Step): void {
   const turn = findTurn(step);
-  if (turn?.outcome !== 'finished') return;
+  if (turn?.outcome !== 'finished' || step.time < (turn.endedAt ?? 0)) return;
   turn.endEvent = null;
   endTurn(step, 'finished');
 }

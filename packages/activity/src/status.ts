@@ -1,4 +1,4 @@
-import type { SessionActivity } from './activity.js';
+import { findFolderName, type SessionActivity } from './activity.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Request, Tokens, Turn } from './rows.js';
@@ -140,9 +140,8 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
   };
 }
 
-function chooseName({ label, folder, session }: SessionActivity): string {
-  const folderName = folder?.split(/[\\/]/).findLast((part) => part !== '');
-  return label ?? folderName ?? session.slice(0, SHORT_ID_LENGTH);
+function chooseName(activity: SessionActivity): string {
+  return activity.label ?? findFolderName(activity) ?? activity.session.slice(0, SHORT_ID_LENGTH);
 }
 
 function describeRunningCall(

@@ -113,10 +113,9 @@ interface Stopped {
 function isConfirmed(observation: Observation, stopped: Stopped): boolean {
   const { state, since } = observation;
   const { run, proposedEnd, session, now } = stopped;
-  const isIdleSinceStop = state === 'idle' && since >= proposedEnd.time;
-  // The agent is idle for a moment between the end of a subagent and its notice.
-  if (proposedEnd.hasBackgroundWork) return isIdleSinceStop && hasSettled(observation, now);
-  if (isIdleSinceStop) return true;
+  // The agent is idle for a moment before it takes a queued prompt, or the notice of a subagent.
+  if (state === 'idle' && since >= proposedEnd.time) return hasSettled(observation, now);
+  if (proposedEnd.hasBackgroundWork) return false;
 
   // From here on, the hook is believed unless a source contradicts it.
   const ageMs = now - proposedEnd.time;

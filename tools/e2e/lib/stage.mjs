@@ -4,8 +4,10 @@
 // - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
 // - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
 //   It goes on nevertheless, so that one run shows all faults and checks the whole oracle.
+import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { createAepkit } from './aepkit.mjs';
 import { readFacts } from './facts.mjs';
@@ -17,7 +19,7 @@ import { openWindow } from './page.mjs';
 import { openTerminal } from './terminal.mjs';
 import { createTrace } from './trace.mjs';
 import { addHook } from './user-hooks.mjs';
-import { PATIENCE_MS, poll, until } from './wait.mjs';
+import { AGENT_PATIENCE_MS, PATIENCE_MS, poll, until } from './wait.mjs';
 
 /** Patience with a known failure, which would otherwise use all of it in every run. */
 const SHORT_PATIENCE_MS = 3000;
@@ -124,6 +126,16 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       trace.follow(t.terminal.pid);
       if (terminals === 1) await agent.greet?.(t.terminal);
       await t.terminal.waitFor(agent.screen.ready);
+    },
+
+    /** Runs the agent for one prompt, without a terminal, until it exits. */
+    async runOnce(text, steps) {
+      t.model.script(text, steps);
+      const [program, ...words] = agent.oneShot;
+      const options = { cwd: project, env: agentEnv, timeout: AGENT_PATIENCE_MS };
+      const run = promisify(execFile)(program, [...words, text], options);
+      run.child.stdin.end();
+      await run;
     },
 
     /** Sends a prompt or a command. `steps` is the script of the model for it. */

@@ -80,7 +80,7 @@ export const scenarios = [
       await t.goesOn('the turn ends in the terminal', 'It is back.');
       const calls = ['completed', 'completed'];
       const end = { ...FINISHED, sessions: 1, calls, answer: 'It is back.', outputTokens: 400 };
-      await t.agree('at the end', { ...end, name: 'Some work' });
+      await t.agree('at the end', { ...end, name: 'shop · Some work' });
     },
   },
   {

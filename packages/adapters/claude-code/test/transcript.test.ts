@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { deriveIdempotencyKey } from '@aepkit/adapter-kit';
+import { deriveIdempotencyKey, ownString } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
@@ -92,4 +92,32 @@ it('the reader survives lines of any form', () => {
   ]) {
     expect(reader.read(`{"type":"assistant",${head},"message":${message}}`)).toEqual([]);
   }
+});
+
+it.each([
+  ['cli', ['run.started', 'run.finished First.', 'run.answer Last.']],
+  ['sdk-cli', ['run.started', 'run.finished First.', 'session.ended', 'run.answer Last.']],
+])('a turn from the entry point %s keeps the answer after a Stop hook', (entrypoint, expected) => {
+  const answer = (text: string) => ({
+    type: 'assistant',
+    requestId: text,
+    message: { content: [{ type: 'text', text }], stop_reason: 'end_turn' },
+  });
+  const lines = [
+    { type: 'user', message: { content: 'Fix it' } },
+    answer('First.'),
+    { type: 'user', isMeta: true, message: { content: 'Run the tests.' } },
+    answer('Last.'),
+    { type: 'system', subtype: 'turn_duration' },
+  ].map((line, at) => ({ ...line, entrypoint, uuid: `u${at}`, timestamp: new Date(at * 1000) }));
+
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'full', namedRuns: true });
+  const reader = transcript.createReader();
+  const said = lines
+    .flatMap((line) => reader.read(JSON.stringify({ ...line, sessionId: 's' })) ?? [])
+    .flatMap(({ time, payload }) => hooks.handle(payload, { time }))
+    .map(({ event: { type, data } }) =>
+      `${type.replace('x.claude-code.', '')} ${ownString(data, 'summary') ?? ''}`.trim(),
+    );
+  expect(said).toEqual(['session.started', ...expected]);
 });

@@ -4,6 +4,7 @@ import {
   errorEvent,
   type HookEvent,
   objects,
+  OTHER_ANSWER,
   own,
   ownString,
   ownTime,
@@ -78,7 +79,7 @@ export const transcript: TranscriptFormat = {
 
 class Reader implements TranscriptReader {
   version: string | undefined;
-  turn: TranscriptTurn | undefined;
+  #turn: TranscriptTurn | undefined;
   /** Whether `codex exec` has started the session. */
   #isOneShot = false;
   #session = '';
@@ -101,6 +102,11 @@ class Reader implements TranscriptReader {
   readonly #calls = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
   /** Tokens of the session so far, as Codex last reported them. */
   #total: Tokens | undefined;
+
+  /** The turns of a subagent are not those of its session. */
+  get turn(): TranscriptTurn | undefined {
+    return this.#subagent === undefined ? this.#turn : undefined;
+  }
 
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
@@ -181,6 +187,7 @@ class Reader implements TranscriptReader {
 
   /** Only the totals of copied lines matter: this session adds to them. */
   #skipCopy(): readonly TranscriptStep[] {
+    this.#turn = undefined;
     this.#isTurnOpen = false;
     this.#run = undefined;
     this.#isNamed = false;
@@ -210,7 +217,7 @@ class Reader implements TranscriptReader {
           : [];
       case 'task_started':
       case 'turn_started':
-        this.turn = { isOpen: true, since: time };
+        this.#turn = { isOpen: true, since: time };
         return this.#startTurn(payload);
       case 'user_message':
         return this.#readPrompt(ownString(payload, 'message'), time);
@@ -221,11 +228,11 @@ class Reader implements TranscriptReader {
       case 'token_count':
         return this.#readTotals(own(payload, 'info'), time);
       case 'turn_aborted':
-        this.turn = { isOpen: false, since: time };
+        this.#turn = { isOpen: false, since: time };
         return this.#endTurn(time, 'Interrupt');
       case 'task_complete':
       case 'turn_complete':
-        this.turn = { isOpen: false, since: time };
+        this.#turn = { isOpen: false, since: time };
         return this.#finishTurn(payload, time);
       default:
         return type === 'event_msg' || IGNORED.has(type) ? [] : undefined;
@@ -259,7 +266,8 @@ class Reader implements TranscriptReader {
 
   #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
-    if (this.#subagent !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
+    if (this.#subagent !== undefined) return [];
+    if (this.#isTurnOpen && this.#isNamed) return this.#keepAnswer();
     const steps = [...this.end()];
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
@@ -293,6 +301,16 @@ class Reader implements TranscriptReader {
       );
     }
     return steps;
+  }
+
+  /** If a prompt waits when the model has answered, the turn continues without `Stop`. */
+  #keepAnswer(): readonly TranscriptStep[] {
+    if (this.#lastMessage === undefined) return [];
+    const { time, text } = this.#lastMessage;
+    this.#lastMessage = undefined;
+    const type = `x.${AGENT}.${OTHER_ANSWER}` as const;
+    const event = { type, data: { summary: text }, isContent: true };
+    return [this.#step('Message', { id: `message ${String(this.#run)} ${time}`, time, event })];
   }
 
   #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {

@@ -174,3 +174,24 @@ it.each([
     command,
   });
 });
+
+it.each([
+  ['cli', []],
+  ['exec', ['SessionEnd']],
+])('a turn from the source %s keeps its answer before an added prompt', (source, end) => {
+  const events = [
+    { type: 'task_started', turn_id: 't1' },
+    { type: 'user_message', message: 'Count' },
+    { type: 'agent_message', message: 'Twelve.' },
+    { type: 'user_message', message: 'Feed the zebra' },
+    { type: 'task_complete', last_agent_message: 'It ate.' },
+  ].map((payload) => ({ type: 'event_msg', payload }));
+  const reader = transcript.createReader();
+  const steps = [{ type: 'session_meta', payload: { id: 's', source } }, ...events].flatMap(
+    (line, at) => reader.read(JSON.stringify({ ...line, timestamp: new Date(at) })) ?? [],
+  );
+  expect(
+    steps.map(({ payload, events }) => events?.[0]?.data?.summary ?? payload.hook_event_name),
+  ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'It ate.', ...end]);
+  expect(reader.turn).toEqual({ isOpen: false, since: 5 });
+});

@@ -41,6 +41,8 @@ export const claude = {
     ...(resume ? ['--resume', resume] : []),
   ],
 
+  oneShot: ['claude', '-p'],
+
   run: (command) => ({ name: 'Bash', input: { command, description: 'Run a step' } }),
   // The settings decide which commands need permission, not the call.
   runAsking: (command) => claude.run(command),

@@ -54,6 +54,8 @@ export const codex = {
     'workspace-write',
   ],
 
+  oneShot: ['codex', 'exec', '--skip-git-repo-check', '--dangerously-bypass-hook-trust'],
+
   run: (cmd) => ({ name: 'exec_command', input: { cmd, login: false, yield_time_ms: 30_000 } }),
   runAsking(cmd) {
     const { name, input } = codex.run(cmd);

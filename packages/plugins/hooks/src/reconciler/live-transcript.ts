@@ -30,6 +30,8 @@ export class LiveTranscript {
   readonly #readUntil: number;
   readonly #subagents = new BoundedMap<Cursor>(MAX_SUBAGENTS);
   #main: Cursor | undefined;
+  /** The path from which `#main` was found. */
+  #namedPath: string | undefined;
   #searchedAt = 0;
   /** Whether the main file has grown since the subagents were read. */
   #hasGrown = false;
@@ -55,14 +57,18 @@ export class LiveTranscript {
   }
 
   /**
-   * Looks for the file. An agent may create it only after its first hook calls.
+   * Looks for the file, unless it is open. An agent may create it only after its first hook calls,
+   * and can move it.
    *
    * @param path transcript that a hook call has named. It is not checked yet
    */
   async open(session: string, path: string | undefined): Promise<void> {
+    if (this.isOpen && path === this.#namedPath) return;
     const named = path === undefined ? undefined : await transcriptAt(this.#agent, path);
     const file = named ?? (await followedTranscript(this.#agent, session));
-    if (file !== undefined) this.#main = new Cursor(this.#format, file.path);
+    if (file === undefined) return;
+    this.#main = new Cursor(this.#format, file.path);
+    this.#namedPath = path;
   }
 
   /** Yields the steps of all new lines. Rejects with the error of the file system. */

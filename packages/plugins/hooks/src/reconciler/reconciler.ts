@@ -108,10 +108,11 @@ export class Reconciler {
   }
 
   /** Notes the `transcript_path` of a hook call that was stored. It can be any value. */
-  setTranscript(name: SessionName, path: unknown): void {
-    const live = this.#sessions.get(toKey(name));
+  setTranscript(record: HookRecord, path: unknown): void {
+    const live = this.#sessions.get(toKey(record));
     if (live === undefined || typeof path !== 'string' || path.length > MAX_PATH_LENGTH) return;
-    live.saved.transcript = path;
+    // Other calls can come from a subagent, and name its transcript.
+    if (isStart(record) || live.saved.transcript === undefined) live.saved.transcript = path;
   }
 
   /** Returns whether a hook call should say which process has made it. That has a cost. */
@@ -206,9 +207,7 @@ export class Reconciler {
     const { saved, transcript } = live;
     if (transcript === undefined) return;
     const isWorking = this.#isWorking(live);
-    if (!transcript.isOpen && (isWorking || live.expectsLines)) {
-      await transcript.open(saved.session, saved.transcript);
-    }
+    if (isWorking || live.expectsLines) await transcript.open(saved.session, saved.transcript);
     if (transcript.isOpen) live.signals.add('transcript');
 
     for await (const { steps, missedCalls } of transcript.readOn(isWorking)) {

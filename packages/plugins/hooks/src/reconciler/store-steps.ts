@@ -5,8 +5,8 @@ import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 import { FROM_TRANSCRIPTS, toEvents, type TranscriptParts } from '../transcripts/import-file.js';
 import type { SavedSession } from './saved-sessions.js';
 
-/** Types that no hook reports: tokens, the branch, the name, and the failure of a call or turn. */
-const UNREPORTED = /\.(?:run\.usage|run\.error|tool\.status|session\.branch|session\.named)$/;
+/** Types that no hook reports: tokens, earlier answers, failures, the branch and the name. */
+const UNREPORTED = /\.(?:run\.(?:usage|answer|error)|tool\.status|session\.(?:branch|named))$/;
 
 /**
  * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
