@@ -48,6 +48,8 @@ describe('a collector', () => {
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
     const url = new URL(`${collector.url}/hooks/claude-code`);
     const key = await readOwnerToken(hookKeyFile(url));
+    // Hook commands of earlier versions read only keys of this form.
+    expect(key?.token).toMatch(/^[\w-]{43}$/);
 
     for (const [session, known] of Object.entries({ proved: key?.token ?? '', guessed: secret })) {
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });

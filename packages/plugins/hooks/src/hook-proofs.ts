@@ -1,13 +1,15 @@
 import { dirname } from 'node:path';
 
-import {
-  createOwnerToken,
-  localUrl,
-  removeOwnerToken,
-  writeOwnerToken,
-} from '@aepkit/access/owner-token';
+import { createSecret } from '@aepkit/access';
+import { localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
 import { createHookProof, hookKeyFile, isSameProof } from '@aepkit/hook-client/protocol';
 import { makeFolder } from '@aepkit/utils/files';
+
+/**
+ * With its prefix, the key then has 43 characters. Hook commands that an earlier version has
+ * installed accept no other length.
+ */
+const HOOK_KEY_BYTES = 28;
 
 /** Proves to hook commands that their collector listens on a port, before they send calls there. */
 export interface HookProofs {
@@ -41,7 +43,7 @@ export function createHookProofs(
   tokenHashes: () => readonly string[],
   publicUrls: readonly string[],
 ): HookProofs {
-  const hookKey = createOwnerToken();
+  const hookKey = createSecret(HOOK_KEY_BYTES);
   const ports = new Set(publicUrls.map((url) => new URL(url).port));
   const ofOwner = new WeakSet<object>();
   let writtenFile: string | undefined;
