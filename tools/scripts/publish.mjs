@@ -34,8 +34,8 @@ function checkCommit(tag) {
 }
 
 /** Git does not have the QUIC module, and a package without it would be useless. */
-function checkQuic(isDryRun) {
-  if (isCurrent()) return;
+function checkQuic({ rootDir }, isDryRun) {
+  if (isCurrent(join(rootDir, 'packages/quic/wasm'))) return;
   const problem = 'the QUIC module is missing, or older than its sources. Run npm run build:quic';
   if (!isDryRun) throw new Error(problem);
   console.error(`warning: ${problem}`);
@@ -78,7 +78,7 @@ async function release() {
   const workspace = await getPackages(process.cwd());
   const cli = workspace.packages.find(({ packageJson }) => packageJson.name === '@aepkit/cli');
   const tag = `v${cli.packageJson.version}`;
-  checkQuic(isDryRun);
+  checkQuic(workspace, isDryRun);
   if (!isDryRun) checkCommit(tag);
 
   const copy = mkdtempSync(join(tmpdir(), 'aepkit-release-'));

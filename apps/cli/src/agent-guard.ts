@@ -17,7 +17,7 @@ type IsHarmless = (flags: Flags, args: readonly string[]) => boolean;
 /** Commands that agents may always run. An entry includes its subcommands. */
 const OPEN_COMMANDS: readonly string[] = [
   ...['status', 'sessions', 'show', 'search', 'usage', 'roster', 'help', 'completion'],
-  ...['emit', 'demo', 'validate', 'conformance', 'weida', 'hook'],
+  ...['emit', 'demo', 'validate', 'conformance', 'weida inspect', 'hook'],
   ...['hooks status', 'service status', 'spool status', 'token list', 'token senders'],
 ];
 
@@ -31,6 +31,10 @@ const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
   import: ({ from }) => from === undefined,
   'hooks install': ({ dryRun }) => dryRun === true,
   'hooks uninstall': ({ dryRun }) => dryRun === true,
+  'weida request': usesNoKey,
+  'weida push': usesNoKey,
+  'weida sub': usesNoKey,
+  'weida serve': usesNoKey,
   doctor: loadsNoPlugin,
   'config check': loadsNoPlugin,
   'config reference': loadsNoPlugin,
@@ -107,4 +111,9 @@ function loadsNoPlugin({ config }: Flags): boolean {
 function startsHarmlessServer(flags: Flags, args: readonly string[]): boolean {
   const hasHarmlessFlags = Object.keys(flags).every((key) => key === 'port' || key === 'logLevel');
   return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags);
+}
+
+/** A key speaks for its owner, and `--clients` opens a server to other machines. */
+function usesNoKey({ key, clients }: Flags): boolean {
+  return key === undefined && clients === undefined;
 }

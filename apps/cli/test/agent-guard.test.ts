@@ -47,6 +47,8 @@ it.each([
   'stop',
   'export ~/anywhere',
   'tail --state ~/anywhere',
+  'weida key ~/anywhere',
+  'weida serve weida://127.0.0.1:0 --clients anyone',
   'collector --plugins ~/plugin.mjs',
   'collector --data ~/anywhere',
   'config check --config ~/plugin.toml',

@@ -1,8 +1,8 @@
 // `npm run build:quic`: compiles the crate in `rust` to `wasm/quinn.wasm`. It needs no installed
 // package, and runs on Node 20.
 //
-//   --force            build even if the sources have not changed, to get newer crates
-//   --work-dir FOLDER  keep the compiler and its output there, so that the next build is quick
+//   --force            build even if the sources have not changed, to get newer crates.
+//   --work-dir FOLDER  keep the compiler and its output there, so that the next build is quick.
 import {
   cpSync,
   existsSync,

@@ -36,7 +36,7 @@ const PACKAGES = [
   'lld',
   'wasi-libc',
 ];
-/** ring has C code, and only clang compiles that to WebAssembly. */
+/** The crate `ring` has C code, and only clang compiles that to WebAssembly. */
 const C_COMPILER = { CC_wasm32_wasip1: 'clang' };
 
 function run(program, args, options) {
@@ -48,11 +48,12 @@ function run(program, args, options) {
   });
 }
 
-/** Returns the installed cargo, or `undefined` if it lacks the target or clang. */
+/** Returns the cargo of rustup, or `undefined` if the target, its licence or clang is missing. */
 export function findCargo(workFolder) {
   const sysroot = spawnSync('rustc', ['--print', 'sysroot'], { encoding: 'utf8' }).stdout?.trim();
   if (!sysroot || !existsSync(join(sysroot, 'lib/rustlib', TARGET))) return undefined;
-  if (spawnSync('clang', ['--version']).status !== 0) return undefined;
+  const notice = join(sysroot, 'share/doc/rust/COPYRIGHT-library.html');
+  if (!existsSync(notice) || spawnSync('clang', ['--version']).status !== 0) return undefined;
 
   const crate = join(workFolder, 'crate');
   const env = { ...C_COMPILER, ...process.env };
@@ -61,7 +62,7 @@ export function findCargo(workFolder) {
     run: (program, args) => run(program, args, { cwd: crate, env }),
     cargoFlags: [],
     locate: (path) => path,
-    libraryNotices: [join(sysroot, 'share/doc/rust/COPYRIGHT-library.html')],
+    libraryNotices: [notice],
     findNotice: () => undefined,
   };
 }

@@ -11,7 +11,7 @@ const BURST_DATAGRAMS = 32;
 const MIN_TIMER_MS = 0.25;
 const KINDS = ['uni', 'bidi'] as const;
 
-/** What a connection needs from its endpoint. */
+/** Calls from a connection to its endpoint. */
 export interface ConnectionHost {
   /** Asks for a call of `dispatch`, and then one of `flush`. */
   wake(connection: QuicConnection): void;

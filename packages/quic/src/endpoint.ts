@@ -168,7 +168,7 @@ export class Endpoint implements ConnectionHost {
     else this.#socket.send(datagram, (error) => error && this.#failDialing(error));
   }
 
-  /** Anybody can forge the ICMP message behind an error, so it ends no established connection. */
+  /** An attacker can forge the ICMP message of an error, so it ends no established connection. */
   #failDialing(cause: Error): void {
     for (const connection of this.#dialing) {
       if (!connection.isEstablished) {

@@ -16,7 +16,7 @@ import { QuicError } from './errors.js';
 
 /** A key by which peers know a program. Logging it does not show the private key. */
 export interface Identity {
-  /** `sha256:` and 64 hex digits: the hash of the public key (SPKI). Give it to your peers. */
+  /** `sha256:` and 64 hex digits: the hash of the public key (SPKI). Peers pin it. */
   readonly fingerprint: string;
   readonly privateKey: KeyObject;
   readonly certificate: X509Certificate;

@@ -19,7 +19,9 @@ const DEFAULTS = {
   maxConnections: 1024,
   /** Handshakes of a server at a time. It refuses further ones. */
   maxHandshakes: 256,
-  /** With so many handshakes, a new client must first prove its address (RFC 9000 §8.1.2). */
+  /**
+   * Number of handshakes from which a new client must first prove its address (RFC 9000 §8.1.2).
+   */
   retryAboveHandshakes: 64,
 };
 

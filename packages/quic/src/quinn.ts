@@ -90,7 +90,7 @@ export interface QuinnOptions {
   readonly secret: Uint8Array;
 }
 
-/** What the module needs from its endpoint. Neither function may call the module. */
+/** Calls from the module to its endpoint. Neither function may call the module. */
 interface Host {
   send(datagram: Uint8Array, to: Address): void;
   /** Called once. The instance does nothing afterwards. */
@@ -227,7 +227,7 @@ export class Quinn {
 
   #isTrusted(publicKey: Uint8Array): boolean {
     try {
-      // Only `true` counts, so that a promise of an async function lets nobody in.
+      // Only `true` counts, because an async function returns a promise for every key.
       const result: unknown = this.#options.isTrusted(toFingerprint(publicKey));
       return result === true;
     } catch {

@@ -6,7 +6,7 @@ import { BUFFER_BYTES, type ExportName, type Quinn, type QuinnEvent } from './qu
 /** On a `uni` stream, only the side that has opened it sends. On a `bidi` stream, both do. */
 export type StreamKind = 'uni' | 'bidi';
 
-/** What a stream needs from its connection. */
+/** Calls from a stream to its connection. */
 export interface StreamHost {
   readonly quinn: Quinn;
   call(name: ExportName, id: number, a?: number, b?: number): number;
@@ -32,7 +32,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   readonly #host: StreamHost;
   readonly #id: number;
   readonly #changed = new Wakeup();
-  /** What was unread when the connection closed. */
+  /** The bytes that were unread when the connection closed. */
   #rest: { bytes: Uint8Array; readonly end: 'fin' | QuicError } | undefined;
   #hasWrittenLast = false;
 
@@ -49,7 +49,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
 
   /**
    * Returns bytes that have arrived, or `undefined`. Check `readEnd` afterwards in both cases. The
-   * sender can get ahead of your reading only by the receive window.
+   * sender waits while a receive window of bytes is unread.
    *
    * @param maxBytes default and maximum: 65,536
    */

@@ -2,11 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { describeQuic } from '@aepkit/testkit/quic';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { isCurrent, OUTPUT } from '../scripts/sources.mjs';
 
-describeQuic('the WebAssembly module', () => {
+// CI builds the module. If that fails, it must not pass by skipping all tests of QUIC.
+const describeModule = process.env.AEPKIT_NEEDS_QUIC ? describe : describeQuic;
+
+describeModule('the WebAssembly module', () => {
   it('module was built from the current sources. If not, run npm run build:quic', () => {
     expect(isCurrent()).toBe(true);
   });

@@ -56,7 +56,7 @@ describeQuic('streams of QUIC', () => {
     expect((await theirs.accept('bidi'))?.writeEnd).toMatchObject({ applicationCode: 7 });
   });
 
-  it('sender gets ahead of a reader only by its window, and by its number of streams', async () => {
+  it('sender waits for the window of its reader, and for a free stream', async () => {
     const { ours, theirs } = await connectPair({
       streamReceiveWindowBytes: 1000,
       maxConcurrentUniStreams: 1,

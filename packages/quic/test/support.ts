@@ -21,7 +21,7 @@ export async function readAll(stream: QuicStream | undefined): Promise<Buffer> {
   return Buffer.concat(await Array.fromAsync(stream!));
 }
 
-/** Sends bytes on a new two-way stream, and returns what comes back. */
+/** Sends bytes on a new two-way stream, and returns the response. */
 export async function exchange(connection: QuicConnection, bytes: Buffer): Promise<Buffer> {
   const stream = await connection.open('bidi');
   const [reply] = await Promise.all([readAll(stream), stream.end(bytes)]);

@@ -147,7 +147,7 @@ export class Dialer {
     const onTransfer = (transfer: Transfer): void => {
       const isOurs = this.#onTransfer !== undefined && transfer.header.endpoint === this.#path;
       if (transfer.stream.role === 'initiating') {
-        // A client takes no requests.
+        // A client does not take requests.
         const decision = dispatch('bidi', isOurs ? 'subscriber' : undefined);
         if (decision.action === 'reject') respond(transfer, decision.reply, decision.stop);
       } else if (isOurs) {

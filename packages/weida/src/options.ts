@@ -52,7 +52,7 @@ export interface CommonOptions extends Partial<Limits> {
 }
 
 /**
- * What is proved about a client: its user on a Unix socket, or its key over QUIC. A QUIC client
+ * The proved identity of a client: its user on a Unix socket, or its key over QUIC. A QUIC client
  * without a key has the fingerprint `undefined`.
  */
 export type Caller =
@@ -71,7 +71,7 @@ export type Authorize = (caller: Caller | undefined, path: string) => Authorizat
 
 /** Options of `serve`. */
 export interface ServeOptions extends CommonOptions {
-  /** Default: everybody who can connect may use every path. */
+  /** Default: every client that can connect may use every path. */
   readonly authorize?: Authorize | undefined;
   /**
    * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, also

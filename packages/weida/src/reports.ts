@@ -40,7 +40,7 @@ export interface ReportFields {
   readonly report: readonly Uint[];
 }
 
-/** What the reports need from their session. */
+/** Calls from the reports to their session. */
 interface ReportHost {
   readonly link: Link;
   send(frame: { kind: 'SUBSCRIBE'; endpoint: string; filter: string }): Promise<void>;

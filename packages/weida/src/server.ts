@@ -124,7 +124,7 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * Takes no new clients or requests, waits for the transfers in flight, and closes. Resolves to
+   * Refuses new clients and requests, waits for the transfers in flight, and closes. Resolves to
    * false if it had to abort a transfer.
    *
    * @param timeoutMs maximum wait. Default: 30,000

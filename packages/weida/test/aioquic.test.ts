@@ -123,7 +123,7 @@ describeQuic('weida with aioquic', () => {
     tell('stop', 10, 7);
     expect(await rejected).toBe('rejected');
 
-    // A client takes no requests.
+    // A client does not take requests.
     tell('end', 1, data('/r'));
     expect(await sees('ended', 1)).toBe(frame(2, 'a10001'));
 

@@ -29,11 +29,12 @@ async function readPublicPackages(root) {
   return packages.filter(({ packageJson }) => !packageJson.private);
 }
 
-/** Copies the built workspace with its pending changesets. */
+/** Copies the built workspace with its pending changesets, but without the QUIC module. */
 async function copyWorkspace(target) {
   const { packages } = await getPackages(ROOT);
   const shared = ['package.json', 'pnpm-workspace.yaml', '.changeset', '.gitignore', 'LICENSE'];
-  const filter = (path) => !['node_modules', 'src', 'test', 'recordings'].includes(basename(path));
+  const filter = (path) =>
+    !['node_modules', 'src', 'test', 'recordings', 'wasm'].includes(basename(path));
   for (const path of [...shared, ...packages.map(({ relativeDir }) => relativeDir)]) {
     cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
   }
@@ -81,6 +82,15 @@ describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in P
     const changelog = readFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), 'utf8');
     expect(changelog).toContain(SUMMARY);
     expect(changelog).toContain('First release.');
+  });
+
+  it('the release publishes nothing without the QUIC module', async () => {
+    await using registry = await startEmptyRegistry();
+    const args = [PUBLISH, '--repository', REPOSITORY];
+    await expect(
+      run(process.execPath, args, workspace, { PNPM_CONFIG_REGISTRY: registry.url }),
+    ).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining('npm run build:quic') });
+    expect([...registry.methods]).toEqual([]);
   });
 
   it('a dry run packs every package with its licence, its address and links that work', async () => {

@@ -35,7 +35,7 @@ export interface QueueOptions {
    * Time until a released or abandoned message is delivered again, in milliseconds. Default: 1000.
    */
   readonly redeliveryDelayMs?: number | undefined;
-  /** After so many deliveries, an unprocessed message moves to `deadLetters`. Default: no limit. */
+  /** Maximum number of deliveries, after which a message moves to `deadLetters`. Default: none. */
   readonly maxAttempts?: number | undefined;
   /**
    * Path of another queue of this broker, which takes the messages that have reached `maxAttempts`.

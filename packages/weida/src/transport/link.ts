@@ -35,7 +35,7 @@ export interface Connector {
 }
 
 /**
- * Lets a server take no new links and no new requests. Existing links finish their streams. Call it
+ * Makes a server refuse new links and new requests. Existing links finish their streams. Call it
  * only once.
  */
 export type StopListening = () => Promise<void> | undefined;
@@ -50,7 +50,7 @@ export interface Listener {
 /** A request needs a `bidi` stream, and everything else a `uni` one. Only QUIC tells them apart. */
 export type StreamKind = 'uni' | 'bidi';
 
-/** What a new stream is for. */
+/** The purpose of a new stream. */
 export interface StreamUse {
   readonly kind: StreamKind;
   /** `Infinity` for a streamed payload. */

@@ -11,7 +11,7 @@ const FIRST_READ_BYTES = 2048;
 const STALLED =
   'the transfer made no progress. Check the other side, or raise idleTimeoutMs. If many large payloads are unread, raise connectionReceiveWindowBytes or lower streamReceiveWindowBytes';
 
-/** What the streams of one link share. */
+/** The state that the streams of one link share. */
 export interface StreamContext {
   readonly connection: QuicConnection;
   readonly idleTimeoutMs: number;
@@ -109,7 +109,7 @@ export class QuicLinkStream extends Stream {
 
   #read(): void {
     if (this.#sendsOnly) return;
-    // A closed connection has no window any more. What it has left completes our messages.
+    // A closed connection has no window any more. Its last bytes complete our messages.
     const isClosed = this.#context.connection.closeReason !== undefined;
     while (isClosed || !this.#isPaused) {
       const bytes = this.#quic.tryRead(this.#readBytes);

@@ -1,6 +1,6 @@
 // All streams of a QUIC connection share one receive window, and a receiver often reads messages in
 // turn. If later messages filled that window, the one that it reads could never end. The receiver
-// cannot prevent this with the default limits of weida §10, so the sender does: messages that start
+// cannot prevent this with the default limits of weida §10, so the sender does. Messages that start
 // after an unfinished one may take only half of the window.
 import { after, backgroundTimers } from '@aepkit/utils';
 
@@ -66,7 +66,7 @@ export class SendLine {
         writtenBytes += taken;
         if (isBlocked) entry.blockedAt = Infinity;
         else if (entry.blockedAt === Infinity) entry.blockedAt = performance.now();
-        // So much can leave only if the application of the receiver is reading this message.
+        // Two windows can leave only if the application of the receiver is reading this message.
         if (writtenBytes > 2 * this.#streamWindowBytes) this.#discount(entry);
       },
       onWritten: () => {
