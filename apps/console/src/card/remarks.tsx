@@ -13,7 +13,7 @@ import type { Question } from '../live.js';
 const IN_TERMINAL = 'You can allow this only in the terminal, where you see all of it.';
 
 /** Why a permission cannot be given here, and where it can. */
-export interface Hindrance {
+interface Hindrance {
   readonly reason: string;
   readonly remedy: string;
 }
