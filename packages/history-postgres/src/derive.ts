@@ -12,6 +12,7 @@ import {
 import type { AepEvent } from '@aepkit/envelope';
 import {
   findApprover,
+  fold,
   reportsAnswer,
   type SentJson,
   SEQUENCED,
@@ -20,7 +21,6 @@ import {
 } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
-import { folded } from './search.js';
 import type { Head } from './shared-log.js';
 import { digestName, jsonb, limitBytes } from './sql.js';
 
@@ -124,7 +124,7 @@ class Step {
     for (const { pos, session, kind, time, json } of rows) {
       const event = JSON.parse(json) as AepEvent;
       const text = findSearchText(event)?.text;
-      const indexed = text === undefined ? undefined : folded(text);
+      const indexed = text === undefined ? undefined : fold(text);
       this.#search.push({ pos, recency: toRecency(time, pos), text: indexed });
       // Events without a position of their own, such as commands, change no activity.
       if (kind === SEQUENCED) await this.#readEvent(session, event);

@@ -37,14 +37,6 @@ const CONTEXT = `SELECT
   FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
     jsonb_build_object('sessionId', hit.session) AS owner ORDER BY hit.ordinality`;
 
-/**
- * Returns a string in upper case, as the index stores it. SQL does not do this, because the locale
- * of the database may know the case of ASCII letters only.
- */
-export function folded(text: string): string {
-  return text.toUpperCase();
-}
-
 /** An Event that the index does not rule out. */
 interface Candidate {
   readonly recency: number;
@@ -103,7 +95,7 @@ function readCandidates(
     'recency >= ?': end,
   });
   for (const word of words?.words ?? []) {
-    const literal = folded(word).replace(/[\\%_]/g, '\\$&');
+    const literal = word.replace(/[\\%_]/g, '\\$&');
     where.values.push(`%${literal}%`);
     where.sql += ` AND text LIKE $${where.values.length}`;
   }

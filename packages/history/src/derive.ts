@@ -17,6 +17,7 @@ import { type AepEvent, epochOf } from '@aepkit/envelope';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
+import { fold } from './fold.js';
 import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
 
 /**
@@ -218,7 +219,7 @@ class Step {
     );
     for (const [offset, recency, json] of rows) {
       const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
-      if (text !== undefined) texts.push([recency, text + PADDING]);
+      if (text !== undefined) texts.push([recency, fold(text) + PADDING]);
       chars += text?.length ?? 0;
       if (chars < PAGE_CHARS) continue;
       end = offset;

@@ -3,6 +3,7 @@
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export { evictedError } from './errors.js';
 export { LogEvent, SentEvent } from './event-queries.js';
+export { fold } from './fold.js';
 export { BatchQueue, type Waiting } from './group-commit.js';
 export { REPLAY_LIMITS } from './options.js';
 export {

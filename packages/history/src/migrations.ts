@@ -36,6 +36,9 @@ const VERSION_5_TO_6 = `
   ALTER TABLE requests ADD COLUMN call INTEGER;
   ${['activities', ...ROW_TABLES].map((table) => `DELETE FROM ${table};`).join(' ')}
   UPDATE state SET activities = 0;
+  -- The index of words is filled again, without accents.
+  INSERT INTO texts (texts) VALUES ('delete-all');
+  UPDATE state SET texts = 0;
 `;
 
 /** Changes a schema from one version to a later one. */

@@ -17,8 +17,9 @@ import { IN_FOLDER, type StoredRow } from './session-queries.js';
 /** Conditions of {@link History.search}. An Event has to meet all of them. */
 export interface SearchQuery {
   /**
-   * Words that the text of the Event contains, in any order. Words in double quotes follow each
-   * other. Default: any Event, also without text.
+   * Words that the text of the Event contains, in any order. Case, accents and width do not
+   * count. Words in double quotes follow each other.
+   * Default: any Event, also without text.
    */
   readonly text?: string | undefined;
   /** {@link SessionSummary.sessionId} */

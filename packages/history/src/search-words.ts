@@ -1,3 +1,5 @@
+import { findFolded, fold } from './fold.js';
+
 /** Part of a string around the words that were found. */
 export interface Excerpt {
   readonly text: string;
@@ -24,12 +26,12 @@ const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
 
 /**
- * Words that a string must have, in any order and case, also as parts of other words. Words in
- * quotes must follow each other.
+ * Words that a string must have, in any order, also as parts of other words. Case, accents and
+ * width do not count. Words in quotes must follow each other.
  */
 export class SearchWords {
+  /** The words, after {@link fold}. */
   readonly words: readonly string[];
-  readonly #patterns: readonly RegExp[];
   readonly #any: RegExp;
 
   /** Throws RangeError. */
@@ -38,16 +40,14 @@ export class SearchWords {
       throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
     }
     const normalized = text.replace(/[\s\0]+/g, ' ').normalize();
-    const words = Array.from(
-      normalized.matchAll(PHRASE_OR_WORD),
-      ([word, phrase]) => phrase ?? word,
-    ).filter((word) => word !== ' ');
+    const words = Array.from(normalized.matchAll(PHRASE_OR_WORD), ([word, phrase]) =>
+      fold(phrase ?? word),
+    ).filter((word) => word.trim() !== '');
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
-    this.#patterns = sources.map((source) => new RegExp(source, 'iu'));
     // The longest word comes first, so that a word that begins with another one is marked whole.
-    this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'giu');
+    this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'gu');
   }
 
   /**
@@ -70,18 +70,20 @@ export class SearchWords {
 
   /** Returns the surroundings of the first word if the text has all of them. */
   find(text: string): Excerpt | undefined {
-    if (!this.#patterns.every((pattern) => pattern.test(text))) return undefined;
-    const from = Math.max(0, text.search(this.#any) - CHARS_BEFORE);
+    const folded = fold(text);
+    if (!this.words.every((word) => folded.includes(word))) return undefined;
+    const from = Math.max(0, (findFolded(text, this.#any)[0]?.[0] ?? 0) - CHARS_BEFORE);
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
-    const excerpt = `${from > 0 ? '…' : ''}${part}${to < text.length ? '…' : ''}`;
+    const start = from > 0 ? '…' : '';
     return {
-      text: excerpt,
-      matches: Array.from(
-        excerpt.matchAll(this.#any),
-        (match) => [match.index, match.index + match[0].length] as const,
-      ),
+      text: `${start}${part}${to < text.length ? '…' : ''}`,
+      // `…` folds to three dots, which a word could match. So only `part` is searched.
+      matches: findFolded(part, this.#any).map(([first, end]) => [
+        first + start.length,
+        end + start.length,
+      ]),
     };
   }
 }

@@ -56,6 +56,20 @@ it('openHistory upgrades a store of schema version 4, which then returns the sam
   await history.close();
 });
 
+it('after an upgrade, search ignores the accents of old Events', async () => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  createStore4(path);
+  const [row] = inFile(path, "SELECT recency FROM events WHERE json LIKE '%old words%'");
+  inFile(path, "UPDATE events SET json = replace(json, 'old words', 'old café')");
+  inFile(path, `REPLACE INTO texts (rowid, text) VALUES (${Number(row?.recency)}, 'old café')`);
+  inFile(path, 'UPDATE state SET texts = (SELECT max(offset) FROM events)');
+  const history = await openHistory({ path });
+  await history.caughtUp();
+  expect((await history.search({ text: 'cafe' })).hits).toHaveLength(1);
+  await history.close();
+});
+
 it('a call of a subagent that was open before an upgrade can end after it', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');

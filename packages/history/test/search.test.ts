@@ -64,6 +64,34 @@ describe('search', () => {
     expect(actual).toEqual(expected);
   });
 
+  it('search ignores accents and width in both the text and the words, and marks the original', async () => {
+    await using store = await testStore();
+    const cases = [
+      ['Café', 'cafe'],
+      ['pret', 'prêt'],
+      ['Straße', 'strasse'],
+      ['İstanbul', 'istanbul'],
+      ['ışık', 'IŞIK'],
+      ['ＡＰＩ', 'api'],
+      ['ﾊﾞｸﾞ', 'バグ'],
+      ['Łódź', 'lodz'],
+      ['ﬁnal', 'final'],
+      ['λόγος', 'ΛΟΓΟΣ'],
+      ['ĵx', 'jx'],
+      ['한글', '한글'.normalize('NFD')],
+    ] as const;
+    await store.history.append(cases.map(([stored], seq) => prompt(seq, `½ ß ${stored} 0`)));
+    await store.history.caughtUp();
+    for (const [stored, text] of cases) {
+      const { hits } = await store.history.search({ text });
+      const marked = hits.map((hit) => hit.found?.text.slice(...hit.found.matches[0]!));
+      expect(marked, text).toEqual([stored]);
+    }
+    // These marks are not accents: they make other letters.
+    expect(await found(store.history, { text: 'ハク' })).toEqual([]);
+    await expect(store.history.search({ text: '\u0301' })).rejects.toThrow(RangeError);
+  });
+
   it('search returns the newest first, in pages that new Events do not move, and an import among the Events of its time', async () => {
     await using store = await testStore();
     await store.history.append(
