@@ -1,11 +1,20 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, globSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chownSync,
+  globSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { selfSigned } from '@aepkit/testkit';
 import { vi } from 'vitest';
 
 const run = promisify(execFile);
@@ -14,12 +23,19 @@ const [INITDB] = globSync(
     join(folder, 'initdb'),
   ),
 ).map((path) => realpathSync(path));
+const [PGBOUNCER] = globSync(
+  ['/usr/sbin', ...(process.env.PATH ?? '').split(delimiter)].map((folder) =>
+    join(folder, 'pgbouncer'),
+  ),
+);
 /** PostgreSQL does not run as root. */
 const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 const PASSWORD = 'a p@ss/word+%';
 
 /** Whether a PostgreSQL server is installed. */
 export const hasPostgres = INITDB !== undefined;
+/** Whether PgBouncer is installed. */
+export const hasPooler = PGBOUNCER !== undefined;
 
 export async function unusedPort(): Promise<number> {
   await using server = createServer();
@@ -27,8 +43,11 @@ export async function unusedPort(): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Starts a PostgreSQL server on loopback, in a new folder. */
-export async function startPostgres() {
+/**
+ * Starts a PostgreSQL server on loopback, in a new folder. With `hosted`, it has a certificate of
+ * its own authority, and admits the user `tls_only` only with TLS.
+ */
+export async function startPostgres({ hosted = false } = {}) {
   if (INITDB === undefined) {
     throw new Error('PostgreSQL is not installed. On Debian: apt-get install postgresql');
   }
@@ -68,13 +87,66 @@ export async function startPostgres() {
     };
     return { folder, stop };
   };
-  writeFileSync(join(cwd, 'password'), PASSWORD);
-  if (NOBODY !== undefined) chownSync(join(cwd, 'password'), NOBODY.uid, NOBODY.gid);
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(cwd, name), text, { mode: 0o600 });
+    if (NOBODY !== undefined) chownSync(join(cwd, name), NOBODY.uid, NOBODY.gid);
+    return join(cwd, name);
+  };
+  write('password', PASSWORD);
   await tool('initdb', '-D first -U aepkit -E UTF8 -A scram-sha-256 --pwfile password --no-sync');
+  if (hosted) {
+    const { cert, key } = selfSigned();
+    write('first/server.crt', cert);
+    write('first/server.key', key);
+    write(
+      'first/pg_hba.conf',
+      'hostnossl all tls_only all reject\nhost all all all scram-sha-256\n',
+    );
+    appendFileSync(join(cwd, 'first/postgresql.conf'), 'ssl = on\n');
+  }
   let server = await start('first');
   return {
     url: `postgres://aepkit@127.0.0.1:${port}/postgres`,
     password: PASSWORD,
+    port,
+    certificate: join(cwd, 'first/server.crt'),
+    /** Runs statements as the superuser, each in its own transaction. */
+    sql: (database: string, ...statements: readonly string[]) =>
+      run(
+        join(dirname(INITDB), 'psql'),
+        ['-v', 'ON_ERROR_STOP=1', '-d', database, ...statements.flatMap((sql) => ['-c', sql])],
+        options,
+      ),
+    /** Starts the server again, as a standby. */
+    async becomeStandby() {
+      await server.stop('SIGINT');
+      write(`${server.folder}/standby.signal`, '');
+      server = await start(server.folder);
+    },
+    /** Starts PgBouncer in transaction mode, with further lines of its settings. */
+    async startPooler(more: string) {
+      const poolerPort = await unusedPort();
+      const users = write('users', `"aepkit" "${PASSWORD}"\n`);
+      const settings = `[databases]\npostgres = host=127.0.0.1 port=${port}\n[pgbouncer]
+listen_addr = 127.0.0.1\nlisten_port = ${poolerPort}\nunix_socket_dir =\npool_mode = transaction
+auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
+      const child = spawn(PGBOUNCER ?? 'pgbouncer', [write(`${poolerPort}.ini`, settings)], {
+        ...options,
+        stdio: 'ignore',
+      });
+      const exit = once(child, 'exit');
+      await vi.waitUntil(
+        () => tool('pg_isready', `-q -p ${poolerPort}`).catch(() => false),
+        60_000,
+      );
+      return {
+        port: poolerPort,
+        async [Symbol.asyncDispose]() {
+          child.kill('SIGKILL');
+          await exit;
+        },
+      };
+    },
     /** Makes a copy that gets no later commits, like a standby that lags. */
     copy: (folder: string) => tool('pg_basebackup', `-D ${folder} --checkpoint fast --no-sync`),
     /** Receives commits as a standby does. Returns a function that ends this. */

@@ -6,6 +6,7 @@ import type { Log } from '@aepkit/plugin';
 
 import type { EndpointEvents } from './definition.js';
 import type { EndpointAccess } from './endpoint-access.js';
+import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
 
 /**
@@ -64,6 +65,7 @@ export class EndpointHub extends Hub {
   };
   readonly #parts: EndpointParts;
   #failedAt = -Infinity;
+  #failure: unknown;
 
   constructor({
     id,
@@ -115,7 +117,7 @@ export class EndpointHub extends Hub {
     const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
     return (
       this.#parts.watermarks.problem ??
-      (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined)
+      (hasFailed ? describeStoreError('Events could not be stored', this.#failure) : undefined)
     );
   }
 
@@ -145,6 +147,7 @@ export class EndpointHub extends Hub {
             this.#parts.log.error({ err: error }, 'cannot store Events');
           }
           this.#failedAt = performance.now();
+          this.#failure = error instanceof Error ? error.cause : undefined;
         },
       );
       return receipt;

@@ -1,4 +1,4 @@
-import { CodedError, systemTimers, within } from '@aepkit/utils';
+import { CodedError, ownString, systemTimers, within } from '@aepkit/utils';
 
 /**
  * Why an endpoint did not start.
@@ -99,4 +99,13 @@ export async function callPlugin<T>(
     const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
     throw new EndpointError(code, `${problem}: ${firstLine}`, { cause: error });
   }
+}
+
+/**
+ * Describes an error of the store for callers without a token. Its message can name files and
+ * hosts, so they get only its `advice`, if it has one.
+ */
+export function describeStoreError(what: string, error: unknown): string {
+  const advice = ownString(error, 'advice');
+  return advice === undefined ? `${what}. Check the disk and the log` : `${what}: ${advice}`;
 }

@@ -17,6 +17,7 @@ import {
 import { ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
+import { describeStoreError } from './errors.js';
 import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
 
 /** Version of aepkit: its packages are released together. */
@@ -157,8 +158,8 @@ export function addHealthRoutes({ route }: Router, { check, problem }: Health): 
     try {
       await check?.();
       return undefined;
-    } catch {
-      return 'Events cannot be read. Check the disk and the log';
+    } catch (error) {
+      return describeStoreError('Events cannot be read', error);
     }
   };
 

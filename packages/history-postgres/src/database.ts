@@ -1,6 +1,8 @@
 import { HistoryError } from '@aepkit/history';
 import pg from 'pg';
 
+import { toDatabaseError } from './errors.js';
+
 const CONNECT_MS = 5000;
 const STATEMENT_MS = 30_000;
 const POOL_CONNECTIONS = 5;
@@ -79,12 +81,8 @@ function queryOn(pool: pg.Pool): Query {
       const { rows } = await pool.query(sql, [...values]);
       return rows as Row[];
     } catch (error) {
-      // Without the cause: its details can quote Events.
-      const { message, code } = error as NodeJS.ErrnoException;
-      throw new HistoryError(
-        pool.ending ? 'closed' : 'unavailable',
-        `PostgreSQL: ${message || code}`,
-      );
+      if (pool.ending) throw new HistoryError('closed', 'the history is closed. Open it again');
+      throw toDatabaseError(error);
     }
   };
 }

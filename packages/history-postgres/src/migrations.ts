@@ -3,6 +3,7 @@ import { HistoryError } from '@aepkit/history';
 import { LOOSE } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
+import { WRONG_ENCODING } from './errors.js';
 import { COMMIT, MOVE, SCHEMA } from './schema.js';
 
 /**
@@ -53,7 +54,7 @@ export async function migrate(
   migrations: readonly Migration[] = MIGRATIONS,
 ): Promise<void> {
   await query(`DO $migrate$ BEGIN
-    IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'create the database with the encoding UTF8'; END IF;
+    IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'the encoding is %', getdatabaseencoding() USING ERRCODE = '${WRONG_ENCODING}'; END IF;
     PERFORM pg_advisory_xact_lock(hashtext('aepkit'));
     CREATE TABLE IF NOT EXISTS aep_version AS SELECT 0 AS version, 0 AS oldest;
     ${migrations.map(toStatement).join('\n')}

@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, ownString } from '@aepkit/utils';
 
 /**
  * Why a {@link HistoryError} was thrown. The README explains each code.
@@ -13,6 +13,7 @@ export type HistoryErrorCode =
   | 'not-a-history'
   | 'migration-failed'
   | 'corrupt'
+  | 'replaced'
   | 'unavailable'
   | 'replay-evicted'
   | 'closed';
@@ -23,11 +24,34 @@ export type HistoryErrorCode =
  */
 export class HistoryError extends CodedError<HistoryErrorCode> {
   override readonly name: string = 'HistoryError';
+  /**
+   * The problem and its remedy, if we know one. Unlike `message`, it names no file, host or user,
+   * so any client may see it.
+   */
+  readonly advice: string | undefined;
+
+  constructor(
+    code: HistoryErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly advice?: string | undefined },
+  ) {
+    super(code, message, options);
+    this.advice = options?.advice;
+  }
 }
 
-/** A problem that SQLite reports, and for which we know a remedy. */
+/** A problem of SQLite or of the file system, and for which we know a remedy. */
 export type Problem =
-  'busy' | 'disk-full' | 'disk-failed' | 'not-writable' | 'no-shared-memory' | 'damaged';
+  | 'busy'
+  | 'disk-full'
+  | 'disk-failed'
+  | 'not-writable'
+  | 'no-shared-memory'
+  | 'no-locks'
+  | 'no-memory'
+  | 'no-descriptors'
+  | 'replaced'
+  | 'damaged';
 
 /** Description and remedy of each problem, for people. */
 export const ADVICE: Readonly<Record<Problem, string>> = {
@@ -38,26 +62,47 @@ export const ADVICE: Readonly<Record<Problem, string>> = {
   // This occurs on network drives and on some mounts of containers.
   'no-shared-memory':
     'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container',
+  'no-locks': 'the file system cannot lock files. Use a folder on a local disk',
+  'no-memory': 'there is not enough memory. Raise the limit of the program or its container',
+  'no-descriptors': 'too many files are open. Raise the limit with ulimit -n',
+  replaced:
+    'the file was replaced or removed while it was open, so new Events would be lost. Restart the program that uses it, and keep its folder out of Dropbox, iCloud and other synced folders',
   damaged:
     'the file is damaged. Stop the program that uses it. Then save what is readable with "aep rescue", or restore a backup with "aep restore"',
 };
 
 /**
- * Problems by the result codes of SQLite (sqlite.org/rescode.html). SQLite itself calls each IOERR
- * only a "disk I/O error".
+ * Problems by the result codes of SQLite (sqlite.org/rescode.html), and by the codes of Node.js.
+ * SQLite itself calls each IOERR only a "disk I/O error".
  */
-const PROBLEMS: Readonly<Record<number, Problem>> = {
+const PROBLEMS: Readonly<Record<number | string, Problem>> = {
+  3: 'not-writable', // PERM
   5: 'busy',
+  7: 'no-memory',
   8: 'not-writable', // READONLY
   10: 'disk-failed', // IOERR
   11: 'damaged', // CORRUPT
   13: 'disk-full',
   14: 'not-writable', // CANTOPEN
+  15: 'no-locks', // PROTOCOL
   26: 'damaged', // NOTADB
+  1032: 'replaced', // READONLY_DBMOVED
+  3082: 'no-memory', // IOERR_NOMEM
+  3850: 'no-locks', // IOERR_LOCK
   4618: 'no-shared-memory', // IOERR_SHMOPEN
   4874: 'disk-full', // IOERR_SHMSIZE
   5130: 'no-shared-memory', // IOERR_SHMLOCK
   5386: 'no-shared-memory', // IOERR_SHMMAP
+  EACCES: 'not-writable',
+  EPERM: 'not-writable',
+  EROFS: 'not-writable',
+  ENOSPC: 'disk-full',
+  EDQUOT: 'disk-full',
+  EFBIG: 'disk-full',
+  EIO: 'disk-failed',
+  EBUSY: 'busy',
+  EMFILE: 'no-descriptors',
+  ENFILE: 'no-descriptors',
 };
 
 /** Returns whether `node:sqlite` threw the error. */
@@ -66,13 +111,13 @@ export function isSqliteError(error: unknown): error is { readonly errcode: numb
 }
 
 /**
- * Returns the problem that an error of SQLite stands for. Undefined if we have no remedy for it.
+ * Returns the problem that an error stands for. Undefined if we have no remedy for it.
  */
 export function findProblem(error: unknown): Problem | undefined {
   // The lowest byte of an exact code is the general one.
   return isSqliteError(error)
     ? (PROBLEMS[error.errcode] ?? PROBLEMS[error.errcode & 0xff])
-    : undefined;
+    : PROBLEMS[ownString(error, 'code') ?? ''];
 }
 
 /**
@@ -83,16 +128,22 @@ export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
   const text = error instanceof Error ? error.message : String(error);
   const problem = findProblem(error);
-  const message =
-    problem === undefined ? `${path}: ${text}` : `${path}: ${ADVICE[problem]} (${text})`;
+  const advice = problem === undefined ? undefined : ADVICE[problem];
+  const message = advice === undefined ? `${path}: ${text}` : `${path}: ${advice} (${text})`;
   return new HistoryError(problem === 'damaged' ? 'corrupt' : 'unavailable', message, {
     cause: error,
+    advice,
   });
 }
 
 /** Returns the error for a damaged file. */
 export function damagedError(path: string): HistoryError {
-  return new HistoryError('corrupt', `${path}: ${ADVICE.damaged}`);
+  return new HistoryError('corrupt', `${path}: ${ADVICE.damaged}`, { advice: ADVICE.damaged });
+}
+
+/** Returns the error for a file that was replaced or removed while it was open. */
+export function replacedError(path: string): HistoryError {
+  return new HistoryError('replaced', `${path}: ${ADVICE.replaced}`, { advice: ADVICE.replaced });
 }
 
 /** Returns the error for a call after `close`. */
@@ -111,12 +162,18 @@ export function evictedError(): HistoryError {
 }
 
 /** A {@link HistoryError} in a form that can cross to another thread. */
-export type Failure = Pick<HistoryError, 'code' | 'message'>;
+export type Failure = Pick<HistoryError, 'code' | 'message'> &
+  Partial<Pick<HistoryError, 'advice'>>;
 
 /** As {@link toHistoryError}, but returns a {@link Failure}. */
 export function toFailure(error: unknown, path: string): Failure {
-  const { code, message } = toHistoryError(error, path);
-  return { code, message };
+  const { code, message, advice } = toHistoryError(error, path);
+  return { code, message, advice };
+}
+
+/** Returns the error that a {@link Failure} stands for. */
+export function fromFailure({ code, message, advice }: Failure): HistoryError {
+  return new HistoryError(code, message, { advice });
 }
 
 /** Runs a function that works on a file. Throws HistoryError for any error of it. */

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 
-import { HistoryError } from './errors.js';
+import { fromFailure, type HistoryError } from './errors.js';
 import type { ResolvedOptions } from './options.js';
 import type { WriterRequest, WriterResponse, WriterTasks } from './writer-thread.js';
 
@@ -78,8 +78,7 @@ export class WriterClient {
   }
 
   #receive({ id, result, failure, hasChanged }: WriterResponse): void {
-    const error =
-      failure === undefined ? undefined : new HistoryError(failure.code, failure.message);
+    const error = failure === undefined ? undefined : fromFailure(failure);
     if (error?.code === 'corrupt') this.damage = error;
 
     if (id !== undefined) {

@@ -17,7 +17,9 @@ it.each([
   [10, 'another disk'],
   [13, 'disk is full'],
   [14, 'permissions'],
-  [1032, 'permissions'],
+  [1032, 'replaced or removed'],
+  [7, 'memory'],
+  [3850, 'cannot lock'],
 ])('an error says what helps where SQLite says little (result code %i)', (errcode, advice) => {
   const error = toHistoryError(
     Object.assign(new Error('disk I/O error'), { errcode }),
@@ -29,6 +31,16 @@ it.each([
       new RegExp(`^data/history.db: .*${advice}.* \\(disk I/O error\\)$`),
     ) as string,
   });
+});
+
+it.each([
+  ['ENOSPC', 'disk is full'],
+  ['EROFS', 'permissions'],
+  ['EMFILE', 'ulimit'],
+])('an error of the file system says what helps (%s)', (code, advice) => {
+  const error = toHistoryError(Object.assign(new Error(code), { code }), 'data/history.db');
+  expect(error.advice).toContain(advice);
+  expect(error.advice).not.toContain('history.db');
 });
 
 it.skipIf(process.platform === 'win32')(

@@ -5,7 +5,10 @@ import { RouteError } from '@aepkit/plugin';
 export function mapHistoryError(error: unknown): RouteError | undefined {
   if (!(error instanceof HistoryError)) return undefined;
   if (error.code !== 'corrupt') {
-    return new RouteError(503, 'unavailable', 'the history cannot be read', { 'retry-after': '1' });
+    const reason = error.advice === undefined ? '' : `: ${error.advice}`;
+    return new RouteError(503, 'unavailable', `the history cannot be used${reason}`, {
+      'retry-after': '1',
+    });
   }
   const message =
     'the history is damaged. Stop the collector. Then save what is readable with `aep rescue`, or restore a backup with `aep restore`';

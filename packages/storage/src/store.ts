@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
 import { defineStore, wrapErrors } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
-import { type History, openHistory } from '@aepkit/history';
+import { type History, HistoryError, openHistory } from '@aepkit/history';
 import { defineService, type Log } from '@aepkit/plugin';
 import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
@@ -88,7 +88,9 @@ function inFolder<T>({ data }: StoreValues, step: () => T): T {
 
 function inDatabase<T>(step: () => T): T {
   const describe = (error: Error): string =>
-    `${error.message}. Check store and store-password-file`;
+    error instanceof HistoryError
+      ? error.message
+      : `${error.message}. Check store and store-password-file`;
   return wrapErrors('data-unusable', 'cannot use the database', step, describe);
 }
 

@@ -1,0 +1,124 @@
+// A real PostgreSQL server, set up in the ways of hosting services.
+import { writeFileSync } from 'node:fs';
+
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+
+import { startCollector } from '../src/index.js';
+import { hasPooler, hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
+import { ndjson, post } from './support.js';
+
+let dir: TempDir;
+let server: Awaited<ReturnType<typeof startPostgres>>;
+
+function urlOf(user: string, database: string, { query = '', port = server.port } = {}): string {
+  return `postgres://${user}@localhost:${port}/${database}${query}`;
+}
+
+function start(store: string, passwordFile = 'password') {
+  const files = { data: dir.file('data'), 'store-password-file': dir.file(passwordFile) };
+  return startCollector({ port: 0, store, ...files });
+}
+
+/** Returns `stores` if a collector stores an Event, or else why it does not start. */
+async function tryStore(store: string, passwordFile?: string): Promise<string> {
+  const collector = await start(store, passwordFile).catch((error: unknown) => error as Error);
+  if (collector instanceof Error) return collector.message;
+  const { status } = await post(collector.url, ndjson([buildWire()]));
+  await collector.close();
+  return status === 202 ? 'stores' : `answers ${status}`;
+}
+
+describe.skipIf(!hasPostgres && process.env.CI === undefined)(
+  'a collector on a hosted PostgreSQL (needs an installed server)',
+  { timeout: 120_000 },
+  () => {
+    beforeAll(async () => {
+      dir = await tempDir();
+      server = await startPostgres({ hosted: true });
+      writeFileSync(dir.file('password'), server.password, { mode: 0o600 });
+      writeFileSync(dir.file('wrong'), 'wrong', { mode: 0o600 });
+      const user = (name: string): string => `CREATE USER ${name} PASSWORD '${server.password}'`;
+      await server.sql(
+        'postgres',
+        user('tls_only'),
+        user('guest'),
+        `${user('crowded')} CONNECTION LIMIT 0`,
+        'CREATE DATABASE own OWNER tls_only',
+        'CREATE DATABASE shared',
+        "CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0",
+      );
+    }, 120_000);
+
+    afterAll(async () => {
+      await server.remove();
+      await dir.remove();
+    }, 60_000);
+
+    it('the errors of a collector lead to TLS with an own CA, where it needs no superuser', async () => {
+      const tryWith = (query: string) => tryStore(urlOf('tls_only', 'own', { query }));
+      expect(await tryWith('')).toContain('Add ?sslmode=verify-full');
+      expect(await tryWith('?sslmode=verify-full')).toContain('add sslrootcert=FILE');
+      const withFile = (file: string) => tryWith(`?sslmode=verify-full&sslrootcert=${file}`);
+      expect(await withFile(dir.file('missing'))).toContain('Check sslrootcert');
+      expect(await withFile(server.certificate)).toBe('stores');
+    });
+
+    it('the errors of a collector lead to the rights that a user needs in the database of another user', async () => {
+      const store = urlOf('guest', 'shared');
+      expect(await tryStore(store)).toContain('GRANT CREATE, USAGE ON SCHEMA public');
+      await server.sql('shared', 'GRANT CREATE, USAGE ON SCHEMA public TO guest');
+      expect(await tryStore(store)).toContain('CREATE EXTENSION pg_trgm SCHEMA public');
+      await server.sql(
+        'shared',
+        'CREATE EXTENSION pg_trgm SCHEMA public',
+        'CREATE TABLE events ()',
+      );
+      expect(await tryStore(store)).toContain('an empty database');
+      await server.sql('shared', 'DROP TABLE events');
+      expect(await tryStore(store)).toBe('stores');
+    });
+
+    it('only a wrong password points to the password', async () => {
+      expect(await tryStore(server.url, 'wrong')).toContain('store-password-file');
+      for (const [store, remedy] of [
+        [urlOf('aepkit', 'missing'), 'Create it with createdb'],
+        [urlOf('aepkit', 'latin'), '--encoding UTF8'],
+        [urlOf('crowded', 'own'), 'max_connections'],
+        [urlOf('aepkit', 'own', { port: await unusedPort() }), 'correct host and port'],
+      ] as const) {
+        const message = await tryStore(store);
+        expect(message).toContain(remedy);
+        expect(message).not.toContain('password');
+      }
+    });
+
+    it('the error of a collector leads to the setting with which PgBouncer works', async (context) => {
+      if (!hasPooler) context.skip('needs PgBouncer. On Debian: apt-get install pgbouncer');
+      await using strict = await server.startPooler('');
+      expect(await tryStore(urlOf('aepkit', 'postgres', strict))).toContain(
+        'add statement_timeout to ignore_startup_parameters',
+      );
+      await using pooler = await server.startPooler(
+        'ignore_startup_parameters = statement_timeout',
+      );
+      expect(await tryStore(urlOf('aepkit', 'postgres', pooler))).toBe('stores');
+      expect(await tryStore(urlOf('aepkit', 'missing', pooler))).toContain('Correct its name');
+      expect(await tryStore(urlOf('aepkit', 'postgres', pooler), 'wrong')).toContain(
+        'store-password-file',
+      );
+    });
+
+    it('a collector says that its database is a standby, while it runs and at its start', async () => {
+      const collector = await start(server.url);
+      await server.becomeStandby();
+      const readiness = async (): Promise<string> => {
+        expect((await post(collector.url, ndjson([buildWire()]))).status).toBe(503);
+        return await (await fetch(`${collector.url}/readyz`)).text();
+      };
+      await expect.poll(readiness, { timeout: 30_000 }).toContain('Use the address of the primary');
+      await collector.close();
+      expect(await tryStore(server.url)).toContain('Use the address of the primary');
+    });
+  },
+);

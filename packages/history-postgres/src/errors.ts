@@ -1,0 +1,154 @@
+// PostgreSQL says what has failed, but seldom what helps.
+import { HistoryError } from '@aepkit/history';
+
+/** SQLSTATE with which `migrations.ts` rejects a database that is not in UTF-8. */
+export const WRONG_ENCODING = 'AE001';
+
+/** An error of the server, the network or the client `pg`, and what helps. */
+interface Remedy {
+  /** Matches the SQLSTATE (appendix A of the manual), or the code of Node.js. */
+  readonly code?: RegExp;
+  /** Matches the message. Only for errors that have no code of their own. */
+  readonly message?: RegExp;
+  readonly advice: string;
+}
+
+/** The first remedy that matches counts. */
+const REMEDIES: readonly Remedy[] = [
+  {
+    message: /unsupported startup parameter/,
+    advice:
+      'a connection pooler such as PgBouncer is in the way. Use the direct address of the database, or add statement_timeout to ignore_startup_parameters of the pooler',
+  },
+  {
+    message: /SSL required|no encryption|SSL off|connection is insecure/,
+    advice:
+      'the server does not admit this connection without TLS. Add ?sslmode=verify-full to the URL, or allow this machine in pg_hba.conf',
+  },
+  {
+    message: /does not support SSL/,
+    advice: 'the server has no TLS. Turn it on there, or remove sslmode from the URL',
+  },
+  {
+    code: /SELF_SIGNED|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
+    advice:
+      'the certificate of the server is from an unknown authority. Get the CA file from your provider, and add sslrootcert=FILE to the URL',
+  },
+  {
+    code: /^ERR_TLS_CERT_ALTNAME_INVALID$/,
+    advice: 'the certificate of the server is for another name. Use that name in the URL',
+  },
+  {
+    code: /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/,
+    advice: 'the certificate of the server is not valid now. Renew it, or correct the clock',
+  },
+  {
+    code: /^(?:ENOENT|EACCES|EISDIR)$/,
+    advice: 'a file that the URL names cannot be read. Check sslrootcert, sslcert and sslkey',
+  },
+  {
+    code: /^28P01$/,
+    advice:
+      'the user or the password is wrong. Check the URL, and store-password-file or PGPASSWORD',
+  },
+  {
+    message: /password must be a|(?:SASL|password) authentication failed/,
+    advice: 'the password is missing or wrong. Put it into store-password-file or PGPASSWORD',
+  },
+  {
+    code: /^28000$/,
+    advice:
+      'the server does not admit this user from this machine. Check the user in the URL, and pg_hba.conf or the allowed addresses at your provider',
+  },
+  {
+    code: /^3D000$/,
+    advice: 'the database does not exist. Create it with createdb, or correct its name in the URL',
+  },
+  {
+    message: /no such database/,
+    advice: 'the connection pooler does not know this database. Correct its name in the URL',
+  },
+  {
+    code: new RegExp(`^${WRONG_ENCODING}$`),
+    advice:
+      'the database has another encoding. Create it again with: createdb --encoding UTF8 --template template0',
+  },
+  {
+    message: /pg_trgm|gin_trgm_ops/,
+    advice:
+      'the search needs the extension pg_trgm. Let an administrator install it, and run this in the database: CREATE EXTENSION pg_trgm SCHEMA public',
+  },
+  {
+    code: /^(?:42501|3F000)$/,
+    advice:
+      'the user lacks a right. Make it the owner of the database and its tables, and run this there: GRANT CREATE, USAGE ON SCHEMA public TO the_user',
+  },
+  {
+    code: /^(?:42P07|42723)$/,
+    advice: 'the database has tables of another program. Give aepkit an empty database',
+  },
+  {
+    code: /^(?:42P01|42883)$/,
+    advice: 'a table or function of aepkit is missing. Restore a backup of the database',
+  },
+  {
+    code: /^25006$/,
+    advice:
+      'the database is read-only, as a standby is. Use the address of the primary, or turn off default_transaction_read_only',
+  },
+  {
+    code: /^53300$/,
+    advice:
+      'the server has no connection left. Each collector needs up to 11: raise max_connections, or the limit of the user or the database',
+  },
+  {
+    message: /no more connections allowed/,
+    advice: 'the connection pooler has no connection left. Raise its max_client_conn',
+  },
+  {
+    code: /^53100$/,
+    advice: 'the disk of the database is full. Enlarge it, and set keep-days',
+  },
+  { code: /^53/, advice: 'the database server lacks memory or another resource. Give it more' },
+  {
+    code: /^57014$/,
+    advice:
+      'a statement took more than 30 seconds. Check the load of the server, and its locks in pg_stat_activity',
+  },
+  {
+    code: /^57P0/,
+    advice: 'the database server is stopping or starting. Wait, or check its log',
+  },
+  { code: /^XX00[12]$/, advice: 'the database is damaged. Restore a backup of it' },
+  {
+    code: /^(?:ENOTFOUND|EAI_AGAIN)$/,
+    advice: 'the host of the database is unknown. Check its name in the URL',
+  },
+  {
+    code: /^ECONNREFUSED$/,
+    advice: 'no database listens at that address. Start it, or correct host and port in the URL',
+  },
+  {
+    message: /timeout|ETIMEDOUT|E(?:HOST|NET)UNREACH/,
+    advice:
+      'the database does not answer in time. Check its load, the firewall, and the allowed addresses at your provider',
+  },
+  {
+    message: /Connection terminated|ECONNRESET|EPIPE/,
+    advice: 'the connection to the database broke. Check that the server runs, and its log',
+  },
+];
+
+/**
+ * Returns HistoryError `unavailable` for an error of `pg`, with a remedy if there is one. It has no
+ * cause, because the details of that can quote Events.
+ */
+export function toDatabaseError(error: unknown): HistoryError {
+  const { message, code = '' } = error as NodeJS.ErrnoException;
+  const reason = `PostgreSQL: ${message || code}`;
+  const advice = REMEDIES.find(
+    (remedy) => remedy.code?.test(code) ?? remedy.message?.test(reason),
+  )?.advice;
+  const text = advice === undefined ? reason : `${advice} (${reason})`;
+  return new HistoryError('unavailable', text, { advice });
+}
