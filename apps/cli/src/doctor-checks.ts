@@ -1,12 +1,12 @@
 // The checks of `aep doctor`. Each yields its findings.
 import { once } from 'node:events';
 import { constants, existsSync } from 'node:fs';
-import { access, readdir, stat, statfs } from 'node:fs/promises';
+import { access, readdir, realpath, stat, statfs } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 
 import { formatCount, formatDuration } from '@aepkit/activity';
-import { lostCalls } from '@aepkit/agents/hooks';
+import { lostCalls } from '@aepkit/agents/lost-calls';
 import { findCollector } from '@aepkit/collector/running';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
 import { checkEndpoint, type Configuration, loadConfiguration } from '@aepkit/endpoint';
@@ -21,6 +21,7 @@ import { serviceStatus } from './collector-service.js';
 import { checkAgents } from './doctor/check-agents.js';
 import { checkRules } from './doctor/check-rules.js';
 import { ok, problem, warning } from './doctor/finding.js';
+import { findSyncProgram } from './doctor/synced-folder.js';
 import { findEndpoint } from './endpoint.js';
 import { toCliError } from './errors.js';
 import { HistoryClient } from './history.js';
@@ -248,9 +249,12 @@ async function* checkCalls({ data }: UserSettings): AsyncGenerator<Finding> {
       target === 'collector'
         ? 'They arrive when the collector runs.'
         : `Start the collector of ${target}, and run: aep spool flush --url URL. If it is gone, delete that folder.`;
-    const full = dropped > 0 ? `. It is full, and has dropped ${dropped}` : '';
-    if (lines > 0) {
-      yield warning(`${path} has ${formatCount(lines, 'waiting call')}${full}`, remedy);
+    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
+    if (dropped > 0) {
+      yield warning(
+        `${formatCount(dropped, 'hook call')} got lost: ${path} or its disk was full`,
+        fillGaps,
+      );
     }
   }
 }
@@ -294,6 +298,13 @@ async function* checkDisk({
     yield ok(room);
   }
 
+  const syncProgram = findSyncProgram(await realpath(folder));
+  if (syncProgram !== undefined) {
+    yield warning(
+      `${syncProgram} syncs ${folder}. That can damage the history, and copies it with your keys`,
+      `Set data in ${SETTINGS_FILE} to a folder that is not synced.`,
+    );
+  }
   const remote = REMOTE_FILE_SYSTEMS.get(type);
   if (remote !== undefined) {
     yield warning(

@@ -1,12 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
 
 /** The count of lost calls starts again after this long without a loss, in milliseconds. */
 const WEEK_MS = 7 * 86_400_000;
+/** The file keeps this size, so that a change needs no new room on a full disk. */
+const FILE_BYTES = 1024;
 
-/** Hook calls that a collector could not store. */
+/** Hook calls that a collector or a hook command could not store. */
 export interface LostCalls {
   readonly count: number;
   /** Time of the last loss, in milliseconds since 1970. */
@@ -26,6 +28,13 @@ export function lostCalls(folder: string): LostCalls | undefined {
   return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
 }
 
+/** Creates the file of {@link lostCalls} while the disk has room. Never throws. */
+export function prepareLostCalls(folder: string): void {
+  ignoreErrors(() =>
+    writeFileSync(join(folder, 'lost.json'), '{}'.padEnd(FILE_BYTES), { mode: 0o600, flag: 'wx' }),
+  );
+}
+
 /** Adds to {@link lostCalls}. Never throws. */
 export function countLostCalls(folder: string, count: number, reason: string): void {
   const lost: LostCalls = {
@@ -33,8 +42,13 @@ export function countLostCalls(folder: string, count: number, reason: string): v
     time: Date.now(),
     reason,
   };
-  // A failed write is ignored, because the collector also logs each loss.
-  ignoreErrors(() =>
-    writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }),
-  );
+  ignoreErrors(() => {
+    // Without O_TRUNC, which would give the room away.
+    const file = openSync(join(folder, 'lost.json'), constants.O_WRONLY | constants.O_CREAT, 0o600);
+    try {
+      writeFileSync(file, JSON.stringify(lost).padEnd(FILE_BYTES));
+    } finally {
+      closeSync(file);
+    }
+  });
 }

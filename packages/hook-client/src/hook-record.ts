@@ -12,8 +12,16 @@ import {
   isExpendable,
 } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
+import { countLostCalls } from '@aepkit/agents/lost-calls';
 import { describeParent, findAgentProcess } from '@aepkit/agents/process';
-import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
+import { hookFolder } from '@aepkit/config/folders';
+import {
+  type DrainOutcome,
+  openSpool,
+  type Spool,
+  SpoolError,
+  type SpoolLine,
+} from '@aepkit/spool';
 import { defined } from '@aepkit/utils';
 
 import { type HookRequest, postHook } from './hook-post.js';
@@ -51,9 +59,8 @@ export async function passRecord(
   const agentProcess = isLocal ? await findAgentProcess(describeParent()) : undefined;
   const record = defined({ ...(await readRecord(call, adapter)), process: agentProcess });
 
-  // Calls in the spool have to arrive first. The user's own collector reads them itself. Any other
-  // one gets them from this process.
-  const hasBacklog = !target.isOwn && target.spool !== undefined && hasLines(target.spool);
+  // Calls in the spool have to arrive first.
+  const { hasBacklog } = target;
   if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
 
   const spool = await addToSpool(call, {
@@ -84,14 +91,29 @@ async function readRecord(call: HookCall, adapter: HookAdapter): Promise<HookRec
   }
 }
 
+/** Rejects if the call is lost, and counts that. */
 async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
-  if (target.spool === undefined) {
-    throw new Error('this call is lost: AEP_SPOOL=off turns the spool off');
+  let spool: Spool | undefined;
+  try {
+    if (target.spool === undefined) {
+      throw new Error('this call is lost: AEP_SPOOL=off turns the spool off');
+    }
+    spool = await openSpool({ path: target.spool, maxBytes: target.spoolBytes });
+    const { dropped } = await spool.append([line], agent);
+    if (dropped > 0) report('the spool is full');
+    return spool;
+  } catch (error) {
+    // An open spool counts the lines that a full disk has no room for.
+    const isFull = error instanceof SpoolError && error.code === 'no-space';
+    if (spool === undefined || !isFull) {
+      countLostCalls(
+        target.folder ?? hookFolder(process.env.AEP_DATA),
+        1,
+        (error as Error).message,
+      );
+    }
+    throw error;
   }
-  const spool = await openSpool({ path: target.spool, maxBytes: target.spoolBytes });
-  const { dropped } = await spool.append([line], agent);
-  if (dropped > 0) report('the spool is full');
-  return spool;
 }
 
 /** Sends the record of a call. Returns false if it has to be sent again later. */

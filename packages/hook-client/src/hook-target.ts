@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
 import { hookFolder, spoolFolder, type UserEnvironment } from '@aepkit/config/folders';
+import { hasLines } from '@aepkit/spool';
 import { isLoopback, targetName } from '@aepkit/spool/place';
 
 import {
@@ -57,6 +58,11 @@ export interface HookTarget {
   /** Folder of the spool. Undefined if it is turned off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
+  /**
+   * Whether calls wait in a spool that the collector may not know. The hook command then delivers
+   * them, before its own call. Only the spool in the hook folder is left to the collector.
+   */
+  readonly hasBacklog: boolean;
   /** Capture settings in the environment of the agent. */
   readonly capture: CaptureSettings;
   /**
@@ -115,6 +121,7 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const saved: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
   const defaultTimeoutMs = isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
+  const spool = findSpool(base, folder, env);
 
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
@@ -125,7 +132,8 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     folder,
     start: isInstalledIn(folder) ? saved.start : undefined,
     startEnv: saved.startEnv,
-    spool: findSpool(base, folder, env),
+    spool,
+    hasBacklog: folder === undefined && spool !== undefined && hasLines(spool),
     spoolBytes:
       parseInteger(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
     ...findCapture(env, saved),
@@ -156,8 +164,8 @@ function findSpool(base: URL, folder: string | undefined, env: Environment): str
   const root = spoolFolder(toUserEnvironment(env));
   // `AEP_SPOOL=off` turns off the spool in the hook folder too.
   if (root === undefined) return undefined;
-  if (folder !== undefined && env.AEP_SPOOL === undefined) return join(folder, 'spool');
-  return join(root, 'hooks', targetName(base));
+  // The collector may have another port and other variables. But both sides know the hook folder.
+  return folder === undefined ? join(root, 'hooks', targetName(base)) : join(folder, 'spool');
 }
 
 function findCapture(

@@ -158,7 +158,7 @@ async function pass(
   if (!maySend && !wasSent) report(describeNotRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture
   // level.
-  if (maySend && target.isOwn && !target.mustReduce) {
+  if (maySend && target.isOwn && !target.mustReduce && !target.hasBacklog) {
     const sent = await sendCall(call, { type: 'application/json', body });
     if (sent === 'taken' || sent === 'rejected') return;
     // A record is the call reduced to its capture level. It is small, even if the payload was too

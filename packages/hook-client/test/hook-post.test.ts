@@ -116,7 +116,7 @@ describe('the target', () => {
       { AEP_REDACT_FILE: '/s', AEP_REDACT_PREFIX: 'acme_', AEP_REDACT_HOME: '/srv/me' },
       { capture: { 'redact-file': '/s', 'redact-prefix': ['acme_'] }, mustReduce: true },
     ],
-    [{ AEP_SPOOL: '/s' }, { spool: '/s/hooks/local-8787' }],
+    [{ AEP_SPOOL: '/s', AEP_URL: 'http://127.0.0.1:9000' }, { spool: '/s/hooks/local-9000' }],
     [{ AEP_SPOOL: 'off' }, { spool: undefined }],
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],
     [

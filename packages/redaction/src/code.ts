@@ -22,7 +22,7 @@ const DECLARATION = /(?:\b(?:const|let|var|val|final|readonly)[ \t]+|\b(?:this|s
 /** A comparison or `+=`. In a shell, `$NAME == word` compares with a string. */
 const OPERATOR = /\s(?:===?|\+=)\s+$/;
 const SHELL_NAME = /\$\{?\w{0,64}$/;
-/** What follows an expression in a program. */
+/** Text after an expression in a program. */
 const CONTINUATION = /^[)\]]*(?:;[ \t]*(?:\r?\n|$)| (?:[{?]|&&|\|\||as )|\)[ ;:,])/;
 const LIST_CONTINUATION = /^[)\]]*(?:,| \})/;
 /** Objects from which programs take their settings. */

@@ -27,9 +27,9 @@ interface Escape {
 /** Escapes in JSON strings. */
 const JSON_STRING = /\\u([0-9a-fA-F]{4})|\\(["\\/bfnrt])/g;
 /**
- * Escapes of strings, addresses and HTML, the NUL between the arguments of a process (`^@` in the
- * output of `cat -v`), colours, invisible characters, and the marks and line numbers of diffs and
- * listings.
+ * Escapes of strings, addresses and HTML, colours, invisible characters, and the marks and line
+ * numbers of diffs and listings. Also the NUL between the arguments of a process, which `cat -v`
+ * prints as `^@`.
  */
 const ANY =
   /\\u([0-9a-fA-F]{4})|\\(["'`\\/nrt])|%([2-7][0-9a-fA-F])|&(quot|amp|lt|gt|#34|#39);|(\0|\^@)|\u001b\[[\d;]{0,16}[mK]|[\u200b-\u200d\u2060\ufeff]|(?<=\n|^)(?:[+>] ?|[ \t]{0,8}\d{1,6}(?:→|\t))/g;

@@ -195,7 +195,7 @@ function homeRules(homes: readonly string[]): Rule[] {
   const dashed = personal.map((home) => home.replace(/[^A-Za-z0-9]/g, '-').replace(/^-+/, ''));
   return [
     ...rulesFor('configured home folders', spellings, { before: PATH_START, after }),
-    ...rulesFor('their other spellings', [...paths, ...tildes], { after }),
+    ...rulesFor('their other forms', [...paths, ...tildes], { after }),
     ...rulesFor('their names with dashes', dashed, {
       before: String.raw`(?<![\w-])-{0,2}`,
       after: '(?![A-Za-z0-9])',

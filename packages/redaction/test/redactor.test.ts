@@ -122,7 +122,7 @@ describe('a redacted string', () => {
     expect(text('/home/bob/x and /Users/Eve/y and C:\\Users\\Ann\\z')).toBe('~/x and ~/y and ~\\z');
   });
 
-  it('has ~ for other spellings of a configured home folder', () => {
+  it('has ~ for other forms of a configured home folder', () => {
     const own = createRedactor({ homes: ['/srv/kim.lee', '/root'] });
     for (const [input, output] of [
       ['projects/-srv-kim-lee-shop', 'projects/~-shop'],

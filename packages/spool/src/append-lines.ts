@@ -1,6 +1,6 @@
 import { replaceFile, syncFolder } from '@aepkit/utils/files';
 
-import { SpoolError } from './errors.js';
+import { SpoolError, toSpoolError } from './errors.js';
 import {
   BLOCK_BYTES,
   diskBytes,
@@ -10,6 +10,7 @@ import {
   type Folder,
   totalOf,
 } from './folder.js';
+import { writeWithReserve } from './reserve.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
@@ -57,8 +58,16 @@ export async function appendLines(
 
   const { entries } = await folder.list();
   const append = new Append(folder, entries, label);
+  let unwritten = lines.length;
   try {
-    for (const group of splitIntoGroups(lines)) await append.write(group);
+    for (const group of splitIntoGroups(lines)) {
+      await append.write(group);
+      unwritten -= group.length;
+    }
+  } catch (error) {
+    const isFull = toSpoolError(folder.options.path, error).code === 'no-space';
+    if (isFull) append.outcome.dropped += unwritten;
+    throw error;
   } finally {
     await folder.countDropped(append.outcome.dropped);
   }
@@ -103,9 +112,12 @@ class Append {
   async write(group: readonly SpoolLine[]): Promise<void> {
     const expendable = group[0]?.expendable === true;
     const fitting = firstThatFit(group, this.#room(expendable), lineBytes);
+    if (fitting.length > 0) await this.#store(fitting, expendable);
+    this.outcome.stored += fitting.length;
     this.outcome.dropped += group.length - fitting.length;
-    if (fitting.length === 0) return;
+  }
 
+  async #store(fitting: readonly SpoolLine[], expendable: boolean): Promise<void> {
     const content = Buffer.from(fitting.map(({ text }) => `${text}\n`).join(''));
     this.#seq += 1;
     const name = entryName({
@@ -118,9 +130,10 @@ class Append {
     await this.#takeRoom(diskBytes(content.length));
 
     const { path, fsync } = this.#folder.options;
-    await replaceFile(this.#folder.pathOf(name), content, { sync: fsync });
+    await writeWithReserve(this.#folder, content.length, () =>
+      replaceFile(this.#folder.pathOf(name), content, { sync: fsync }),
+    );
     if (fsync) await syncFolder(path);
-    this.outcome.stored += fitting.length;
   }
 
   #room(expendable: boolean): number {

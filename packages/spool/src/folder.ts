@@ -75,12 +75,24 @@ export function entryName({
  * is missing or unreadable.
  */
 export function hasLines(path: string): boolean {
+  return listNames(path).some((name) => ENTRY_NAME.test(name));
+}
+
+/** Like {@link hasLines}, but also true if lines were dropped since the last `takeDropped`. */
+export function hasLinesOrLosses(path: string): boolean {
+  return listNames(path).some((name) => ENTRY_NAME.test(name) || /^dropped-[1-9]/.test(name));
+}
+
+function listNames(path: string): readonly string[] {
   try {
-    return readdirSync(path).some((name) => ENTRY_NAME.test(name));
+    return readdirSync(path);
   } catch {
-    return false;
+    return [];
   }
 }
+
+/** Name of the file that keeps room for a full disk. See `reserve.ts`. */
+export const RESERVE = 'reserve';
 
 /** Size of a block on disk in bytes. We assume this usual size, and do not ask the file system. */
 export const BLOCK_BYTES = 4096;
@@ -169,7 +181,7 @@ export class Folder {
   async list(): Promise<Listing> {
     // Appends at the same time can get the same `seq`. Their order does not matter, as long as it
     // stays the same.
-    const names = (await readdir(this.options.path)).toSorted();
+    const names = (await readdir(this.options.path)).filter((name) => name !== RESERVE).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
     const entries = findMatches(names, ENTRY_NAME).map((match) => toEntry(match, skips));
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);

@@ -5,6 +5,7 @@ import { drainLines, type DrainOptions, type DrainOutcome } from './drain-lines.
 import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
 import { Folder, type SpoolOptions, totalOf } from './folder.js';
+import { fillReserve } from './reserve.js';
 
 /** Current size of a spool. */
 export interface SpoolStats {
@@ -38,7 +39,8 @@ export class Spool {
    *
    * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
    * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After
-   *   `no-space`, `unavailable` or `closed`, the first lines may be stored.
+   *   `no-space`, `unavailable` or `closed`, the first lines may be stored. After `no-space`, the
+   *   others count as dropped.
    */
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
@@ -85,6 +87,16 @@ export class Spool {
     } finally {
       this.#draining = undefined;
     }
+  }
+
+  /**
+   * Takes up this many bytes on the disk. If the disk is full, appends of all processes use that
+   * room. Call it again to fill it up.
+   *
+   * @throws {@link SpoolError} `no-space`, `unavailable` or `closed`
+   */
+  reserve(bytes: number): Promise<void> {
+    return this.#use(() => fillReserve(this.#folder, bytes));
   }
 
   /** Returns the current size. */

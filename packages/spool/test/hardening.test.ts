@@ -62,7 +62,7 @@ it('spool reports a full disk, keeps stored lines, and continues when there is r
     }
     expect(refusal).toMatchObject({ code: 'no-space' });
     expect(stored.length).toBeGreaterThan(5);
-    expect((await spool.stats()).lines).toBe(stored.length);
+    expect(await spool.stats()).toMatchObject({ lines: stored.length, dropped: 1 });
     expect(await drainAll(spool)).toEqual(stored);
     expect(await spool.append(lines('again'))).toEqual({ stored: 1, dropped: 0 });
     expect(await drainAll(spool)).toEqual(['again']);

@@ -6,7 +6,7 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { ELLIPSIS, type Redactor } from './redactor.js';
 
-/** What a pipeline puts in the place of a secret (AEP-0003 §9.4a). */
+/** Placeholder of a secret (AEP-0003 §9.4a). */
 const SECRET = '[REDACTED:secret]';
 /** Maximum length of JSON text that is searched for secrets, so that the work is bounded. */
 const MAX_CHARS = 1024 ** 2;

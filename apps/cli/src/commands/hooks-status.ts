@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
-import { describeProblem, lostCalls } from '@aepkit/agents/hooks';
+import { describeProblem } from '@aepkit/agents/hooks';
+import { lostCalls } from '@aepkit/agents/lost-calls';
 import { hookFolder } from '@aepkit/config/folders';
 import { collectorLog, isListening } from '@aepkit/hook-client';
 

@@ -1,5 +1,5 @@
 import { formatCount, formatDuration, isCurrent } from '@aepkit/activity';
-import { lostCalls } from '@aepkit/agents/hooks';
+import { lostCalls } from '@aepkit/agents/lost-calls';
 import type { Seen, Session } from '@aepkit/api';
 import { MAX_PAGE_ROWS } from '@aepkit/api/client';
 import { hookFolder } from '@aepkit/config/folders';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { OWNER, senderOf } from '@aepkit/access';
 import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
-import { countLostCalls } from '@aepkit/agents/hooks';
+import { countLostCalls, prepareLostCalls } from '@aepkit/agents/lost-calls';
 import type { HookState } from '@aepkit/api';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { hookFolder } from '@aepkit/config/folders';
@@ -197,10 +197,10 @@ export class HookServer {
     }
 
     this.#folders = hookFolders(this.#parts.data, url);
-    if (values.spool !== 'off') {
-      const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
-      void this.#spools.watch([...ownSpools, ...spoolFolders(url, values)]);
-    }
+    // Hook commands cannot know the setting `spool`. So it does not apply to the hook folders.
+    const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
+    const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);
+    void this.#spools.watch([...ownSpools, ...otherSpools]);
     void this.#reconciler.watch();
     // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
     // wait in a spool.
@@ -208,6 +208,10 @@ export class HookServer {
       this.#folders.map((folder) => openHookSocket(folder, this.take, log)),
     );
     this.#socketClosers = closers.filter((close) => close !== undefined);
+
+    const ownFolder = hookFolder(this.#parts.data);
+    if (values.spool !== 'off') await this.#spools.keepReserve(join(ownFolder, 'spool'));
+    prepareLostCalls(ownFolder);
 
     await this.#informCommands(values).catch((error: unknown) => {
       log.warn(

@@ -42,7 +42,7 @@ export const captureSettings = {
 /** Settings of the plugin. */
 export const hookSettings = {
   spool: folder(() => spoolFolder() ?? 'off', {
-    help: 'Folder where hooks leave their calls while no collector runs. `off`: calls are not collected from there.',
+    help: 'Folder where hooks with `AEP_URL` leave their calls while no collector runs. `off`: calls are not collected from there. Other hooks use the data folder.',
   }),
   ...captureSettings,
   autostart: boolean({

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { OWNER } from '@aepkit/access';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { hasLines, openSpool } from '@aepkit/spool';
+import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/place';
 import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 
@@ -19,6 +19,8 @@ const POLL_MS = 1000;
  */
 const MAX_TRIES = 50;
 const TRY_MS = 20;
+/** Room that a spool keeps for a full disk: 4 MiB, enough for about a thousand calls. */
+const RESERVE_BYTES = 4 * 1024 ** 2;
 
 /** Only this user can write into the spools. */
 const SPOOL: Ingress = {
@@ -51,6 +53,8 @@ export class HookSpools {
   /** Spools whose error is in the log. It is logged once, not every second. */
   readonly #failing = new Set<string>();
   #folders: readonly string[] = [];
+  /** The spool that keeps room for a full disk. */
+  #reserved: string | undefined;
 
   constructor(parts: HookSpoolsParts) {
     this.#parts = parts;
@@ -76,6 +80,17 @@ export class HookSpools {
     });
   }
 
+  /**
+   * Creates a spool with room for a full disk, and fills that room up after each use. Never
+   * rejects: without room, hook commands count the calls that they lose.
+   */
+  async keepReserve(path: string): Promise<void> {
+    this.#reserved = path;
+    await openSpool({ path })
+      .then((spool) => spool.reserve(RESERVE_BYTES))
+      .catch(() => undefined);
+  }
+
   /** Returns how many calls of each agent wait on disk. Rejects with `SpoolError`. */
   async waiting(): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>();
@@ -97,21 +112,22 @@ export class HookSpools {
   }
 
   async #drain(path: string, maxTries: number): Promise<void> {
-    const { log, onLost } = this.#parts;
+    const { log } = this.#parts;
     const { signal } = this.#closing;
     try {
-      for (let tries = 0; tries < maxTries && !signal.aborted && hasLines(path); tries += 1) {
+      for (
+        let tries = 0;
+        tries < maxTries && !signal.aborted && hasLinesOrLosses(path);
+        tries += 1
+      ) {
         const spool = await openSpool({ path });
-        const { busy } = await spool.drain((lines) => this.#store(path, lines), { signal });
-        if (busy) {
-          await sleep(TRY_MS);
-          continue;
-        }
-
-        const dropped = await spool.takeDropped();
-        if (dropped === 0) continue;
-        onLost(dropped, 'too many calls waited for the collector');
-        log.warn({ spool: path, dropped }, 'hook calls are lost: the spool was full');
+        // Losses come first, because the drain fails as long as the disk is full.
+        this.#reportDropped(path, await spool.takeDropped());
+        const { busy, delivered } = await spool.drain((lines) => this.#store(path, lines), {
+          signal,
+        });
+        if (busy) await sleep(TRY_MS);
+        if (delivered > 0 && path === this.#reserved) await this.keepReserve(path);
       }
       this.#failing.delete(path);
     } catch (error) {
@@ -123,6 +139,13 @@ export class HookSpools {
       }
       this.#failing.add(path);
     }
+  }
+
+  #reportDropped(spool: string, dropped: number): void {
+    if (dropped === 0) return;
+    const { log, onLost } = this.#parts;
+    onLost(dropped, 'the disk was full, or too many calls waited for the collector');
+    log.warn({ spool, dropped }, 'hook calls are lost: the spool or its disk was full');
   }
 
   async #store(spool: string, lines: readonly string[]): Promise<void> {

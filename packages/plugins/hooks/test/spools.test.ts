@@ -97,11 +97,11 @@ describe('hook calls that wait', () => {
       { lines: 0, bytes: 0, dropped: 0 },
     ]);
     expect(logged.map(([message]) => message)).toEqual([
+      'hook calls are lost: the spool or its disk was full',
       'a hook call is lost: it cannot be read',
       'stored hook calls that had waited',
-      'hook calls are lost: the spool was full',
     ]);
-    expect(logged[2]?.[1]).toMatchObject({ dropped: 1 });
+    expect(logged[0]?.[1]).toMatchObject({ dropped: 1 });
     expect(JSON.stringify(logged)).not.toContain('secret');
   });
 
