@@ -330,7 +330,7 @@ it('a question is announced once across restarts, also if it was still delayed, 
   const timers = await delays(1);
   for (const fire of timers) fire();
   expect([timers.length, (await server.next()).json.session]).toEqual([1, 'after']);
-  expect(await press(json.buttons[1])).toBe(200);
+  expect(await press(json.buttons.at(-1))).toBe(200);
   expect(await third).toContain('deny');
 });
 
@@ -338,7 +338,7 @@ it('a person who has pressed a button learns that the agent has not confirmed th
   await useWebhook();
   const waits = stopTimers(30_000);
   const agent = ask('silent', 'make it');
-  await press((await server.next()).json.buttons[1]);
+  await press((await server.next()).json.buttons.at(-1));
   await agent;
   for (const fire of await waits(1)) fire();
   expect((await server.next()).json.reason).toBe('not-confirmed');
