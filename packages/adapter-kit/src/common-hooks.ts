@@ -8,7 +8,7 @@ import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
-import { stopEvent } from './run-events.js';
+import { OTHER_ANSWER, stopEvent } from './run-events.js';
 import { nameEvent, usageEvent } from './transcript.js';
 
 /**
@@ -25,6 +25,7 @@ export type CommonHook =
   | 'StopFailure'
   | 'Interrupt'
   | 'BackgroundNotice'
+  | 'EarlierAnswer'
   | 'Usage'
   | 'PreToolUse'
   | 'PostToolUse'
@@ -72,6 +73,11 @@ export function commonSpec(agent: string): CommonSpec {
       }),
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
       BackgroundNotice: (call) => noticeEvent(call.text('summary')),
+      EarlierAnswer: (call) => ({
+        type: `x.${agent}.${OTHER_ANSWER}`,
+        data: { summary: call.text('last_assistant_message') },
+        isContent: true,
+      }),
       Usage: (call) => usage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
       PostToolUse: (call) => ({

@@ -98,6 +98,17 @@ export class SessionCalls {
     this.#setEnding('Stop', { last_assistant_message: text });
   }
 
+  /**
+   * Notes that the agent continues its turn. If it had answered, this reports that answer, which
+   * the end of the turn will not have. `id` must be new in this turn.
+   */
+  continued(id: string): void {
+    if (this.#subagent !== undefined) return;
+    const members = this.#ending?.members;
+    if (members?.last_assistant_message !== undefined) this.report('EarlierAnswer', members, id);
+    this.unfinished();
+  }
+
   /** Notes an error of the model. If nothing follows, the turn has failed. */
   failed(message: string | undefined, type?: string): void {
     this.#setEnding('StopFailure', { error: type, error_details: message });

@@ -24,7 +24,7 @@ export const scenarios = [
   },
   {
     name: 'clear',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'codex-shared'],
     expects: '/clear ends the session. The next prompt belongs to a new one.',
     async run(t) {
       await steps.firstTurn(t);
@@ -51,7 +51,7 @@ export const scenarios = [
   },
   {
     name: 'resume',
-    agents: ['claude', 'codex', 'opencode'],
+    agents: ['claude', 'codex', 'codex-shared', 'opencode'],
     expects: 'A session ends with its agent, and goes on when it is resumed.',
     async run(t) {
       await steps.firstTurn(t);

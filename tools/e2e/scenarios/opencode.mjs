@@ -16,6 +16,19 @@ async function startChoice(t, prompt, answer) {
   await t.agree('at the question', ASKING);
 }
 
+/** Version 1 asks for the name in a dialog. */
+async function rename(t, name) {
+  if (t.agent.name === 'opencode2') {
+    await t.say(`/rename ${name}`);
+    return;
+  }
+  await t.say('/rename');
+  await t.terminal.waitFor(/Rename session/i);
+  await t.terminal.press('C-u');
+  await t.say(name);
+  await t.terminal.waitForNo(/Rename session/i);
+}
+
 /** What only OpenCode does, or does in its own way. */
 export const scenarios = [
   {
@@ -81,6 +94,16 @@ export const scenarios = [
       const calls = ['completed', 'completed'];
       const end = { ...FINISHED, sessions: 1, calls, answer: 'It is back.', outputTokens: 400 };
       await t.agree('at the end', { ...end, name: 'shop · Some work' });
+
+      await rename(t, 'billing-fix');
+      await t.agree('after /rename', { name: /billing-fix$/ });
+
+      const hold = gate();
+      t.model.script('Look at all returns', [{ text: 'Too late.', hold }]);
+      await t.say('Start a review', [{ calls: [t.agent.delegate('Look at all returns')] }]);
+      await steps.reached(hold);
+      await t.escape();
+      await t.agree('after Esc in a subagent', { ...IDLE, turns: ['finished', 'cancelled'] });
     },
   },
   {
@@ -102,6 +125,7 @@ export const scenarios = [
       hold.open();
       await t.idle('The audit is back.');
       await t.agree('at the end', { ...FINISHED, answer: 'The audit is back.' });
+      await t.finds('"has started"');
     },
   },
   {

@@ -8,7 +8,7 @@ import { ASKING, FINISHED } from '../lib/steps.mjs';
 export const scenarios = [
   {
     name: 'allowed-from-elsewhere',
-    agents: ['claude', 'codex', 'opencode', 'opencode2'],
+    agents: ['claude', 'codex', 'codex-shared', 'opencode', 'opencode2'],
     answersFromElsewhere: true,
     expects: 'Allow lets the command run.',
     async run(t) {

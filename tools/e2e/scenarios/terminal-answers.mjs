@@ -16,7 +16,7 @@ export const scenarios = [
   },
   {
     name: 'approved-in-terminal',
-    agents: ['claude', 'codex', 'opencode', 'opencode2'],
+    agents: ['claude', 'codex', 'codex-shared', 'opencode', 'opencode2'],
     expects: 'A long command that was approved in the terminal no longer asks.',
     async run(t) {
       await steps.startAsking(t, 'sh deploy.sh');

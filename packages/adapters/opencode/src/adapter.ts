@@ -43,6 +43,8 @@ export const hookSettings: HookSettings = {
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',
+  // Earlier versions take only a function as a plugin, which version 2 rejects.
+  versions: { program: 'opencode', oldest: '1.3.4' },
   // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains,
   // that file exports this plugin instead.
   emptyPlugin: "{ id: 'aepkit', server: async () => ({}), setup() {} }",

@@ -47,7 +47,7 @@ export class Turns {
   /** The model starts a response. If no turn is open, a notice has made it continue. */
   startStep(id: string): void {
     if (!this.#calls.isWorking) this.#calls.startNoticeTurn(id, this.#notice);
-    this.#calls.unfinished();
+    this.#calls.continued(id);
     this.#notice = undefined;
     this.#isIdle = false;
   }
