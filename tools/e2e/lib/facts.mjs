@@ -1,4 +1,4 @@
-// What aepkit says about a session, in the form that scenarios compare.
+// The state of a session in aepkit, in the form that scenarios compare.
 
 /**
  * Returns the facts about the session with the id `id`, by default the one that started last.

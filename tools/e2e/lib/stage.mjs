@@ -1,9 +1,9 @@
-// What a scenario works with: a new HOME with a model, a collector, and an agent in a terminal.
+// The stage of a scenario: a new HOME with a model, a collector, and an agent in a terminal.
 //
 // Two kinds of waiting must not be mixed up:
 // - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
 // - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
-//   It goes on nevertheless, so that one run shows all faults and checks the whole oracle.
+//   It continues nevertheless, so that one run shows all faults and checks the whole oracle.
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -117,7 +117,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     started: (script) => until(`${script} runs`, () => t.exists(`${script}.started`)),
     finish: (script) => t.write(`${script}.finish`),
 
-    // What a person does and sees in the terminal.
+    // The terminal.
 
     async startAgent({ cwd = project, ...options } = {}) {
       const command = agent.command(options);
@@ -171,7 +171,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       log('terminal is idle');
     },
 
-    // What a person sees elsewhere.
+    // The page and the notifications.
 
     /** Opens the page at the address that `aep console` prints. Returns a page of Playwright. */
     async openPage() {

@@ -1,4 +1,4 @@
-// A real agent in a tmux server of its own. What this terminal shows is the truth.
+// A real agent in a tmux server of its own. Its screen is the truth.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 

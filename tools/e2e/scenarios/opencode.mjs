@@ -29,7 +29,7 @@ async function rename(t, name) {
   await t.terminal.waitForNo(/Rename session/i);
 }
 
-/** What only OpenCode does, or does in its own way. */
+/** Behaviour that is special to OpenCode. */
 export const scenarios = [
   {
     name: 'questions-of-opencode',
@@ -76,7 +76,7 @@ export const scenarios = [
   {
     name: 'subagent-and-title-of-opencode',
     agents,
-    expects: 'A subagent asks and works in the session of its parent, which has the only title.',
+    expects: 'A subagent asks and works in the session of its parent, which has the title.',
     async run(t) {
       const prompt = 'Look at all invoices';
       t.model.script(prompt, [

@@ -21,7 +21,7 @@ export interface ToolResult {
 /** Reports the end of a tool call. */
 export function endCall(calls: SessionCalls, id: string | undefined, result: ToolResult): void {
   const { isError, text, metadata } = result;
-  // A failed command is no error for OpenCode. `exit` is null if the command was stopped, and
+  // A failed command is not an error for OpenCode. `exit` is null if the command was stopped, and
   // missing for other tools.
   const exit = own(metadata, 'exit');
   if (!isError && (exit === undefined || exit === 0)) {

@@ -1,4 +1,4 @@
-// What the plugin remembers in both versions of OpenCode: sessions, subagents and open requests.
+// State of the plugin in both versions of OpenCode: sessions, subagents and open requests.
 import type { PluginHost, SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';

@@ -29,7 +29,7 @@ export function endTool(calls: SessionCalls, part: unknown): void {
   });
 }
 
-/** What is known about a turn when a response of the model is complete. */
+/** State of a turn that the end of a response needs. */
 export interface TurnState {
   /** Latest text of the model. */
   text?: string | undefined;

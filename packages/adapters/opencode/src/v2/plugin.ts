@@ -52,7 +52,7 @@ export function startV2(
   });
 }
 
-/** What the events of a session have said so far. */
+/** State of a session, from its events so far. */
 interface State {
   readonly turns: Turns;
   model?: string | undefined;

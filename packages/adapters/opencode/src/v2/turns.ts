@@ -74,7 +74,7 @@ export class Turns {
     else this.#calls.answered(text);
   }
 
-  /** A compaction starts. One that a person has asked for is a turn. */
+  /** A compaction starts. It is a turn if a person has asked for it. */
   startCompaction(id: string, reason: string | undefined): void {
     this.#isCompacting = reason === 'manual' && !this.#calls.isWorking;
     if (this.#isCompacting) this.#calls.startTurn(id, COMPACT_PROMPT);
