@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import { gate } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
@@ -71,6 +73,22 @@ export const scenarios = [
       await t.terminal.waitForNo(t.agent.screen.asks);
       const files = { first: t.exists('first.txt'), second: t.exists('second.txt') };
       t.expectNow('files', files, { first: true, second: false });
+    },
+  },
+  {
+    name: 'edit-card-of-opencode',
+    agents,
+    expects: 'The question about an edit shows the change, and Allow makes it.',
+    async run(t) {
+      t.write('fruit.txt', 'apple\nbanana\ncherry');
+      const file = t.path('fruit.txt');
+      const calls = [t.agent.edit(file, { oldString: 'banana', newString: 'lychee' })];
+      await t.say('Change the fruit', [{ calls }, { text: 'That was all.' }]);
+      await t.dialog();
+      await steps.expectOnCard(t, ['fruit.txt', 'banana', 'lychee']);
+      await t.respond(await t.question(), '--option', 'allow');
+      await t.goesOn('the turn ends in the terminal', 'That was all.');
+      t.expectNow('the file', readFileSync(file, 'utf8'), /lychee/);
     },
   },
   {

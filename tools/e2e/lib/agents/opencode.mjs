@@ -28,7 +28,7 @@ export const opencode = {
           models: { 'mock-model': { limit: { context: 100_000, output: 4096 } } },
         },
       },
-      permission: { bash: { '*': 'ask', 'sh build.sh': 'allow', 'echo *': 'allow' } },
+      permission: { edit: 'ask', bash: { '*': 'ask', 'sh build.sh': 'allow', 'echo *': 'allow' } },
     });
     // Animations and the built-in list of models cost more processor time than a whole turn.
     writeJson(join(home, '.local/state/opencode/kv.json'), { animations_enabled: false });
@@ -57,6 +57,7 @@ export const opencode = {
   // The settings decide which commands need permission, not the call.
   runAsking: (command) => opencode.run(command),
 
+  edit: (filePath, change) => ({ name: 'edit', input: { filePath, ...change } }),
   ask: (questions) => ({ name: 'question', input: { questions } }),
   delegate: (prompt) => ({
     name: 'task',
@@ -110,6 +111,7 @@ export const opencode2 = {
 
   run: (command) => ({ name: 'shell', input: { command } }),
   runAsking: (command) => opencode2.run(command),
+  edit: (path, change) => ({ name: 'edit', input: { path, ...change } }),
   delegate: (prompt, options) => ({
     name: 'subagent',
     input: { description: 'Audit', prompt, agent: 'general', ...options },
