@@ -1,4 +1,4 @@
-// An agent may run `aep` to look things up, but not to answer, to let somebody in, or to change
+// An agent may run `aep` to look things up, but not to answer, to create a key, or to change
 // aepkit. People allow `aep` as a whole, with a rule such as `Bash(aep *)`, so `aep` has to refuse.
 import { existsSync } from 'node:fs';
 
@@ -71,7 +71,7 @@ export async function logChange(command: CommandUnknownOpts): Promise<void> {
   const name = fullName(command);
   const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
   if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
-  // If it has deleted the history, nothing of aepkit may be left.
+  // If it has deleted the history, no file of aepkit may be left.
   if (name === 'uninstall' && !existsSync(historyFile(userSettings().data))) return;
   // No flag of these commands takes a secret.
   const text = `Ran aep ${process.argv.slice(2).join(' ')}`;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -91,7 +91,7 @@ it('the owner cannot add a plugin through the API', async () => {
     '--data',
     home.file('data'),
   ]);
-  const owner = await readOwnerToken(ownerTokenFile(home.file('data')));
+  const owner = await proveOwner(ownerTokenFile(home.file('data')));
   const response = await fetch(`${url}/api/setup/settings`, {
     method: 'PUT',
     headers: { authorization: `Bearer ${owner!.token}` },

@@ -122,6 +122,36 @@ it('the token in the file can use no route that changes something', async () => 
   expect(await send(fileToken, 'GET /api/sessions')).toBe('200');
 });
 
+it('the audit log has a loaded plugin, a change at its route, and a deletion', async () => {
+  await using other = await tempDir();
+  const plugin = other.file('plugin.mjs');
+  await writeFile(
+    plugin,
+    `export default {
+      name: 'reset',
+      needs: { api: { name: '@aepkit/plugin-api' } },
+      setup(host, values, { api }) {
+        const route = { name: 'POST /api/reset', method: 'POST', path: '/api/reset' };
+        api({ ...route, scope: 'owner', response: {}, contentType: 'application/json' }, () => ({}));
+      },
+    };`,
+  );
+  const started = await startCollector({ port: 0, data: other.path, plugins: [plugin] });
+  const { token = '' } = (await proveOwner(ownerTokenFile(other.path))) ?? {};
+  const headers = { authorization: `Bearer ${token}` };
+  const api = createClient({ url: started.url, token });
+  await fetch(`${started.url}/api/reset`, { method: 'POST', headers });
+  await api.call('POST /api/delete', { body: { sessionIds: [] } });
+  const { entries } = await api.call('GET /api/audit');
+  await started.close();
+
+  expect(entries.map(({ text }) => text)).toEqual([
+    'Deleted 0 sessions',
+    'Called POST /api/reset',
+    `Loaded the plugins ${plugin}`,
+  ]);
+});
+
 it('a write proof counts once, only with its secret, and only as an empty private file', async () => {
   const proofFile = (secret: string) => `${file}.${hash('sha256', secret)}`;
   const prove = (secret: string, token = fileToken) =>

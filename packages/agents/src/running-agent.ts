@@ -59,7 +59,7 @@ export interface RunningAgent {
  * Returns the agent that has started this process, by its variables. On Linux it also looks at the
  * parent processes, so removing a variable is not enough. Never throws.
  *
- * This is no sandbox: an agent that may run any program can detach from its parents.
+ * This is not a sandbox: an agent that may run any program can detach from its parents.
  */
 export function findRunningAgent(): RunningAgent | undefined {
   return findAgentByVariables() ?? findAgentAmongAncestors();

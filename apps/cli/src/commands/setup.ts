@@ -5,6 +5,7 @@ import {
   hookStatus,
   installHooks,
 } from '@aepkit/agents/hooks';
+import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { dataSettings, loadSomeSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
@@ -56,7 +57,9 @@ async function setup(): Promise<void> {
       );
       return print('Then bring in your past sessions: aep import --from all');
     }
-    await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
+    // Editors set such variables for people, too. Without a terminal, they would count.
+    const env = Object.entries(process.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
+    await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], Object.fromEntries(env));
     if (!(await waitForCollector(values.data))) {
       throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
     }

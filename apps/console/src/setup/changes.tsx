@@ -24,17 +24,22 @@ export function Changes({ revision }: { revision: object }) {
       </header>
       {error !== undefined && <LoadError error={error} reload={reload} />}
       {data !== undefined && entries.length === 0 && <p class="note">Nothing has changed yet.</p>}
-      <ul class="list">
-        {shown.map(({ at, outcome, by, text }, index) => (
-          <li key={index}>
-            <time class="quiet num">{formatTime(at, now.value)}</time>
-            <p>
-              {outcome === 'rejected' && <b class="fail">Rejected: </b>}
-              {visible(text)} <span class="note">by {visible(by)}</span>
-            </p>
-          </li>
-        ))}
-      </ul>
+      {entries.length > 0 && (
+        <ul class="box">
+          {shown.map(({ at, outcome, by, text }, index) => (
+            <li key={index}>
+              <time class="quiet num">{formatTime(at, now.value)}</time>
+              <p class="wrap">
+                <span>
+                  {outcome === 'rejected' && <b class="fail">Rejected: </b>}
+                  {visible(text)}
+                </span>
+                <span class="note">by {visible(by)}</span>
+              </p>
+            </li>
+          ))}
+        </ul>
+      )}
       {shown.length < entries.length && (
         <button class="btn small" onClick={() => setShowsAll(true)}>
           Show {entries.length - shown.length} more

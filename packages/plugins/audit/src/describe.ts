@@ -8,7 +8,7 @@ type Describe<Name extends keyof Routes> = (input: Input<Name>, result: Output<N
 
 const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/browser-keys/codes': () => 'Created an address that lets one browser in',
-  'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key ${id}: ${body.name}`,
+  'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key of ${body.name} (${id})`,
   'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
   'POST /api/delete': (_input, { sessions }) => `Deleted ${countSessions(sessions)}`,
   'POST /api/prune': (_input, { sessions }) => `Deleted ${countSessions(sessions)} by age or size`,
@@ -42,5 +42,5 @@ export function describeCall({ contract, input, result }: ApiCall): string | und
 export function describeCaller({ name, authenticated, tokenId }: Principal): string {
   if (!authenticated) return 'a new browser';
   if (name.startsWith('browser:')) return name.replace(':', ' ');
-  return tokenId === undefined ? 'aep, or a script of yours' : `the token ${name}`;
+  return tokenId === undefined ? 'a terminal or script of yours' : `the token ${name}`;
 }
