@@ -645,6 +645,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../redaction
       '@aepkit/taxonomy':
         specifier: workspace:*
         version: link:../taxonomy
