@@ -223,12 +223,12 @@ async function* checkClock({ data }: UserSettings): AsyncGenerator<Finding> {
   const sessions = await history.sessions({ limit: 50 }).catch(() => undefined);
   if (sessions === undefined) return;
   const skewMs = Math.abs(history.now - Date.now());
-  const aheadMs = Math.max(0, ...sessions.map(({ lastAt }) => lastAt - history.now));
+  const aheadMs = Math.max(0, ...sessions.map(({ clockAheadMs }) => clockAheadMs));
   const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
   if (skewMs > MAX_SKEW_MS) {
     yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
   } else if (aheadMs > MAX_SKEW_MS) {
-    yield warning(`the latest Event is ${formatDuration(aheadMs)} in the future`, remedy);
+    yield warning(`an Event came with a time ${formatDuration(aheadMs)} in the future`, remedy);
   } else yield ok('agrees with the collector and the latest Events');
 }
 

@@ -115,6 +115,15 @@ it('a call of a working session runs', async () => {
   expect(calls.rows).toMatchObject([{ outcome: 'running' }]);
 });
 
+it('a session from the future does not stay at the top of the list', async () => {
+  const sessionId = await sendTurn('future', [], Date.now() + 8760 * HOUR_MS);
+  const { session, now } = await api.call('GET /api/sessions/{sessionId}', { sessionId });
+  expect(session.lastAt).toBeLessThanOrEqual(now);
+  expect(session.clockAheadMs).toBeGreaterThan(8759 * HOUR_MS);
+  const { sessions } = await api.call('GET /api/sessions', { until: now + HOUR_MS });
+  expect(sessions.map((each) => each.sessionId)).toContain(sessionId);
+});
+
 it('the time of the last hook call survives a restart', async () => {
   const findLastCall = async () => {
     const { agents } = await api.call('GET /api/agents');

@@ -35,3 +35,4 @@ export {
   type TokenEntry,
 } from './tokens.js';
 export { createSecret, Secrets } from './secrets.js';
+export { FairQueue } from './fair-queue.js';

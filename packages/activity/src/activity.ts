@@ -20,14 +20,18 @@ export interface SessionActivity extends Tokens {
   last: EventOrder | null;
   startedAt: number;
   lastAt: number;
+  /** How far the time of the last Event was in the future at its arrival. 0: within a minute. */
+  clockAheadMs: number;
   /** Null while the session can continue. */
   endedAt: number | null;
   /** Working folder. Agents report it from the capture level `redacted` on. */
   folder: string | null;
   /**
-   * Git branch that the agent works on. Transcripts report it from the capture level `redacted` on.
+   * Git branch that the agent works on. It is stored from the capture level `redacted` on.
    */
   branch: string | null;
+  /** When the branch was last reported. */
+  branchAt: number;
   /** Name that the person or the agent gave to the session. */
   label: string | null;
   model: string | null;
@@ -88,6 +92,8 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     endedAt: null,
     folder: null,
     branch: null,
+    branchAt: 0,
+    clockAheadMs: 0,
     label: null,
     model: null,
     parent: null,

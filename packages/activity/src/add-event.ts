@@ -12,6 +12,7 @@ import {
   stringAt,
 } from './activity.js';
 import { endCall, failCall, startCall } from './calls.js';
+import { limitTime, turnBackClock } from './clock.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import { continueTurn, endOpenTurns, endTurn, findTurn, startTurn } from './turns.js';
 import { addUsage } from './usage.js';
@@ -37,15 +38,20 @@ export function isNext(activity: SessionActivity, event: AepEvent): boolean {
  * Events have to come in the order of their session (AEP-0001 §7.3). If one is late, start again:
  * {@link buildActivity} with all of them.
  *
+ * @param arrivedAt when the Event was stored, in milliseconds since 1970. An Event from the future
+ *   counts as having happened then. Default: its own time always counts
  * @throws RangeError if {@link isNext} is false
  */
-export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
+export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?: number): Change[] {
   if (!isNext(activity, event)) {
     throw new RangeError(
       'the Event does not come after those that were added. Start again with buildActivity',
     );
   }
-  const time = timeMs(event.time);
+  const statedTime = timeMs(event.time);
+  const time = limitTime(statedTime, arrivedAt ?? Infinity);
+  turnBackClock(activity, arrivedAt ?? Infinity);
+  activity.clockAheadMs = statedTime - time;
   activity.last = orderOf(event);
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
@@ -136,8 +142,11 @@ const READERS = new Map<string, (step: Step) => void>([
   ['attention.timeout', endRequest],
 ]);
 
-function setBranch({ activity, data }: Step): void {
+/** An import can add the branch of the past after that of the present. */
+function setBranch({ activity, data, time }: Step): void {
+  if (time < activity.branchAt) return;
   activity.branch = stringAt(data, 'branch') ?? activity.branch;
+  activity.branchAt = time;
 }
 
 /** Agents name most sessions after their task. The folder stays, so that lists show the project. */

@@ -1,5 +1,6 @@
 export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
+export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isCurrent } from './current.js';
 export {
   formatCallDuration,

@@ -81,7 +81,15 @@ function findOpenWork({ recentTurns, openCalls }: SessionActivity): Turn | Call 
 
 type Identity = Pick<
   SessionActivity,
-  'source' | 'session' | 'agent' | 'folder' | 'branch' | 'model' | 'startedAt' | 'lastAt'
+  | 'source'
+  | 'session'
+  | 'agent'
+  | 'folder'
+  | 'branch'
+  | 'model'
+  | 'startedAt'
+  | 'lastAt'
+  | 'clockAheadMs'
 >;
 type Totals = Pick<
   SessionActivity,
@@ -120,6 +128,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     model: activity.model,
     startedAt: activity.startedAt,
     lastAt: activity.lastAt,
+    clockAheadMs: activity.clockAheadMs,
     name: chooseName(activity),
 
     ...status,

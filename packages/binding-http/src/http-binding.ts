@@ -156,7 +156,7 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
   const shape = bodyShape(request.header('content-type'));
   const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
 
-  return readBody(request, maxBytes, async (body) => {
+  return readBody(request, { caller: principal, maxBytes }, async (body) => {
     const { events, lines } = await readEvents(body, shape, settings);
     try {
       await hub.ingest(events, { principal, via: 'post' });

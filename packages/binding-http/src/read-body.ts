@@ -5,6 +5,8 @@ import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
+import type { Principal } from '@aepkit/access';
+import { FairBudget } from '@aepkit/access/fair-budget';
 import { after, resolveLimits, serial, systemTimers } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
@@ -17,8 +19,8 @@ const BODY_LIMITS = {
   /** Maximum size of a body in bytes, both as sent and decompressed. Default: 16 MiB. */
   maxBodyBytes: 16_777_216,
   /**
-   * Maximum size of all bodies that are being read, in bytes. Further requests get 503. Default:
-   * 256 MiB.
+   * Maximum size of all bodies that are being read, in bytes. Further requests get 503. One caller
+   * gets only a share of it: see `FairBudget` in `@aepkit/access/fair-budget`. Default: 256 MiB.
    */
   maxPendingBytes: 268_435_456,
   /** Time for a body, in milliseconds. A slower request gets 408. Default: 60 s. */
@@ -45,11 +47,11 @@ export function resolveBodyOptions(
 /** Reads bodies of requests within common limits. */
 export interface BodyReader {
   /**
-   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the limit
-   * until that settles. Rejects with a RouteError if the body is rejected. Respond with its
-   * `status`, `headers` and message.
+   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the limit of
+   * the caller until that settles. Rejects with a RouteError if the body is rejected. Respond with
+   * its `status`, `headers` and message.
    */
-  take<T>(c: Context, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
+  take<T>(c: Context, caller: Principal, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
 }
 
 /**
@@ -59,39 +61,44 @@ export interface BodyReader {
  *
  * @example
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
- * app.post('/notes', async (c) => c.json(await bodies.take(c, keepNote)));
+ * app.post('/notes', async (c) => {
+ *   const caller = access.admit(honoRequestInfo(c), 'emit');
+ *   return c.json(await bodies.take(c, caller, keepNote));
+ * });
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
   const settings = resolveBodyOptions(options);
   const readBody = sharedBodyReader(settings);
-  return { take: (c, use) => readBody(requestView(c), settings.maxBodyBytes, use) };
+  const maxBytes = settings.maxBodyBytes;
+  return { take: (c, caller, use) => readBody(requestView(c), { caller, maxBytes }, use) };
 }
 
 /** {@link BodyReader.take} with a limit in bytes for this body. */
 export type ReadBody = <T>(
   request: RequestView,
-  maxBytes: number,
+  options: { readonly caller: Principal; readonly maxBytes: number },
   use: (body: Buffer) => T | Promise<T>,
 ) => Promise<T>;
 
 /** Creates a {@link ReadBody} whose calls share one byte budget. */
 export function sharedBodyReader({
+  maxBodyBytes,
   maxPendingBytes,
   bodyTimeoutMs: timeoutMs,
 }: Required<BodyReaderOptions>): ReadBody {
-  let pendingBytes = 0;
+  // A compressed body counts twice: as it was sent, and decompressed.
+  const pendingBytes = new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
   // Decompressed bytes count towards the budget only when the whole body is decompressed. So
   // decompress one at a time. That also keeps a core for the event loop.
   const oneAtATime = serial();
-  return async (request, maxBytes, use) => {
+  return async (request, { caller, maxBytes }, use) => {
     const { header, incoming } = request;
     const coding = contentCoding(header('content-encoding'));
     if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
 
     let reservedBytes = 0;
     const reserve = (bytes: number): boolean => {
-      if (pendingBytes + bytes > maxPendingBytes) return false;
-      pendingBytes += bytes;
+      if (!pendingBytes.take(caller, bytes)) return false;
       reservedBytes += bytes;
       return true;
     };
@@ -108,7 +115,7 @@ export function sharedBodyReader({
         coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds));
       return await use(body);
     } finally {
-      pendingBytes -= reservedBytes;
+      pendingBytes.release(caller, reservedBytes);
     }
   };
 }

@@ -17,6 +17,11 @@ export const EVENT_LIMITS = {
    * limit. Default: 10,000.
    */
   maxLines: 10_000,
+  /**
+   * Maximum number of sessions in one request. A batch is stored in one commit, for which all other
+   * senders wait, and each session adds to that time. Default: 500.
+   */
+  maxSessions: 500,
 };
 
 /** Limits of the Events in one body. */
@@ -30,7 +35,7 @@ interface Line {
 }
 
 /** Bytes that are parsed in one tick. A large body must not make other clients wait. */
-const TICK_BYTES = 524_288;
+const TICK_BYTES = 131_072;
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
@@ -53,6 +58,7 @@ export async function readEvents(
     shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
   const parse = lineParser(bytes, bounds);
   const events: WireEvent[] = [];
+  const sessions = new Set<string | undefined>();
   let tickStart = 0;
   for (const next of found) {
     if (next.start - tickStart >= TICK_BYTES) {
@@ -64,6 +70,8 @@ export async function readEvents(
     } catch (error) {
       throw toRejection(error, { index: events.length, line: next.line });
     }
+    sessions.add(events.at(-1)?.event.session);
+    if (sessions.size > bounds.maxSessions) throw tooManySessions(bounds);
   }
   return { events, lines: found.map(({ line }) => line) };
 }
@@ -114,6 +122,11 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
     if (byte !== SPACE && byte !== CR && byte !== TAB) return false;
   }
   return true;
+}
+
+function tooManySessions({ maxSessions }: EventBounds): RouteError {
+  const detail = `the batch has Events of more than ${maxSessions} sessions. Send it in parts`;
+  return rejection('too-large', detail, { code: 'too-many-sessions' });
 }
 
 function lineTooLong(location: EventLocation, bounds: EventBounds): RouteError {

@@ -9,6 +9,8 @@ import { describe, expect, it } from 'vitest';
 
 import { bodyReader, type BodyReaderOptions, RouteError } from '../src/server.js';
 
+const CALLER = { name: 'test', scopes: new Set(['emit'] as const), authenticated: true };
+
 interface Seen {
   readonly outcomes: (RouteError | string)[];
   readonly port: number;
@@ -26,7 +28,7 @@ async function withReader(
   let wake = (): void => undefined;
   const app = new Hono();
   app.post('/', async (c) => {
-    const taken = await reader.take(c, use).catch((error: unknown) => {
+    const taken = await reader.take(c, CALLER, use).catch((error: unknown) => {
       if (error instanceof RouteError) return error;
       throw error;
     });
@@ -153,7 +155,7 @@ describe('bodyReader', () => {
     const reader = bodyReader({ maxBodyBytes: 10, maxPendingBytes: 10 });
     const app = new Hono();
     app.post('/', async (c) => {
-      const taken = await reader.take(c, () => {
+      const taken = await reader.take(c, CALLER, () => {
         if (fail) throw new Error('no');
         return 'fine';
       });

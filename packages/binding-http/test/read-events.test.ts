@@ -5,7 +5,7 @@ import { type EventBounds, readEvents } from '../src/read-events.js';
 import type { BodyShape } from '../src/request.js';
 import { outcome } from './support.js';
 
-const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000 };
+const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000, maxSessions: 500 };
 
 async function read(
   body: string | Uint8Array | readonly Uint8Array[],

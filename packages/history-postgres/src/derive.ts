@@ -40,6 +40,12 @@ interface Fact {
   readonly data: object;
 }
 
+interface ArrivedEvent {
+  readonly event: AepEvent;
+  /** Null if an older version stored the Event. */
+  readonly arrivedAt: number | null;
+}
+
 interface StoredActivity {
   readonly activity: SessionActivity;
   /** An Event came too late, so the session is read again from its start. */
@@ -104,7 +110,7 @@ class Step {
 
   /** Reads the next Events of the log, and returns the offset that it has reached. */
   async read(after: number, upTo: number): Promise<number> {
-    const sql = `SELECT pos, session, kind, time, json FROM events WHERE pos > $1 AND pos <= $2
+    const sql = `SELECT pos, session, kind, time, json, arrived_at AS "arrivedAt" FROM events WHERE pos > $1 AND pos <= $2
       AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos`;
     const rows = await this.#query<{
       pos: number;
@@ -112,6 +118,7 @@ class Step {
       kind: number;
       time: number;
       json: string;
+      arrivedAt: number | null;
     }>(limitBytes(sql), after, upTo);
     const unloaded = rows.filter(
       ({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session),
@@ -121,19 +128,20 @@ class Step {
       unloaded.map(({ session }) => session),
     );
 
-    for (const { pos, session, kind, time, json } of rows) {
+    for (const { pos, session, kind, time, json, arrivedAt } of rows) {
       const event = JSON.parse(json) as AepEvent;
       const text = findSearchText(event)?.text;
       const indexed = text === undefined ? undefined : fold(text);
       this.#search.push({ pos, recency: toRecency(time, pos), text: indexed });
       // Events without a position of their own, such as commands, change no activity.
-      if (kind === SEQUENCED) await this.#readEvent(session, event);
+      if (kind === SEQUENCED) await this.#readEvent(session, { event, arrivedAt });
     }
     return rows.at(-1)?.pos ?? upTo;
   }
 
   /** Adds an Event to its activity. If it is out of order, its session starts again. */
-  async #readEvent(session: number, event: AepEvent): Promise<void> {
+  async #readEvent(session: number, arrived: ArrivedEvent): Promise<void> {
+    const { event } = arrived;
     const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
     const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };
     if (!isNext(stored.activity, event)) {
@@ -142,7 +150,7 @@ class Step {
       return;
     }
     this.#sessions.set(session, stored);
-    if (!stored.behind) await this.#add(session, stored.activity, event);
+    if (!stored.behind) await this.#add(session, stored.activity, arrived);
   }
 
   /**
@@ -155,15 +163,14 @@ class Step {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
       // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them,
       // the activity lacks the later ones.
-      const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
+      const sql = `SELECT epoch, seq, json, arrived_at AS "arrivedAt" FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
-      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(
-        limitBytes(sql),
-        session,
-        epoch,
-        seq,
-        upTo,
-      );
+      const rows = await this.#query<{
+        epoch: number;
+        seq: number;
+        json: string;
+        arrivedAt: number | null;
+      }>(limitBytes(sql), session, epoch, seq, upTo);
       const events = rows.map(({ json, ...position }) => ({
         ...position,
         event: JSON.parse(json) as AepEvent,
@@ -172,7 +179,7 @@ class Step {
       events.sort(
         (a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1),
       );
-      for (const { event } of events) await this.#add(session, stored.activity, event);
+      for (const arrived of events) await this.#add(session, stored.activity, arrived);
       // A short page may have been cut by its size. Only an empty one is the end.
       stored.behind = rows.length > 0;
     }
@@ -200,8 +207,12 @@ class Step {
     }
   }
 
-  async #add(session: number, activity: SessionActivity, event: AepEvent): Promise<void> {
-    for (const change of addEvent(activity, event)) {
+  async #add(
+    session: number,
+    activity: SessionActivity,
+    { event, arrivedAt }: ArrivedEvent,
+  ): Promise<void> {
+    for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
       if (change.kind === 'failure') {
         const call = await this.#find(session, 'calls', { number: change.row.number });
         if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });

@@ -4,7 +4,7 @@ import { LOOSE } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
 import { WRONG_ENCODING } from './errors.js';
-import { COMMIT, MOVE, SCHEMA } from './schema.js';
+import { COMMIT, DELETE, MOVE, SCHEMA } from './schema.js';
 
 /**
  * Adds senders and times of arrival. An old session counts as arrived at the time of its last
@@ -20,7 +20,8 @@ const VERSION_4_TO_5 = `
   UPDATE sessions SET arrived_at = least(last_time, extract(epoch FROM now()) * 1000) WHERE last_time IS NOT NULL;
   TRUNCATE activities, facts, search;
   UPDATE state SET derived = 0, revision = aep_after(revision);
-  DROP FUNCTION aep_commit;
+  DROP FUNCTION aep_commit, aep_after, aep_delete, aep_erase, aep_tidy;
+  ${DELETE}
   ${COMMIT}
   ${MOVE}
 `;

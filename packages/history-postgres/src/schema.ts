@@ -1,5 +1,6 @@
 // The tables and functions of a history. `migrations.ts` changes them.
 import { UNKNOWN } from '@aepkit/access/principal';
+import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { LOOSE } from '@aepkit/history/internal';
 
 /**
@@ -171,7 +172,7 @@ export const COMMIT: string = `
         bool_or(type = 'session.ended') AS ends FROM added WHERE kind = 0 GROUP BY session
     LOOP
       UPDATE sessions SET events = events + sums.count, bytes = bytes + sums.size, first_time = least(first_time, sums.min),
-        last_time = greatest(last_time, sums.max), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends, arrived_at = arrival
+        last_time = least(greatest(last_time, sums.max), arrival + ${MAX_CLOCK_SKEW_MS}), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends, arrived_at = arrival
       WHERE session = sums.session;
     END LOOP;
     UPDATE head SET pos = pos + total, events = events + stored, room = h.room;
@@ -190,7 +191,8 @@ export const COMMIT: string = `
  * `aep_tidy` needs a lock on `events` to drop an empty partition. While it waits for a reader, it
  * blocks commits. So it gives up after 200 ms.
  */
-const DELETE = `
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const DELETE: string = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
   CREATE FUNCTION aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS 'SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1';
   CREATE FUNCTION aep_delete(ids bigint[], deleted_at bigint, keep_after bigint, OUT total bigint, OUT total_events bigint) ${FUNCTION} AS $$
@@ -202,7 +204,7 @@ const DELETE = `
     SELECT array_agg(session), count(*), coalesce(sum(events), 0) INTO ids, total, total_events FROM sessions AS s
     WHERE session = ANY (ids) AND (keep_after IS NULL OR NOT pinned AND NOT EXISTS (SELECT FROM events WHERE session = s.session AND pos + 0 > keep_after));
     ids := ids || ARRAY(SELECT session FROM sessions WHERE source IS NULL AND name_key IN (SELECT name_key FROM sessions WHERE session = ANY (ids)));
-    INSERT INTO deleted SELECT s.session, name_key, greatest(last_time, deleted_at), coalesce(epoch, 0), coalesce(seq, 0),
+    INSERT INTO deleted SELECT s.session, name_key, greatest((SELECT max(time) FROM events WHERE session = s.session AND kind = 0), deleted_at), coalesce(epoch, 0), coalesce(seq, 0),
       (SELECT max(pos + 0) FROM events WHERE session = s.session), changed
     FROM sessions AS s LEFT JOIN LATERAL (SELECT epoch, seq FROM events WHERE session = s.session AND kind = 0 ORDER BY epoch DESC, seq DESC LIMIT 1) AS top ON true
     WHERE s.session = ANY (ids);

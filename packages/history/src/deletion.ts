@@ -104,7 +104,8 @@ export function startDeletion(
 function unlistSession(db: Database, sessionId: number, reason: DeleteReason): number | undefined {
   // The name is read as bytes, because Node 22 ends a string at U+0000.
   const session = db.get<{ name: Uint8Array; events: number; lastTime: number }>(
-    'SELECT CAST(name AS BLOB) AS name, events, last_time AS lastTime FROM sessions WHERE session = ?',
+    `SELECT CAST(name AS BLOB) AS name, events,
+      (SELECT max(time) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED}) AS lastTime FROM sessions WHERE session = ?`,
     sessionId,
   );
   if (session === undefined) return undefined;

@@ -80,8 +80,8 @@ export function isDerived(
   );
 }
 
-/** A stored Event with the id of its session. */
-export type SessionEvent = readonly [sessionId: number, json: string];
+/** A stored Event with the id of its session. An older version stored no time of arrival. */
+export type SessionEvent = readonly [sessionId: number, json: string, arrivedAt: number | null];
 
 /**
  * Adds the Events of a commit to their activities and rows. Call it in the transaction of the
@@ -120,6 +120,11 @@ export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number)
   });
 }
 
+interface ArrivedEvent {
+  readonly event: AepEvent;
+  readonly arrivedAt: number | null;
+}
+
 interface StoredActivity {
   activity: SessionActivity;
   behind: number;
@@ -145,7 +150,7 @@ class Step {
   readLog(upTo: number): boolean {
     if (this.#state.activities >= upTo) return false;
     const end = Math.min(upTo, this.#state.activities + PAGE_EVENTS);
-    const sql = `SELECT session, json FROM events
+    const sql = `SELECT session, json, arrived_at FROM events
       WHERE offset > ? AND offset <= ? AND kind = ${SEQUENCED} AND session NOT IN (SELECT session FROM deleted) ORDER BY offset`;
     this.addEvents(this.#db.arrays<SessionEvent>(sql, this.#state.activities, end), end);
     return true;
@@ -153,7 +158,7 @@ class Step {
 
   /** Adds the next Events of the log. Afterwards, the log counts as read up to the offset `end`. */
   addEvents(events: Iterable<SessionEvent>, end: number): void {
-    for (const [session, json] of events) {
+    for (const [session, json, arrivedAt] of events) {
       const event = JSON.parse(json) as AepEvent;
       const stored = this.#load(session) ?? {
         activity: emptyActivity(event.source, event.session ?? ''),
@@ -161,7 +166,7 @@ class Step {
       };
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
-      else if (stored.behind === CURRENT) this.#add(session, stored.activity, event);
+      else if (stored.behind === CURRENT) this.#add(session, stored.activity, { event, arrivedAt });
     }
     this.#state.activities = end;
     this.#writeRows();
@@ -182,16 +187,18 @@ class Step {
 
     // The `+` keeps SQLite from searching by offset instead of by position.
     // Events after `state.activities` are left to `readLog`.
-    const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
+    const sql = `SELECT session, json, arrived_at FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
       ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
     const [epoch, seq, id] = stored.activity.last ?? [0, 0, ''];
-    const rows = this.#db.column<string>(sql, session, epoch, seq, id, this.#state.activities);
-    for (const json of rows) {
+    const rows = [
+      ...this.#db.arrays<SessionEvent>(sql, session, epoch, seq, id, this.#state.activities),
+    ];
+    for (const [_session, json, arrivedAt] of rows) {
       const event = JSON.parse(json) as AepEvent;
       // SQLite and JavaScript order some ids differently. So of two Events at one position,
       // `isNext` may reject the second. Skip that Event, but move `last` to it, so that the next
       // page begins after it.
-      if (isNext(stored.activity, event)) this.#add(session, stored.activity, event);
+      if (isNext(stored.activity, event)) this.#add(session, stored.activity, { event, arrivedAt });
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
     this.#sessions.set(session, {
@@ -275,8 +282,8 @@ class Step {
     return { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }
 
-  #add(session: number, activity: SessionActivity, event: AepEvent): void {
-    for (const change of addEvent(activity, event)) {
+  #add(session: number, activity: SessionActivity, { event, arrivedAt }: ArrivedEvent): void {
+    for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
       if (change.kind === 'request' && reportsAnswer(event)) {
         const { id, cause = id, session: name = '' } = event;
         const stored = this.#db.all<SentJson>(ANSWER_EVENTS, id, cause, name);

@@ -1,4 +1,5 @@
 // Saves what is readable of a damaged history.
+import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { replaceHistory } from './backup.js';
@@ -52,7 +53,7 @@ const RESTORE_SESSIONS = `
 /** Computes the summaries of all sessions again. */
 const SUMMARISE_SESSIONS = `
   UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0, bytes = 0;
-  UPDATE sessions SET events = total, first_time = earliest, last_time = latest, last_offset = newest,
+  UPDATE sessions SET events = total, first_time = earliest, last_time = min(latest, ifnull(arrived + ${MAX_CLOCK_SKEW_MS}, latest)), last_offset = newest,
     last_type = (SELECT type FROM events WHERE offset = newest), ended = ends, bytes = size,
     arrived_at = ifnull(arrived, min(latest, unixepoch() * 1000))
   FROM (

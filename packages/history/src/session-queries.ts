@@ -20,6 +20,7 @@ export interface SessionSummary {
   /** Sender to which the session belongs. See {@link StoredEvent.sender}. */
   readonly sender: string;
   readonly firstTime: number;
+  /** At most a minute after the arrival of the last Event. */
   readonly lastTime: number;
   /** Number of stored Events with a position. */
   readonly count: number;

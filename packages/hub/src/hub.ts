@@ -1,3 +1,4 @@
+import { FairBudget } from '@aepkit/access/fair-budget';
 import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
@@ -43,6 +44,7 @@ export class Hub {
   readonly #state: HubState;
   readonly #allCommitted = new Wakeup();
   readonly #connections = new Map<string, HubConnection>();
+  readonly #connectionBudget: FairBudget;
   readonly #removeCommitListener: () => void;
   readonly #removeResetListener: (() => void) | undefined;
   #lastConnectionNumber = 0;
@@ -58,6 +60,7 @@ export class Hub {
       offset: options.log.offset(),
       closing: undefined,
     };
+    this.#connectionBudget = new FairBudget(this.#state.options.maxConnections);
     this.#removeCommitListener = options.log.onCommit((batch) => this.#committed(batch));
     this.#removeResetListener = options.log.onReset?.(() => this.#reset());
   }
@@ -112,20 +115,22 @@ export class Hub {
   connect(options: ConnectOptions): Connection {
     checkNotRevoked(this.#state, options.principal);
     checkNotClosing(this.#state);
-    const { maxConnections } = this.#state.options;
-    if (this.#connections.size >= maxConnections) {
-      const detail = `more than ${maxConnections} connections. Close one, or try again later`;
-      throw new HubError('limit-exceeded', detail);
-    }
-
     const id = options.peer?.id ?? this.#createConnectionId();
     if (this.#connections.has(id)) {
       throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
     }
+    const { principal } = options;
+    if (!this.#connectionBudget.take(principal)) {
+      const detail = 'this caller has too many connections. Close one, or try again later';
+      throw new HubError('limit-exceeded', detail);
+    }
+
     const connection = new HubConnection(this.#state, {
       ...options,
       id,
-      onClose: () => this.#connections.delete(id),
+      onClose: () => {
+        if (this.#connections.delete(id)) this.#connectionBudget.release(principal);
+      },
     });
     this.#connections.set(id, connection);
     notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));

@@ -51,6 +51,29 @@ export async function* checkArrival(
   }
   const age = formatDuration(Date.now() - state.lastCallAt);
   yield ok(`${title} is connected. Its last call came ${age} ago`);
+  yield* checkSignals(title, state);
+}
+
+/** Hooks do not report Esc, "No" or a crash. Says which other signals of an agent show them. */
+function* checkSignals(title: string, { signals }: HookState): Generator<Finding> {
+  const listSignals = (works: boolean): string =>
+    signals
+      .filter((each) => each.works === works)
+      .map(({ signal }) => signal)
+      .join(', ');
+  const working = listSignals(true);
+  const broken = listSignals(false);
+
+  if (working !== '') yield ok(`these signals of ${title} work besides its hooks: ${working}`);
+  if (broken !== '') {
+    yield warning(
+      `these signals of ${title} did not work in its latest session: ${broken}. Its state can be wrong after Esc or a crash`,
+      'That is usual for a script or a container. Otherwise update aepkit.',
+    );
+  }
+  if (working + broken === '') {
+    yield ok(`the other signals of ${title} are checked in its next turn`);
+  }
 }
 
 async function readState(api: Pick<Client, 'call'>, agent: string): Promise<HookState | undefined> {

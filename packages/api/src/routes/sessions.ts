@@ -42,6 +42,7 @@ export const SESSION = Type.Object(
     inferred: Type.Boolean(),
     startedAt: NUMBER,
     lastAt: NUMBER,
+    clockAheadMs: NUMBER,
     turn: nullable(Type.Object(TURN_PROPERTIES)),
     doing: nullable(
       Type.Object({ tool: METADATA, text: CONTENT, startedAt: NUMBER, usualMs: NUMBER_OR_NULL }),
@@ -62,6 +63,8 @@ export const SESSION = Type.Object(
  * - It belongs to its `sender`: `owner`, the name of a token, `anonymous` or `unknown`.
  * - Up to `seenAt`, a person has seen what the agent did.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.
+ * - `clockAheadMs` is how far its last Event was in the future. That Event counts as of its
+ *   arrival.
  * - `usualMs` is how long the last call with the same input took.
  */
 export type Session = Data<typeof SESSION>;

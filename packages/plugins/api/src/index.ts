@@ -1,4 +1,4 @@
-import type { Principal } from '@aepkit/access';
+import { FairQueue, type Principal } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import {
   type AddRoute,
@@ -52,13 +52,17 @@ export const apiPlugin = definePlugin({
   setup(host) {
     const contracts: Contract[] = [];
     const listeners: CallListener[] = [];
+    // Queries of the history run on the main thread, where all other requests wait for them.
+    const reads = new FairQueue();
     const api: AddRoute = (contract, handler, options) => {
       const reported: typeof handler = async (input, caller, c) => {
         const result = await handler(input, caller, c);
         for (const listener of listeners) await listener({ contract, input, result, caller });
         return result;
       };
-      const handle = createRouteHandler(contract, contract.method === 'GET' ? handler : reported);
+      const inTurn: typeof handler = (input, caller, c) =>
+        reads.run(caller, async () => await handler(input, caller, c));
+      const handle = createRouteHandler(contract, contract.method === 'GET' ? inTurn : reported);
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };

@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { FairBudget } from '@aepkit/access/fair-budget';
 import { type Changes, ROUTES } from '@aepkit/api';
 import type { AddRoute, StreamMessage } from '@aepkit/api/server';
 import type { History } from '@aepkit/history';
@@ -32,11 +33,14 @@ interface Subscription {
  */
 export function changeRoutes(api: AddRoute, history: History, readPeople: () => People): Lifecycle {
   const clients = new Set<AbortController>();
+  const budget = new FairBudget(MAX_CLIENTS);
 
   api(
     ROUTES['GET /api/changes'],
     ({ after, sessionId, person }, caller, c) => {
-      if (clients.size >= MAX_CLIENTS) {
+      const senders = selectSenders(caller, person, readPeople());
+      const visible = senders === undefined ? history : limitHistory(history, senders);
+      if (!budget.take(caller)) {
         throw new RouteError(
           503,
           'unavailable',
@@ -50,9 +54,6 @@ export function changeRoutes(api: AddRoute, history: History, readPeople: () => 
       const lastId = c.req.header('last-event-id') ?? '';
       const revision = /^\d{1,16}$/.test(lastId) ? Number(lastId) : (after ?? history.revision());
 
-      const senders = selectSenders(caller, person, readPeople());
-      const visible = senders === undefined ? history : limitHistory(history, senders);
-
       const client = new AbortController();
       clients.add(client);
       return async function* (left) {
@@ -61,6 +62,7 @@ export function changeRoutes(api: AddRoute, history: History, readPeople: () => 
           yield* updates(visible, { after: revision, sessionId, caller }, client.signal);
         } finally {
           clients.delete(client);
+          budget.release(caller);
         }
       };
     },

@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { FairBudget } from '@aepkit/access/fair-budget';
 import type { Decision, HookAdapter, HookRecord } from '@aepkit/adapter-kit';
 import { acceptsRespond, checkAnswer, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@aepkit/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
@@ -152,7 +153,7 @@ export function createApprovals({
   const acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   const connections: Connection[] = [];
   /** Prompts that are not in `open` yet. They count for the limit, too. */
-  let beingStored = 0;
+  const places = new FairBudget(MAX_PENDING_APPROVALS);
   const closing = new AbortController();
 
   const end = (pending: Pending, result: ApprovalResult): void => {
@@ -330,13 +331,13 @@ export function createApprovals({
   return {
     /**
      * Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it
-     * may not, or there is no room.
+     * may not, or its caller has no room.
      */
-    deadline(agent: string, waitMs: number): number | undefined {
+    deadline(agent: string, waitMs: number, caller: Principal): number | undefined {
       const limit = times.get(agent);
       // `waitMs` is NaN if the hook command did not offer to wait.
       const canWait = waitMs >= 1;
-      const hasRoom = open.size + beingStored < MAX_PENDING_APPROVALS;
+      const hasRoom = places.hasRoom(caller);
       if (closing.signal.aborted || limit === undefined || !canWait || !hasRoom) return undefined;
       return Date.now() + Math.min(limit, waitMs);
     },
@@ -347,7 +348,11 @@ export function createApprovals({
     async take(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {
       const { agent } = record;
       const connection = peers.get(agent);
-      beingStored++;
+      const hasPlace = places.take(principal);
+      const leavePlace = (): void => {
+        if (hasPlace) places.release(principal);
+      };
+      let pending: PendingApproval | undefined;
       try {
         const from: Ingress =
           connection === undefined
@@ -360,11 +365,12 @@ export function createApprovals({
             : events.find((wire) => acceptsRespond(wire))?.event;
         if (request === undefined || connection === undefined) return { events };
 
-        const pending = startWaiting(agent, request, Math.min(deadline, readExpiry(request)));
+        pending = startWaiting(agent, request, Math.min(deadline, readExpiry(request)));
         if (closing.signal.aborted) endAll();
         return { events, pending };
       } finally {
-        beingStored--;
+        if (pending === undefined) leavePlace();
+        else void pending.result.then(leavePlace);
       }
     },
 

@@ -4,23 +4,24 @@ import { AdapterError, own, parsePayload } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/hook-client/protocol';
 
-import type { LargeCall, ThreadResult } from './large-calls.js';
+import type { LargeCall, LargeRecord, ThreadResult } from './large-calls.js';
 
 // The thread that reads large calls. An agent waits while the thread starts, so this file imports
 // little. The thread only turns calls into records. The main thread creates the Events and gives
 // them their positions.
-parentPort?.on('message', (call: LargeCall) => {
+parentPort?.on('message', (call: LargeCall | LargeRecord) => {
   void read(call).then((result) => parentPort?.postMessage(result));
 });
 
-async function read({ agent, bytes, options, settings }: LargeCall): Promise<ThreadResult> {
+async function read(call: LargeCall | LargeRecord): Promise<ThreadResult> {
   try {
-    const { adapter } = await loadAgent(agent);
-    const payload = parsePayload(bytes);
+    const { adapter: definition } = await loadAgent(call.agent);
     // A record has no host, so any name works here.
-    const record = adapter
-      .create({ host: 'localhost', ...captureOptions(settings) })
-      .read(payload, options);
+    const adapter = definition.create({ host: 'localhost', ...captureOptions(call.settings) });
+    if ('json' in call) return { record: adapter.parse(JSON.parse(call.json)), transcript: null };
+
+    const payload = parsePayload(call.bytes);
+    const record = adapter.read(payload, call.options);
     return { record, transcript: own(payload, 'transcript_path') };
   } catch (error) {
     // An unexpected error ends the thread. `LargeCalls` rejects the call, and starts a new thread

@@ -86,6 +86,10 @@ export class HookServer {
       adapters,
       history,
       hub,
+      parseLarge: async (agent, json, caller) => {
+        const call = { agent, json, settings: this.values };
+        return (await this.#largeCalls.read(call, caller)).record;
+      },
       onRejected: (agent) => this.#countRejected(agent),
       canConfirm: (record) => this.#reconciler.canConfirm(record),
       onStored: (record, { principal }) => {

@@ -1,4 +1,4 @@
-import { OWNER, senderOf, UNKNOWN } from '@aepkit/access';
+import { OWNER, type Principal, senderOf, UNKNOWN } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/adapter-kit';
 import { isProbe } from '@aepkit/agents/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
@@ -10,13 +10,18 @@ import {
   type PeerConnection,
   sessionTakenError,
 } from '@aepkit/hub';
-import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
+import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/utils';
+import { Slices } from '@aepkit/utils/slices';
 
 /**
  * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
  * of a call that gave no Event.
  */
 const MAX_KNOWN_CALLS = 10_000;
+/** Records above this size are checked in a thread, since that removes their secrets again. */
+const LARGE_RECORD_CHARS = 32_768;
+/** Calls in one commit. All other senders wait for a commit, so it has to be short. */
+const MAX_COMMIT_CALLS = 50;
 /** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
 
@@ -57,6 +62,8 @@ export interface HookIngestParts {
   readonly hub: Pick<Hub, 'ingest'>;
   /** Returns whether the end of a run in a call waits for its confirmation. Default: never. */
   readonly canConfirm?: (record: HookRecord) => boolean;
+  /** Checks a large record in a thread. Default: all records are checked in this thread. */
+  readonly parseLarge?: (agent: string, json: string, caller: Principal) => Promise<HookRecord>;
   /** Called for each call that was stored. */
   readonly onStored?: (record: HookRecord, from: Ingress) => void;
   /** Called for each probe of `aep doctor`. It is not stored. */
@@ -79,6 +86,7 @@ export function createHookIngest({
   history,
   hub,
   canConfirm,
+  parseLarge,
   onStored,
   onProbe,
   onRejected,
@@ -255,22 +263,29 @@ export function createHookIngest({
         await restore(adapter, session);
         const fresh = await findNewCalls(adapter, group);
         taken.known += group.length - fresh.length;
-        await storeCalls(adapter, fresh, { from, taken });
+        for (let start = 0; start < fresh.length; start += MAX_COMMIT_CALLS) {
+          await storeCalls(adapter, fresh.slice(start, start + MAX_COMMIT_CALLS), { from, taken });
+        }
       });
     }
     return taken;
   };
 
-  const parse = (record: unknown): HookRecord => {
+  const parse = async (record: unknown, caller: Principal): Promise<HookRecord> => {
     if (typeof record !== 'object' || record === null) {
       throw new AdapterError('invalid-record', '$', 'must be an object');
     }
-    return findAdapter('agent' in record ? record.agent : undefined).parse(record);
+    const adapter = findAdapter('agent' in record ? record.agent : undefined);
+    // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
+    const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
+    if (parseLarge === undefined || json.length <= LARGE_RECORD_CHARS) return adapter.parse(record);
+    return await parseLarge(adapter.agent, json, caller);
   };
 
   return {
     /**
-     * Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`.
+     * Checks the record of a call that was read elsewhere. Rejects with AdapterError
+     * `invalid-record`.
      */
     parse,
 
@@ -291,9 +306,11 @@ export function createHookIngest({
     async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
       const invalid: RejectedRecord[] = [];
       const calls: IndexedRecord[] = [];
+      const slices = new Slices();
       for (const [index, value] of records.entries()) {
+        await slices.next();
         try {
-          calls.push({ index, record: parse(value) });
+          calls.push({ index, record: await parse(value, from.principal) });
         } catch (error) {
           if (!isFinal(error)) throw error;
           invalid.push({ index, error });

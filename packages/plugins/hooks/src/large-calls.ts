@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 
+import { OWNER, type Principal, senderOf } from '@aepkit/access';
 import {
   AdapterError,
   type AdapterErrorCode,
@@ -34,6 +35,13 @@ export interface LargeCall {
   readonly settings: CaptureSettings;
 }
 
+/** A large record for the thread, which checks it and removes its secrets again. */
+export interface LargeRecord {
+  readonly agent: string;
+  readonly json: string;
+  readonly settings: CaptureSettings;
+}
+
 /** Result from the thread: the call, or the parts of an `AdapterError`. */
 export type ThreadResult =
   ReadCall | { readonly code: AdapterErrorCode; readonly path: string; readonly message: string };
@@ -45,19 +53,35 @@ const THREAD = new URL(
 );
 
 /**
- * Reads large calls in a thread, so that small calls do not wait for them. The thread starts with
- * the first call.
+ * Reads large calls in threads, so that small calls do not wait for them. The owner has a thread of
+ * its own, which no other sender can keep busy.
  */
 export class LargeCalls {
+  readonly #ofOwner = new CallThread();
+  readonly #ofOthers = new CallThread();
+
+  /**
+   * Rejects with AdapterError `invalid-payload` or `invalid-record`, and with another error if the
+   * thread has died. The next call starts another one.
+   */
+  read(call: LargeCall | LargeRecord, caller: Principal): Promise<ReadCall> {
+    const thread = senderOf(caller) === OWNER ? this.#ofOwner : this.#ofOthers;
+    return thread.read(call);
+  }
+
+  /** Ends the threads. Calls that are being read reject. */
+  async close(): Promise<void> {
+    await Promise.all([this.#ofOwner.close(), this.#ofOthers.close()]);
+  }
+}
+
+/** A thread that starts with its first call. */
+class CallThread {
   readonly #inOrder = serial();
   readonly #closing = new AbortController();
   #thread: Worker | undefined;
 
-  /**
-   * Rejects with AdapterError `invalid-payload`, and with another error if the thread has died. The
-   * next call starts another one.
-   */
-  read(call: LargeCall): Promise<ReadCall> {
+  read(call: LargeCall | LargeRecord): Promise<ReadCall> {
     return this.#inOrder(async () => {
       const { signal } = this.#closing;
       signal.throwIfAborted();
@@ -69,7 +93,6 @@ export class LargeCalls {
     });
   }
 
-  /** Ends the thread. Calls that are being read reject. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#thread?.terminate();

@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import type { ServerResponse } from 'node:http';
 
-import { OWNER, type Principal, senderOf } from '@aepkit/access';
+import { FairQueue, OWNER, type Principal, senderOf } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
 import { findAgentProcess } from '@aepkit/agents/process';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
@@ -42,7 +42,7 @@ export interface HookRouteParts {
   readonly approvals: Approvals;
   readonly previews: Previews;
   readonly largeCalls: LargeCalls;
-  readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setTranscript'>;
+  readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setPaths'>;
   /** Called for a call that is lost, because it cannot be read. */
   readonly onUnreadable: (agent: string, reason: string) => void;
 }
@@ -71,10 +71,11 @@ export function hookRoute({
 }: HookRouteParts): RouteHandler {
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
+  const turns = new FairQueue();
 
   /** Any user of this machine can send without a key, and must not get what a person types. */
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
-    caller.authenticated ? approvals.deadline(agent, waitMs) : undefined;
+    caller.authenticated ? approvals.deadline(agent, waitMs, caller) : undefined;
 
   const takeWaiting = async (record: HookRecord, deadline: number, principal: Principal) => {
     const taken = await approvals.take(record, deadline, principal);
@@ -115,12 +116,10 @@ export function hookRoute({
       expiresAt: deadline,
     };
     const read = isLarge
-      ? await largeCalls.read({
-          agent: adapter.agent,
-          bytes,
-          options,
-          settings: settings(),
-        })
+      ? await largeCalls.read(
+          { agent: adapter.agent, bytes, options, settings: settings() },
+          principal,
+        )
       : { record: adapter.read(payload, options), transcript: own(payload, 'transcript_path') };
     const record = await withProcess(read.record, request);
 
@@ -128,8 +127,10 @@ export function hookRoute({
       deadline === undefined
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await takeWaiting(record, deadline, principal);
-    // The path is read with the rights of the owner, so no other sender may choose it.
-    if (senderOf(principal) === OWNER) reconciler.setTranscript(record, read.transcript);
+    // The paths are read with the rights of the owner, so no other sender may choose them.
+    if (senderOf(principal) === OWNER) {
+      reconciler.setPaths(record, { transcript: read.transcript, folder: own(payload, 'cwd') });
+    }
     return taken;
   };
 
@@ -156,7 +157,7 @@ export function hookRoute({
           `this call cannot wait here; send it without ${WAIT_HEADER}`,
         );
       }
-      return takeWaiting(hookIngest.parse(records[0]), deadline, principal);
+      return takeWaiting(await hookIngest.parse(records[0], principal), deadline, principal);
     }
 
     const { events, known, rejected } = await hookIngest.takeAll(records, {
@@ -174,9 +175,9 @@ export function hookRoute({
   const readAndTake = (request: HookRequest, takeBody: TakeBody): ReturnType<TakeBody> => {
     /** Tells errors of reading from errors of storing. */
     let isBodyRead = false;
-    const taken = bodies.take(request.c, (bytes) => {
+    const taken = bodies.take(request.c, request.principal, (bytes) => {
       isBodyRead = true;
-      return takeBody(request, bytes);
+      return turns.run(request.principal, () => takeBody(request, bytes));
     });
     return taken.catch((error: unknown) => {
       if (isUnreadable(error)) onUnreadable(request.adapter.agent, error.message);

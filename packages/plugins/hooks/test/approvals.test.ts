@@ -160,7 +160,7 @@ async function bench(
     failing: false,
     gate: undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
-      const deadline = fixture.approvals.deadline(agent, waitMs);
+      const deadline = fixture.approvals.deadline(agent, waitMs, OWNER);
       const record = adapters.get(agent)?.read(payload, {
         idempotencyKey: key,
         isWaiting: deadline !== undefined,
@@ -665,7 +665,7 @@ describe('the wait of a permission prompt', () => {
       expect(await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire)).toBe(
         'no-route',
       );
-      expect(fixture.approvals.deadline('claude-code', 1000)).toBeUndefined();
+      expect(fixture.approvals.deadline('claude-code', 1000, OWNER)).toBeUndefined();
       expect(fixture.clock.pending()).toBe(0);
     });
   });
@@ -784,7 +784,7 @@ describe('a call does not wait', () => {
     ['its hook command says no time', 'claude-code', NaN],
   ])('a hook call does not wait if %s', async (_, agent, waitMs) => {
     await bench((fixture) => {
-      expect(fixture.approvals.deadline(agent, waitMs)).toBeUndefined();
+      expect(fixture.approvals.deadline(agent, waitMs, OWNER)).toBeUndefined();
       return Promise.resolve();
     });
   });

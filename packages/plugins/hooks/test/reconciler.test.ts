@@ -93,7 +93,7 @@ async function follow(agent = 'claude-code') {
     const payload = { session_id: session, hook_event_name: name, ...members };
     const record = { ...loaded.adapter.create(options).read(payload, { time: BEFORE }), process };
     const events = await collector.hookIngest.take(record, FROM_TRANSCRIPTS);
-    collector.reconciler.setTranscript(record, transcript);
+    collector.reconciler.setPaths(record, { transcript, folder: undefined });
     return events;
   }
 

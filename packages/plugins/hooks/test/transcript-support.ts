@@ -99,7 +99,9 @@ export async function withMachine<T>(
     const record = reader.read(payload, { time, ceiling });
     const events = await hookIngest.take(record, ANYBODY);
     reconciler.hookCalled(record);
-    if ('transcript_path' in payload) reconciler.setTranscript(record, payload.transcript_path);
+    if ('transcript_path' in payload) {
+      reconciler.setPaths(record, { transcript: payload.transcript_path, folder: undefined });
+    }
     return events;
   };
   try {

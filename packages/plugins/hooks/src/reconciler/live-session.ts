@@ -3,6 +3,7 @@ import type { HookRecord, Observation, Signal, TranscriptFormat } from '@aepkit/
 import type { Observer } from '@aepkit/agents/observe';
 import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
 
+import { LiveBranch } from './live-branch.js';
 import { LiveTranscript } from './live-transcript.js';
 import type { SavedSession } from './saved-sessions.js';
 
@@ -26,6 +27,7 @@ export function isStart({ events }: HookRecord): boolean {
 export class LiveSession {
   readonly saved: SavedSession;
   readonly transcript: LiveTranscript | undefined;
+  readonly branch = new LiveBranch();
   /** The signals that have worked in this session. */
   readonly signals = new Set<Signal>();
   /** Name of the session, when it was last stored. */
@@ -76,6 +78,7 @@ export class LiveSession {
     const { saved } = this;
     const { ceiling, ceilings, events } = record;
     this.#calledAt = Date.now();
+    this.branch.hookCalled();
     saved.levels = { ceiling, ceilings };
     saved.run = record.run ?? saved.run;
     if (isStart(record)) {

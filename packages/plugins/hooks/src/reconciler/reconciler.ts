@@ -19,7 +19,7 @@ import { reopenIfAnswerIsLost } from '../held-requests.js';
 import { FROM_TRANSCRIPTS, type TranscriptParts } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
-import { storeMissedCalls, storeUnreported } from './store-steps.js';
+import { storeBranch, storeMissedCalls, storeUnreported } from './store-steps.js';
 
 /** Time between two looks at a session, in milliseconds. */
 const LOOK_MS = 500;
@@ -107,12 +107,17 @@ export class Reconciler {
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(live);
   }
 
-  /** Notes the `transcript_path` of a hook call that was stored. It can be any value. */
-  setTranscript(record: HookRecord, path: unknown): void {
-    const live = this.#sessions.get(toKey(record));
-    if (live === undefined || typeof path !== 'string' || path.length > MAX_PATH_LENGTH) return;
-    // Other calls can come from a subagent, and name its transcript.
-    if (isStart(record) || live.saved.transcript === undefined) live.saved.transcript = path;
+  /**
+   * Notes the `transcript_path` and `cwd` of a hook call that was stored. Each can be any value.
+   */
+  setPaths(record: HookRecord, paths: Readonly<Record<'transcript' | 'folder', unknown>>): void {
+    const saved = this.#sessions.get(toKey(record))?.saved;
+    if (saved === undefined) return;
+    // Other calls can come from a subagent, and name its transcript or its worktree.
+    for (const name of ['transcript', 'folder'] as const) {
+      const path = paths[name];
+      if (isPath(path) && (isStart(record) || saved[name] === undefined)) saved[name] = path;
+    }
   }
 
   /** Returns whether a hook call should say which process has made it. That has a cost. */
@@ -188,6 +193,7 @@ export class Reconciler {
     // The transcript comes first: it may say how the turn of an agent that is gone has ended.
     const errors: unknown[] = [];
     await this.#readTranscript(live).catch((error: unknown) => errors.push(error));
+    await this.#readBranch(live).catch((error: unknown) => errors.push(error));
     await this.#parts.hookIngest
       .add(live.saved, (adapter) => this.#reconcile(live, adapter), FROM_TRANSCRIPTS)
       .then((stored) => {
@@ -215,6 +221,11 @@ export class Reconciler {
       await storeUnreported(this.#parts, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
+  }
+
+  async #readBranch({ saved, branch, hasEnded }: LiveSession): Promise<void> {
+    const changed = hasEnded ? undefined : await branch.findChange(saved.folder);
+    if (changed !== undefined) await storeBranch(this.#parts, saved, changed);
   }
 
   /** Runs between the hook calls of the session, so that none comes between look and Events. */
@@ -258,6 +269,10 @@ export class Reconciler {
       );
     });
   }
+}
+
+function isPath(value: unknown): value is string {
+  return typeof value === 'string' && value.length <= MAX_PATH_LENGTH;
 }
 
 function toKey({ agent, session }: SessionName): string {

@@ -20,6 +20,8 @@ export interface SavedSession {
   run?: string | undefined;
   /** Path of the transcript. It is not checked yet. */
   transcript?: string | undefined;
+  /** Working folder of the latest turn. It is not checked yet. */
+  folder?: string | undefined;
   /** Result of `findAgentProcess`. */
   process?: string | undefined;
   /** Whether `process` is the agent, and not a program that lives for one hook call. */
@@ -61,6 +63,7 @@ function parseSession(value: unknown): SavedSession[] {
       levels,
       run: ownString(value, 'run'),
       transcript: ownString(value, 'transcript'),
+      folder: ownString(value, 'folder'),
       process: ownString(value, 'process'),
       isAgentProcess: own(value, 'isAgentProcess') === true,
     },

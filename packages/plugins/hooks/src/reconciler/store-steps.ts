@@ -1,5 +1,5 @@
-// Stores what the transcript of a live session says, and its hooks do not.
-import type { HookAdapter, TranscriptStep } from '@aepkit/adapter-kit';
+// Stores what the files of a live session say, and its hooks do not.
+import { branchEvent, type HookAdapter, type TranscriptStep } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 
 import { FROM_TRANSCRIPTS, toEvents, type TranscriptParts } from '../transcripts/import-file.js';
@@ -62,6 +62,24 @@ export async function storeMissedCalls(
     (adapter) => steps.flatMap((step) => handle(adapter, step)),
     FROM_TRANSCRIPTS,
   );
+}
+
+/** Stores the Git branch of a session, unless the history has it. */
+export async function storeBranch(
+  parts: TranscriptParts,
+  { agent, session, levels }: SavedSession,
+  branch: string,
+): Promise<void> {
+  const summaries = await parts.history.sessions({ session });
+  const activity = summaries.find((summary) => summary.agent === agent)?.activity;
+  // A capture level that leaves out the folder would leave out the branch, too.
+  if (typeof activity?.folder !== 'string' || activity.branch === branch) return;
+
+  // A person can change the branch beside an idle agent. That is no sign of life of the agent.
+  const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };
+  const payload = { session_id: session, hook_event_name: 'Branch' };
+  const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, options);
+  await parts.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
 }
 
 /**

@@ -1,0 +1,66 @@
+import { OWNER, type Principal, senderOf } from './principal.js';
+
+/** Part of the room that others leave, which one caller can take. */
+const SHARE = 0.75;
+
+/** Options of {@link FairBudget}. */
+export interface FairBudgetOptions {
+  /** Amount that a caller can always take while there is room. Default 1. */
+  readonly minShare?: number;
+}
+
+/**
+ * Divides something scarce, such as connections or bytes, so that no caller can take it all. A
+ * caller gets three quarters of what the others leave. The owner has the whole limit to itself, on
+ * top of that of the others, so that no flood locks the owner out.
+ *
+ * @example
+ * const streams = new FairBudget(100);
+ * if (!streams.take(caller)) throw new Error('too many streams');
+ * response.once('close', () => streams.release(caller));
+ */
+export class FairBudget {
+  readonly #limit: number;
+  readonly #minShare: number;
+  /** By sender. One that has nothing is not listed. */
+  readonly #taken = new Map<string, number>();
+  /** Sum of all senders except the owner. */
+  #shared = 0;
+
+  constructor(limit: number, { minShare = 1 }: FairBudgetOptions = {}) {
+    this.#limit = limit;
+    this.#minShare = minShare;
+  }
+
+  /** Takes an amount for a caller. Returns false, and takes nothing, if it exceeds its share. */
+  take(caller: Principal, amount = 1): boolean {
+    if (!this.hasRoom(caller, amount)) return false;
+    this.#add(senderOf(caller), amount);
+    return true;
+  }
+
+  /** Returns whether {@link take} would succeed now. */
+  hasRoom(caller: Principal, amount = 1): boolean {
+    const sender = senderOf(caller);
+    const own = this.#taken.get(sender) ?? 0;
+    return own + amount <= this.#findShare(sender, own);
+  }
+
+  /** Gives back what {@link take} has taken. */
+  release(caller: Principal, amount = 1): void {
+    this.#add(senderOf(caller), -amount);
+  }
+
+  #findShare(sender: string, own: number): number {
+    if (sender === OWNER) return this.#limit;
+    const room = this.#limit - (this.#shared - own);
+    return Math.min(room, Math.max(this.#minShare, Math.ceil(room * SHARE)));
+  }
+
+  #add(sender: string, amount: number): void {
+    const own = (this.#taken.get(sender) ?? 0) + amount;
+    if (own === 0) this.#taken.delete(sender);
+    else this.#taken.set(sender, own);
+    if (sender !== OWNER) this.#shared += amount;
+  }
+}

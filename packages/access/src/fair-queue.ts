@@ -1,0 +1,80 @@
+import { setImmediate, setTimeout } from 'node:timers/promises';
+
+import { RouteError } from '@aepkit/utils/http';
+
+import { OWNER, type Principal, senderOf } from './principal.js';
+
+/** Tasks of one caller that run at the same time. With two, one slow task holds up nothing. */
+const MAX_RUNNING = 2;
+/** Tasks of one caller that wait. More are rejected. */
+const MAX_WAITING = 256;
+/** A task that keeps the thread busy for less than this needs no gap, in milliseconds. */
+const QUICK_MS = 10;
+const MAX_GAP_MS = 200;
+
+interface CallerTasks {
+  running: number;
+  /** Each function starts a task. */
+  readonly waiting: (() => void)[];
+  /** End of the gap, as `performance.now()`. */
+  notBefore: number;
+}
+
+/**
+ * Keeps one caller from stalling the others with work on the main thread, such as queries. The
+ * tasks of a caller take turns, and a long one is followed by a gap of the same length. Tasks of
+ * the owner never wait.
+ *
+ * @example
+ * const reports = new FairQueue();
+ * const report = await reports.run(caller, () => buildReport(query));
+ */
+export class FairQueue {
+  /** By sender. One without tasks is not listed. */
+  readonly #callers = new Map<string, CallerTasks>();
+
+  /**
+   * Runs a task in the turn of its caller. Rejects with RouteError `rate-limited` (429) if 256
+   * tasks of that caller wait already.
+   */
+  async run<T>(caller: Principal, task: () => Promise<T>): Promise<T> {
+    const sender = senderOf(caller);
+    if (sender === OWNER) return await task();
+
+    const tasks = this.#callers.get(sender) ?? { running: 0, waiting: [], notBefore: 0 };
+    this.#callers.set(sender, tasks);
+    await takeTurn(tasks);
+
+    const before = performance.eventLoopUtilization();
+    try {
+      return await task();
+    } finally {
+      const busyMs = performance.eventLoopUtilization(before).active;
+      if (busyMs >= QUICK_MS) tasks.notBefore = performance.now() + Math.min(busyMs, MAX_GAP_MS);
+      passTurn(tasks);
+      if (tasks.running === 0) this.#callers.delete(sender);
+    }
+  }
+}
+
+async function takeTurn(tasks: CallerTasks): Promise<void> {
+  if (tasks.running < MAX_RUNNING) {
+    tasks.running += 1;
+  } else if (tasks.waiting.length < MAX_WAITING) {
+    await new Promise<void>((start) => tasks.waiting.push(start));
+  } else {
+    const detail = 'too many requests of this caller wait. Send fewer at a time';
+    throw new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
+  }
+
+  // Without this tick, a task that never pauses would end before the next request is even read.
+  await setImmediate();
+  // The other running task can begin a new gap during this one.
+  while (tasks.notBefore > performance.now()) await setTimeout(tasks.notBefore - performance.now());
+}
+
+function passTurn(tasks: CallerTasks): void {
+  const start = tasks.waiting.shift();
+  if (start === undefined) tasks.running -= 1;
+  else start();
+}
