@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import * as steps from '../lib/steps.mjs';
 
 const CARD = '.card:not(.settled)';
@@ -53,8 +55,9 @@ export const scenarios = [
     prepare(t) {
       t.write('db.mjs', MCP_SERVER);
       const db = { command: process.execPath, args: [t.path('db.mjs')] };
-      t.write('.mcp.json', JSON.stringify({ mcpServers: { db } }));
-      t.write('.claude/settings.local.json', JSON.stringify({ enabledMcpjsonServers: ['db'] }));
+      // For a server in the project's own files, Claude Code would ask at its start.
+      const settings = JSON.parse(readFileSync(t.path('../.claude.json'), 'utf8'));
+      t.write('../.claude.json', JSON.stringify({ ...settings, mcpServers: { db } }));
     },
     async run(t) {
       await t.openPage();
