@@ -124,6 +124,16 @@ it('a session from the future does not stay at the top of the list', async () =>
   expect(sessions.map((each) => each.sessionId)).toContain(sessionId);
 });
 
+it('the API counts a hook call that cannot be read as lost', async () => {
+  expect((await api.call('GET /api/agents')).lost).toBeUndefined();
+  await fetch(`${collector.url}/hooks/qwen-code`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: '{}',
+  });
+  expect((await api.call('GET /api/agents')).lost).toMatchObject({ count: 1 });
+});
+
 it('the time of the last hook call survives a restart', async () => {
   const findLastCall = async () => {
     const { agents } = await api.call('GET /api/agents');

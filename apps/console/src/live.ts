@@ -41,6 +41,8 @@ export const settled = signal<readonly Question[]>([]);
 export const connection = signal<Connection>({ live: false, since: Date.now() });
 /** Agents that aepkit knows, by their ids. */
 export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
+/** Hook calls that were lost lately. `time` is that of the last loss. */
+export const lostCalls = signal<{ count: number; time: number } | undefined>(undefined);
 /** Whether the sessions were loaded once. */
 export const hasLoaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
@@ -158,6 +160,7 @@ export async function loadAll(): Promise<void> {
   const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
 
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
+  lostCalls.value = known.lost;
   listError.value = undefined;
   hasOlder.value = list.next !== undefined;
   setSessions(list, []);

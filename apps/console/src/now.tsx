@@ -24,6 +24,7 @@ import {
   hasOlder,
   isRecent,
   loadOlder,
+  lostCalls,
   minute,
   now,
   ordered,
@@ -119,6 +120,10 @@ function SinceYouLooked() {
   if (finished > 0) {
     const failures = failed === 0 ? '' : `, ${failed} failed`;
     news.push(`${formatCount(finished, 'turn')} finished${failures}.`);
+  }
+  const lost = lostCalls.value;
+  if (lost !== undefined && lost.time > seenAt) {
+    news.push(`${formatCount(lost.count, 'hook call')} got lost: aep doctor says why.`);
   }
   if (waitedMs >= 1000) news.push(`Agents waited ${formatDuration(waitedMs)} for you.`);
 

@@ -41,6 +41,9 @@ export const KNOWN_AGENT = Type.Object({
  */
 export type KnownAgent = Data<typeof KNOWN_AGENT>;
 
+/** Hook calls that were lost in the last week, and the time of the last loss. */
+const LOST_CALLS = Type.Object({ count: NUMBER, time: NUMBER });
+
 /** Schema of {@link AgentSetup}. */
 export const AGENT_SETUP = Type.Object({
   agent: METADATA,
@@ -90,7 +93,7 @@ export const SETUP_ROUTES = routeTable(
       'the agents that aepkit knows: their names for people, what aepkit cannot see of them, ' +
       'and the state of their hook calls',
     scope: 'observe',
-    response: Type.Object({ agents: Type.Array(KNOWN_AGENT) }),
+    response: Type.Object({ agents: Type.Array(KNOWN_AGENT), lost: Type.Optional(LOST_CALLS) }),
   }),
 
   defineRoute('GET /api/setup', {

@@ -1,16 +1,23 @@
 import { AGENTS, describeLimits } from '@aepkit/agents';
+import type { LostCalls } from '@aepkit/agents/hooks';
 import { type HookState, ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
 
 /** Returns the state of the hook calls of an agent. */
 type FindHookState = (agent: string) => Promise<HookState>;
 
+/** What a collector knows about the hook calls that it takes. */
+interface HookStates {
+  readonly readStates: () => Promise<FindHookState>;
+  readonly readLostCalls: () => LostCalls | undefined;
+}
+
 /**
  * Adds `GET /api/agents`.
  *
- * @param readHookStates undefined if the collector accepts no hook calls
+ * @param server undefined if the collector accepts no hook calls
  */
-export function agentsRoute(api: AddRoute, readHookStates?: () => Promise<FindHookState>): void {
+export function agentsRoute(api: AddRoute, server?: HookStates): void {
   api(
     ROUTES['GET /api/agents'],
     async (_input, caller) => {
@@ -29,7 +36,11 @@ export function agentsRoute(api: AddRoute, readHookStates?: () => Promise<FindHo
           hooks: await findHookState?.(agent),
         };
       });
-      return { agents: await Promise.all(agents) };
+      const lost = server?.readLostCalls();
+      return {
+        agents: await Promise.all(agents),
+        lost: lost && { count: lost.count, time: lost.time },
+      };
     },
     { obeysSenders: true },
   );

@@ -30,8 +30,8 @@ import type { HookIngest } from './ingest.js';
 import { checkAllow } from './previews.js';
 
 /**
- * Maximum number of permission prompts that wait at a time. Agents ask further ones in their own
- * terminal.
+ * Maximum number of permission prompts that wait at a time, as callers share it. Agents ask further
+ * ones in their own terminal.
  */
 const MAX_PENDING_APPROVALS = 64;
 /** Commands whose ack is remembered, so that a retry gets the same one. */
@@ -152,7 +152,7 @@ export function createApprovals({
   /** The Event that has accepted or rejected a command, by its dedupe key. */
   const acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   const connections: Connection[] = [];
-  /** Prompts that are not in `open` yet. They count for the limit, too. */
+  /** A prompt takes its place before it is stored. */
   const places = new FairBudget(MAX_PENDING_APPROVALS);
   const closing = new AbortController();
 

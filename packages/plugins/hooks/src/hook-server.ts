@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { OWNER, senderOf } from '@aepkit/access';
 import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
-import { countLostCalls, prepareLostCalls } from '@aepkit/agents/lost-calls';
+import {
+  countLostCalls,
+  type LostCalls,
+  lostCalls,
+  prepareLostCalls,
+} from '@aepkit/agents/lost-calls';
 import type { HookState } from '@aepkit/api';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { hookFolder } from '@aepkit/config/folders';
@@ -186,6 +191,11 @@ export class HookServer {
   /** Takes over the live sessions of the previous collector. Call it before the first hook call. */
   load(): Promise<void> {
     return this.#reconciler.load();
+  }
+
+  /** Returns the hook calls that were lost in the last week. */
+  readLostCalls(): LostCalls | undefined {
+    return lostCalls(hookFolder(this.#parts.data));
   }
 
   /** Opens the ways by which hook commands find the collector at `url`. */

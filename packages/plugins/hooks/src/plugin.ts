@@ -60,7 +60,7 @@ export const hooksPlugin = definePlugin({
     const settings = (): HookValues => server.values;
     setupRoutes({ host, api, data, settings, hookCommand: installation?.hookCommand });
     importRoutes(api, server.imports, settings);
-    agentsRoute(api, () => server.readStates());
+    agentsRoute(api, server);
     previewRoute(api, server.previews);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
