@@ -177,7 +177,7 @@ export const scenarios = [
       await t.idle('Twelve.');
       t.expectNow('aep import', (await t.aep.run('import', '--from', 'opencode')).code, 0);
       await t.agree('after the import', {
-        name: 'Some work',
+        name: 'shop · Some work',
         prompts: ['Check the shop', 'Count the invoices', 'Count the orders'],
         turns: ['finished', 'failed', /./],
         calls: ['completed'],
