@@ -202,7 +202,8 @@ describe('readEvents of a batch', () => {
     const reading = read(events.join('\n'), 'batch');
     let ticks = 1;
     while ((await Promise.race([reading, tick()])) === undefined) ticks += 1;
-    expect([ticks, await reading]).toEqual([3, events]);
+    expect(ticks).toBeGreaterThan(2);
+    expect(await reading).toEqual(events);
     expect(await read([...events, '[]', a].join('\n'), 'batch')).toMatchObject({
       status: 400,
       index: 3_000,

@@ -69,7 +69,7 @@ describe('connections', () => {
     const first = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     expect(() => hub.connect({ sink: new TestSink(), principal: EVERYTHING })).toThrow(
-      /^limit-exceeded: more than 2 connections/,
+      /^limit-exceeded: this caller has too many connections/,
     );
     first.close();
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });

@@ -168,7 +168,8 @@ describe('every hook, recorded and not', () => {
         events.map(({ type, data, capture }) => [type, data, capture]),
       ),
     ).toEqual(
-      play('metadata').map(({ events }) =>
+      // Without a pipeline, nothing shows that a digest is safe. So both sides have none.
+      play('metadata', broken).map(({ events }) =>
         events.map(({ type, data, capture }) => [type, data, capture]),
       ),
     );

@@ -22,7 +22,7 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
     ROUTES['GET /api/agents'],
     async (_input, caller) => {
       // The state of the hooks says when the agents of others have worked.
-      const findHookState = caller.only === undefined ? await readHookStates?.() : undefined;
+      const findHookState = caller.only === undefined ? await server?.readStates() : undefined;
 
       const agents = Array.from(AGENTS, async ([agent, load]) => {
         const { hookSettings, adapter, coverage } = await load();
@@ -36,7 +36,7 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
           hooks: await findHookState?.(agent),
         };
       });
-      const lost = server?.readLostCalls();
+      const lost = caller.only === undefined ? server?.readLostCalls() : undefined;
       return {
         agents: await Promise.all(agents),
         lost: lost && { count: lost.count, time: lost.time },
