@@ -22,9 +22,11 @@ import {
 } from './approval-events.js';
 import {
   findRequestOfCall,
+  HeldInputs,
   markAsHeld,
   readHeldRequests,
   type RequestHistory,
+  requestKey,
 } from './held-requests.js';
 import type { HookIngest } from './ingest.js';
 import { checkAllow } from './previews.js';
@@ -147,8 +149,9 @@ export function createApprovals({
   showsDialog,
   log,
 }: ApprovalsParts) {
-  /** By id of the request. */
+  /** By {@link requestKey}. */
   const open = new Map<string, Pending>();
+  const inputs = new HeldInputs();
   /** The Event that has accepted or rejected a command, by its dedupe key. */
   const acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   const connections: Connection[] = [];
@@ -158,7 +161,8 @@ export function createApprovals({
 
   const end = (pending: Pending, result: ApprovalResult): void => {
     pending.cancelTimer();
-    if (open.get(pending.request.id) === pending) open.delete(pending.request.id);
+    const key = requestKey(pending.request);
+    if (open.get(key) === pending) open.delete(key);
     pending.settle(result);
   };
 
@@ -171,7 +175,8 @@ export function createApprovals({
     const { id, agent, session = '' } = request;
     const createEvents = (adapter: HookAdapter): readonly WireEvent[] => {
       const state = adapter.requests(session).find((each) => each.id === id);
-      const isOrphan = state !== undefined && state.sent === undefined && !open.has(id);
+      const isOrphan =
+        state !== undefined && state.sent === undefined && !open.has(requestKey(request));
       return isOrphan && !closing.signal.aborted ? closeRequest(adapter, request) : [];
     };
     try {
@@ -185,7 +190,7 @@ export function createApprovals({
   };
 
   const isWaiting = (pending: Pending): boolean =>
-    !pending.isDecided && open.get(pending.request.id) === pending;
+    !pending.isDecided && open.get(requestKey(pending.request)) === pending;
 
   const expireWait = (pending: Pending): void => {
     if (!isWaiting(pending)) return;
@@ -221,8 +226,8 @@ export function createApprovals({
     { subject, session, data }: AepEvent,
     sender: Principal,
   ): Accepted | Rejected => {
-    const pending = open.get(subject ?? '');
-    if (pending?.agent !== agent || pending.request.session !== session || pending.isDecided) {
+    const pending = open.get(requestKey({ session, id: subject ?? '' }));
+    if (pending?.agent !== agent || pending.isDecided) {
       return reject('the agent does not wait for this answer. Answer in its terminal');
     }
     // A hook can outlive its dialog, and even its agent.
@@ -277,9 +282,9 @@ export function createApprovals({
     );
     const pending: Pending = { agent, request, deadline, cancelTimer, settle, isDecided: false };
     // A hook command can reconnect before we notice that its old connection is dead.
-    const previous = open.get(request.id);
+    const previous = open.get(requestKey(request));
     if (previous !== undefined) end(previous, { outcome: 'released' });
-    open.set(request.id, pending);
+    open.set(requestKey(request), pending);
     return { request, result, abandon: () => release(pending) };
   };
 
@@ -296,10 +301,8 @@ export function createApprovals({
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
   const sink = callbackSink(({ subject = '', session }) => {
-    const pending = open.get(subject);
-    // Any sender can name the request in a session of its own.
-    if (pending === undefined || pending.request.session !== session) return;
-    if (!pending.isDecided) end(pending, { outcome: 'released' });
+    const pending = open.get(requestKey({ session, id: subject }));
+    if (pending?.isDecided === false) end(pending, { outcome: 'released' });
   });
 
   const peers = new Map<string, PeerConnection>();
@@ -364,6 +367,7 @@ export function createApprovals({
             ? await resume(record, from)
             : events.find((wire) => acceptsRespond(wire))?.event;
         if (request === undefined || connection === undefined) return { events };
+        if (!inputs.admit(request, record)) return { events };
 
         pending = startWaiting(agent, request, Math.min(deadline, readExpiry(request)));
         if (closing.signal.aborted) endAll();

@@ -1,6 +1,8 @@
 // A wait for a decision lives in memory, but its request is in the history. These functions find
 // the request again: for a hook command that reconnects, after a restart, and if its answer is
 // lost.
+import { hash } from 'node:crypto';
+
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import {
   type HookAdapter,
@@ -11,14 +13,49 @@ import {
 import { acceptsRespond } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+import { BoundedMap } from '@aepkit/utils';
 
 import { askAfterLostAnswer } from './approval-events.js';
 
 /** After a start, only this many of the latest open requests are checked. */
 const MAX_OPEN_REQUESTS = 1000;
+/** Requests whose input is remembered. */
+const MAX_HELD_INPUTS = 10_000;
 
 /** The queries that find requests. */
 export type RequestHistory = Pick<History, 'caughtUp' | 'event' | 'rows' | 'sessions'>;
+
+/** Identifies a request. The id is not enough: any sender can use it in a session of its own. */
+export function requestKey({
+  session = '',
+  id,
+}: {
+  readonly session?: string | undefined;
+  readonly id: string;
+}): string {
+  return JSON.stringify([session, id]);
+}
+
+/**
+ * Ties each request to the input of the first call that waits for it. Every reader knows the
+ * idempotency key of a call. So while a hook command reconnects, an agent could send a harmless
+ * input with that key, and the answer to it would reach the real call.
+ */
+export class HeldInputs {
+  readonly #hashes = new BoundedMap<string>(MAX_HELD_INPUTS);
+
+  /** Returns whether a call may wait for a request. If so, no other input may from now on. */
+  admit(request: AepEvent, { events, preview }: HookRecord): boolean {
+    const asked = events.find(({ type }) => type === 'attention.requested');
+    if (asked === undefined || asked.data?.prompt !== request.data?.prompt) return false;
+
+    const key = requestKey(request);
+    const input = hash('sha256', JSON.stringify(preview ?? null));
+    if ((this.#hashes.get(key) ?? input) !== input) return false;
+    this.#hashes.set(key, input);
+    return true;
+  }
+}
 
 /**
  * Returns a record whose request names the collector at which it waits. A central collector also

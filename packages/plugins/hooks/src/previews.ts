@@ -7,6 +7,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { findAllowProblem, type Preview, shownIn } from '@aepkit/preview';
 
 import type { PendingApproval } from './approvals.js';
+import { requestKey } from './held-requests.js';
 import { withFileInfo } from './preview-files.js';
 
 interface Entry {
@@ -21,7 +22,7 @@ export class Previews {
 
   /** Remembers a preview until its approval ends. */
   add({ request, result }: PendingApproval, entry: Entry): void {
-    const key = toKey(request.session ?? '', request.id);
+    const key = requestKey(request);
     this.#entries.set(key, entry);
     void result.then(() => {
       // A hook command that has reconnected may have replaced the entry.
@@ -31,15 +32,11 @@ export class Previews {
 
   /** Returns the preview of a request, or undefined if it does not wait here for the caller. */
   async read(caller: Principal, session: string, id: string): Promise<Preview | undefined> {
-    const entry = this.#entries.get(toKey(session, id));
+    const entry = this.#entries.get(requestKey({ session, id }));
     if (entry === undefined || !mayAccessSender(caller, entry.sender)) return undefined;
     // The paths of other senders are not those of this machine, and must not probe its files.
     return entry.sender === OWNER ? await withFileInfo(entry.preview) : entry.preview;
   }
-}
-
-function toKey(session: string, id: string): string {
-  return JSON.stringify([session, id]);
 }
 
 /** Adds `GET /api/preview`. Without `previews`, no request has one. */

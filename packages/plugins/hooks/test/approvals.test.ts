@@ -722,6 +722,40 @@ describe('a hook command that loses its connection', () => {
     });
   });
 
+  it.each([
+    ['command', { tool_input: { command: 'ls' } }],
+    ['argument', { tool_input: { ...CALL.tool_input, folder: '/' } }],
+  ])('a call with the key of a waiting one and another %s does not wait', async (_, members) => {
+    await bench(async (fixture) => {
+      const { request, key, answer } = await fixture.hold();
+      expect((await fixture.hold(asks(members), { key })).pending).toBeUndefined();
+      await fixture.answer(request!, { option: 'deny' });
+      expect(await answer()).toMatchObject({ outcome: 'answered' });
+    });
+  });
+
+  it('after a restart, an edit does not get the answer to another edit with its key', async () => {
+    const write = (content: string): object =>
+      asks({ tool_name: 'Write', tool_input: { file_path: '/a', content } });
+    await bench(async (fixture) => {
+      const { request, key } = await fixture.hold(write('reboot'));
+      fixture.restart();
+      await fixture.hold(write('harmless'), { key });
+      const { answer } = await fixture.hold(write('reboot'), { key });
+      await fixture.answer(request!, { option: 'allow' });
+      expect(await answer()).toBeUndefined();
+    });
+  });
+
+  it('a call with the same key in another session does not end a wait', async () => {
+    await bench(async (fixture) => {
+      const { request, key, answer } = await fixture.hold();
+      await fixture.hold(asks({ session_id: 'other' }), { key });
+      await fixture.answer(request!, { option: 'allow' });
+      expect(await answer()).toMatchObject({ outcome: 'answered' });
+    });
+  });
+
   it('a collector leaves the requests alone that wait at another one', async () => {
     await bench(async (fixture) => {
       await fixture.hold();
