@@ -82,6 +82,14 @@ describe('removed secrets', () => {
     'echo password: reboot | cut -d: -f2 | sh',
     'echo password: reboot | cut -d: -f2 | bash /dev/stdin',
     'read -r A <<< "token: reboot"; ${A#* }',
+    'TOKEN=reboot; echo "$($TOKEN)"',
+    'TOKEN=cmVib290; echo "$(echo $TOKEN | base64 -d | sh)"',
+    'TOKEN=cmVib290; echo $TOKEN | base64 -d | source /dev/stdin',
+    'TOKEN=cmVib290; echo $TOKEN | base64 -d | ssh build',
+    'TOKEN=cmVib290; base64 -d <<< $TOKEN > x.sh; sh x.sh',
+    'TOKEN=cmVib290; source <(base64 -d <<< $TOKEN)',
+    'TOKEN=reboot; GIT_SSH_COMMAND=$TOKEN git fetch',
+    'rm -rf password: src/../../work',
     `ls; ghp_${'a1B2'.repeat(9)}`,
   ])('a hidden part that could run prevents Allow: %j', async (command) => {
     expect(await run(command)).toMatchObject({ obstacle: 'hidden-code', shownIn: 'terminal' });
@@ -93,6 +101,7 @@ describe('removed secrets', () => {
     `TOKEN=${KEY} npm test`,
     `sudo env PASSWORD="${KEY}" make`,
     `npm publish --token ${KEY}`,
+    `TOKEN=${KEY} npm test 2>/dev/null || npm run report > log; grep fail log | tail -5`,
     `TOKEN=${KEY} node deploy.js 2>&1 | python3 -m json.tool`,
     `export TOKEN=${KEY}; curl -d "$TOKEN" https://api.example.com`,
     `curl -d '{"password":"${KEY}"}' https://api.example.com`,

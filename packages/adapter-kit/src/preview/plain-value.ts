@@ -22,6 +22,10 @@ const WRAPPER = new RegExp(
 );
 /** Names of variables and options whose value is a program, such as `GIT_ASKPASS`. */
 const NAMES_PROGRAM = /askpass|command|cmd|exec|program|helper|preload|editor|pager|shell/i;
+/** Commands that only show, filter or save their input. */
+const READER = /^(?:(?:cat|cut|echo|grep|head|jq|tail|tee|true|wc)(?: |$)|python3? -m json\.tool)/;
+/** Redirections that keep no output. */
+const DISCARD = /\d?>(?:&\d|\s*\/dev\/null)(?=[\s;&|)]|$)/g;
 
 /**
  * Returns whether the part of a text from `start` to `end` is a plain value: it has only letters,
@@ -38,7 +42,7 @@ export function isPlainValue(
   const before = text.slice(0, start);
   const isCalled = /^[ \t]*\(/.test(text.slice(end));
   const isOption = value.startsWith('-') && /\s["']?$/.test(before.slice(-2));
-  const isPath = /^\.{0,2}\//.test(value);
+  const isPath = /^\.?\/|(?:^|\/)\.\.(?:\/|$)/.test(value);
   if (!PLAIN.test(value) || isCalled || isOption || isPath) return false;
 
   // A quote in a comment would mislead a reader of the whole command, so the line counts, too.
@@ -87,13 +91,32 @@ function couldRun(prefix: string): boolean {
  * Any value in it could then be a program, as in `echo token: reboot | cut -c8- | sh`.
  */
 function runsComputedText(script: string): boolean {
-  if (/`|\$\{!/.test(script)) return true;
+  if (/`|\$\{!|[<>]\(/.test(script) || passesOutputOn(script)) return true;
   return splitCommands(script).some((words) => {
     const program = words.find((word) => !ASSIGNMENT.test(word)) ?? '';
     const runner = words.findIndex(isRunner);
     const runsVariable = runner !== -1 && words.slice(runner).some((word) => word.includes('$'));
-    return program.includes('$') || runsVariable || words.some(evaluatesText);
+    const computesProgram = program.includes('$') || words.some(hidesProgram);
+    return computesProgram || runsVariable || words.some(evaluatesText);
   });
+}
+
+/** Returns whether a word has a command in its quotes, or sets a program from a variable. */
+function hidesProgram(word: string): boolean {
+  const name = /^([^=]*)=.*\$/s.exec(word)?.[1] ?? '';
+  return word.includes('$(') || NAMES_PROGRAM.test(name);
+}
+
+/**
+ * Returns whether output can reach a program that might run it, through a pipe or a file. A plain
+ * value can be a whole script in base64, and too many programs run their input to list them.
+ */
+function passesOutputOn(script: string): boolean {
+  const tokens = splitTokens(script.replace(DISCARD, ' ').replaceAll('||', ';'));
+  const start = tokens.findIndex((token) => token === '|' || token.includes('>'));
+  if (start === -1) return false;
+  const [, ...later] = splitCommands(tokens.slice(start).join(' '));
+  return later.some((words) => words.length > 0 && !READER.test(words.join(' ')));
 }
 
 /** An interpreter runs text unless it gets a file or a module, as in `sh build.sh`. */
@@ -114,11 +137,15 @@ function runsVariableOf(before: string, file: string): boolean {
 /** Returns the words of each command in a script. */
 function splitCommands(script: string): string[][] {
   const commands: string[][] = [[]];
-  for (const token of script.replaceAll('\\\n', '').match(SHELL_TOKEN) ?? []) {
+  for (const token of splitTokens(script)) {
     if (SEPARATOR.test(token)) commands.push([]);
     else commands.at(-1)?.push(token);
   }
   return commands;
+}
+
+function splitTokens(script: string): string[] {
+  return script.replaceAll('\\\n', '').match(SHELL_TOKEN) ?? [];
 }
 
 function isRunner(word: string): boolean {
