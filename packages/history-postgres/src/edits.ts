@@ -1,7 +1,7 @@
 // Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions
 // `aep_…`.
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
-import { chooseExpired, LOOSE, type Unit } from '@aepkit/history/internal';
+import { ANCHORED, chooseExpired, LOOSE, type Unit } from '@aepkit/history/internal';
 import { checkLimit } from '@aepkit/utils';
 
 import type { Query } from './database.js';
@@ -10,8 +10,10 @@ import { escaped } from './sql.js';
 /** Maximum number of sessions that one statement deletes. Commits wait while the statement runs. */
 const STEP_SESSIONS = 20;
 
+/** `sessions.bytes` leaves out the commands for a session, of which there can be any number. */
+const COMMAND_BYTES = `SELECT coalesce(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND NOT ${LOOSE}`;
 const UNITS = `
-  SELECT session AS "sessionId", sender, bytes, arrived_at AS "arrivedAt", last_pos AS "lastOffset", pinned FROM sessions WHERE last_pos IS NOT NULL
+  SELECT session AS "sessionId", sender, bytes + (${COMMAND_BYTES}) AS bytes, arrived_at AS "arrivedAt", last_pos AS "lastOffset", pinned FROM sessions WHERE last_pos IS NOT NULL
   UNION ALL SELECT NULL, sender, sum(octet_length(json)), NULL, max(pos), false FROM events WHERE ${LOOSE} GROUP BY sender`;
 
 /** Deletes some loose Events of the sender $1 up to the offset $2, and returns their number. */

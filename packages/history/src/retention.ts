@@ -1,6 +1,6 @@
 // Chooses what a retention deletes. `@aepkit/history-postgres` follows the same rules. They use no
 // time of an Event, since its sender can write any time there.
-import { OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { findDeliverer, OWNER, UNKNOWN } from '@aepkit/access/principal';
 
 /** Sessions to keep, for {@link History.prune}. Pinned sessions stay in any case. */
 export interface Retention {
@@ -23,7 +23,7 @@ export interface Unit {
   /** Null for loose Events. */
   readonly sessionId: number | null;
   readonly sender: string;
-  /** Size of the JSON text of its Events. */
+  /** Size of the JSON text of its Events, and of the commands for it. */
   readonly bytes: number;
   /** Arrival of its last Event. Null for loose Events, which only go if their sender floods. */
   readonly arrivedAt: number | null;
@@ -34,9 +34,10 @@ export interface Unit {
 /** Time after its last Event in which a session counts as running, in milliseconds. */
 const QUIET_MS = 3_600_000;
 
-/** The units of one sender that are not pinned. */
+/** The units of one sender. */
 interface Share {
   readonly sender: string;
+  /** Pinned units count too. Otherwise the others would pay for a flood that its sender pins. */
   bytes: number;
   /** Units that may be deleted, the oldest last. */
   readonly units: Unit[];
@@ -72,21 +73,22 @@ function toShares(units: readonly Unit[], keepAfter: number): Share[] {
     (a, b) => arrival(b) - arrival(a) || b.lastOffset - a.lastOffset,
   );
   const shares = new Map<string, Share>();
-  for (const unit of newestFirst.filter(({ pinned }) => !pinned)) {
+  for (const unit of newestFirst) {
     // As two senders, the owner would lose new sessions while those from before an upgrade stay.
     const sender = unit.sender === UNKNOWN ? OWNER : unit.sender;
     const share = shares.get(sender) ?? { sender, bytes: 0, units: [] };
     shares.set(sender, share);
     share.bytes += unit.bytes;
-    if (unit.lastOffset <= keepAfter) share.units.push(unit);
+    if (unit.lastOffset <= keepAfter && !unit.pinned) share.units.push(unit);
   }
   return [...shares.values()];
 }
 
 /** Removes and returns the oldest unit of the largest sender that can give one up. */
 function takeNext(shares: Share[], maxBytes: number, now: number): Unit | undefined {
+  const delivered = sumByDeliverer(shares);
   for (const share of shares.sort((a, b) => b.bytes - a.bytes)) {
-    const hasMost = share.bytes > maxBytes / 2;
+    const hasMost = (delivered.get(findDeliverer(share.sender)) ?? 0) > maxBytes / 2;
     const oldest = share.units.at(-1);
     const isQuiet = (oldest?.arrivedAt ?? now) < now - QUIET_MS;
     if (oldest !== undefined && (isQuiet || (hasMost && share.sender !== OWNER))) {
@@ -97,4 +99,14 @@ function takeNext(shares: Share[], maxBytes: number, now: number): Unit | undefi
     if (hasMost) return undefined;
   }
   return undefined;
+}
+
+/** A token can also send as `anonymous@token`, and must not get half of the space twice. */
+function sumByDeliverer(shares: readonly Share[]): Map<string, number> {
+  const sums = new Map<string, number>();
+  for (const { sender, bytes } of shares) {
+    const deliverer = findDeliverer(sender);
+    sums.set(deliverer, (sums.get(deliverer) ?? 0) + bytes);
+  }
+  return sums;
 }

@@ -53,6 +53,16 @@ it.each([
   },
 );
 
+it('prune by size counts commands for the session that they are about', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await arrive(history, '2020-01-01', [at(0, { session: 'mine' })]);
+  const commands = flood({ type: 'control.cancel', session: 'flood', seq: undefined });
+  await history.append([at(0, { session: 'flood' }), ...commands], sender('anonymous'));
+  await history.prune(LIMIT);
+  expect(await listSessions(history)).toEqual(['mine']);
+});
+
 it('prune by size frees the long names that a flood has left', async () => {
   await using store = await testStore();
   const { history } = store;
@@ -141,6 +151,31 @@ it('retention spares the others while a flood has to stay for the uplink', () =>
       100,
     ),
   ).toEqual([]);
+});
+
+it('retention spares the others if a sender pins its flood', () => {
+  expect(
+    choose(
+      [
+        ['a', 200, 2, { pinned: true }],
+        ['owner', 10, 9],
+      ],
+      100,
+    ),
+  ).toEqual([]);
+});
+
+it('retention counts what a token passes on without a key towards that token', () => {
+  expect(
+    choose(
+      [
+        ['a', 49, 0],
+        ['anonymous@a', 50, 0],
+        ['b', 20, 9],
+      ],
+      100,
+    ),
+  ).toEqual([1]);
 });
 
 it('retention counts sessions from before an upgrade as those of the owner', () => {
