@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
 import { RESPOND } from '@aepkit/control';
-import type { AepEvent } from '@aepkit/envelope';
+import { type AepEvent, createId } from '@aepkit/envelope';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
@@ -152,6 +152,24 @@ describe('a laptop of a team', () => {
 
     await allow('ann-phone', 'waits', event);
     expect(await outcomeOf(waiting)).toMatchObject({ decision: { behavior: 'allow' } });
+  });
+
+  it('a question with the same id in another session does not end the wait of a hook call', async () => {
+    const headers = { 'aep-hold': '60000', 'idempotency-key': createId() };
+    const waitForQuestion = (session: string) =>
+      vi.waitUntil(async () => {
+        const { requests } = await team.api('lead').call('GET /api/requests');
+        return requests.find(({ name }) => name === session)?.event;
+      }, PATIENT);
+    const real = hook(team.url, { ...as('ann-laptop'), ...headers }, asking('original'));
+    const event = await waitForQuestion('original');
+    const copy = hook(team.url, { ...bob, ...headers }, asking('copy'));
+    expect(await waitForQuestion('copy')).toBe(event);
+
+    await allow('bob-phone', 'copy', event);
+    await copy;
+    await allow('ann-phone', 'original', event);
+    expect(await outcomeOf(real)).toMatchObject({ decision: { behavior: 'allow' } });
   });
 
   it('the approver is the token that has answered, whatever the agent reports', async () => {
