@@ -7,12 +7,16 @@ import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from '
 
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
-import { after, resolveLimits, serial, systemTimers } from '@aepkit/utils';
+import { senderOf } from '@aepkit/access/principal';
+import { after, BoundedMap, resolveLimits, serial, systemTimers } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
 import { rejection } from './http-statuses.js';
 import { type Coding, contentCoding, type RequestView, requestView } from './request.js';
+
+/** Callers whose queue for decompression is remembered. */
+const MAX_CALLERS = 10_000;
 
 /** Default limits of request bodies. */
 const BODY_LIMITS = {
@@ -90,7 +94,7 @@ export function sharedBodyReader({
   const pendingBytes = new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
   // Decompressed bytes count towards the budget only when the whole body is decompressed. So
   // decompress one at a time. That also keeps a core for the event loop.
-  const oneAtATime = serial();
+  const inTurn = createTurns();
   return async (request, { caller, maxBytes }, use) => {
     const { header, incoming } = request;
     const coding = contentCoding(header('content-encoding'));
@@ -112,11 +116,23 @@ export function sharedBodyReader({
           ? await readStream(request.body(), bounds)
           : await readIncoming(incoming, bounds);
       const body =
-        coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds));
+        coding === undefined ? sent : await inTurn(caller, () => inflate(sent, coding, bounds));
       return await use(body);
     } finally {
       pendingBytes.release(caller, reservedBytes);
     }
+  };
+}
+
+/** Runs one task at a time. A caller has only one in line, so its flood delays only itself. */
+function createTurns(): (caller: Principal, task: () => Promise<Buffer>) => Promise<Buffer> {
+  const oneAtATime = serial();
+  const queues = new BoundedMap<ReturnType<typeof serial>>(MAX_CALLERS);
+  return (caller, task) => {
+    const sender = senderOf(caller);
+    const ofCaller = queues.get(sender) ?? serial();
+    queues.set(sender, ofCaller);
+    return ofCaller(() => oneAtATime(task));
   };
 }
 

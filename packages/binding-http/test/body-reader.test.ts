@@ -169,6 +169,24 @@ describe('bodyReader', () => {
     expect(await send()).toBe('fine');
   });
 
+  it('bodyReader lets callers take turns at decompressing', async () => {
+    const reader = bodyReader();
+    const order: string[] = [];
+    const app = new Hono().post('/:name', async (c) => {
+      const name = c.req.param('name');
+      await reader.take(c, { ...CALLER, name }, () => order.push(name));
+      return c.body(null);
+    });
+    const request = {
+      method: 'POST',
+      body: gzipSync('x'),
+      headers: { 'content-encoding': 'gzip' },
+    };
+    const names = ['flood', 'flood', 'flood', 'other'];
+    await Promise.all(names.map(async (name) => await app.request(`/${name}`, request)));
+    expect(order).toEqual(['flood', 'other', 'flood', 'flood']);
+  });
+
   it('bodyReader rejects invalid limits', () => {
     expect(() => bodyReader({ maxBodyBytes: 0 })).toThrow(RangeError);
     expect(() => bodyReader({ maxBodyBytes: 20, maxPendingBytes: 10 })).toThrow(RangeError);

@@ -30,7 +30,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
     bytes += wire.json.length;
   }
 
-  checkRoom(hub, bytes);
+  checkRoom(hub, from.principal, bytes);
   return bytes;
 }
 
@@ -83,15 +83,9 @@ function checkMayEmit(principal: Principal, { event }: WireEvent, index: number)
   }
 }
 
-function checkRoom({ counters, options }: HubState, bytes: number): void {
-  const { uncommittedBytes } = counters;
-  const { maxUncommittedBytes } = options;
-  // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be
-  // rejected.
-  if (uncommittedBytes > 0 && uncommittedBytes + bytes > maxUncommittedBytes) {
-    const detail = `more than ${maxUncommittedBytes} bytes wait for their commit. Try again later`;
-    throw new HubError('overloaded', detail);
-  }
+function checkRoom({ uncommitted }: HubState, caller: Principal, bytes: number): void {
+  if (uncommitted.hasRoom(caller, bytes)) return;
+  throw new HubError('overloaded', 'too many bytes wait for their commit. Try again later');
 }
 
 function isWire(wire: unknown): wire is WireEvent {

@@ -7,6 +7,7 @@ import type { Commands, PeerConnection } from './contracts.js';
 import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
+import type { UncommittedBytes } from './uncommitted-bytes.js';
 
 const DEFAULT_LIMITS = {
   /** Maximum number of connections. Default 10,000. */
@@ -17,6 +18,7 @@ const DEFAULT_LIMITS = {
   maxPositions: 10_000,
   /**
    * Maximum size of the Events that wait for their commit, in bytes. Each character counts as one.
+   * One caller gets only a share: see `FairBudget` in `@aepkit/access/fair-budget`.
    * Default 64 MiB.
    */
   maxUncommittedBytes: 67_108_864,
@@ -136,6 +138,7 @@ export interface HubStats extends Readonly<Counters> {
 export interface HubState {
   readonly options: ResolvedOptions;
   readonly counters: Counters;
+  readonly uncommitted: UncommittedBytes;
   readonly fanout: Fanout;
   /**
    * Offset after the latest batch that was passed to the fan-out. Later Events have not been handed

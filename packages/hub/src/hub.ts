@@ -1,3 +1,4 @@
+import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
@@ -29,6 +30,7 @@ import {
   resolveOptions,
 } from './hub-state.js';
 import { type Sender, toSender } from './sender.js';
+import { UncommittedBytes } from './uncommitted-bytes.js';
 
 /**
  * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that
@@ -53,9 +55,11 @@ export class Hub {
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
     const counters = structuredClone(INITIAL_COUNTERS);
+    const resolved = resolveOptions(options);
     this.#state = {
-      options: resolveOptions(options),
+      options: resolved,
       counters,
+      uncommitted: new UncommittedBytes(resolved.maxUncommittedBytes),
       fanout: new Fanout(),
       offset: options.log.offset(),
       closing: undefined,
@@ -85,12 +89,14 @@ export class Hub {
       const routing = peer === undefined ? undefined : this.#claimAndRoute(events, peer, sender);
       // `from.accepted` would let the sender pass its next batch. That batch could overtake the
       // command, which is not in the log yet.
-      if (routing !== undefined) return this.#routed(routing, bytes);
+      if (routing !== undefined) return this.#routed(routing, from.principal, bytes);
 
       const append = (): Promise<IngestReceipt> =>
         this.#append(this.#toStored(events, from), sender, peer);
       const receipt =
-        events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
+        events.length === 0
+          ? Promise.resolve({ admissions: [] })
+          : this.#store(append, from.principal, bytes);
       from.accepted?.();
       return receipt;
     } catch (error) {
@@ -253,16 +259,21 @@ export class Hub {
   }
 
   /** Waits for a router that stores the command itself. */
-  async #routed(routing: Promise<Routed | Refused>, bytes: number): Promise<IngestReceipt> {
-    const result = await this.#store(() => routing, bytes);
+  async #routed(
+    routing: Promise<Routed | Refused>,
+    caller: Principal,
+    bytes: number,
+  ): Promise<IngestReceipt> {
+    const result = await this.#store(() => routing, caller, bytes);
     if (result.type === 'routed') return { admissions: result.admissions };
     this.#state.counters.rejected++;
     throw rejectedCommand(result.code, result.detail);
   }
 
   /** Runs a commit, and counts its bytes until it has ended. */
-  async #store<T>(commit: () => Promise<T>, bytes: number): Promise<T> {
-    const { counters } = this.#state;
+  async #store<T>(commit: () => Promise<T>, caller: Principal, bytes: number): Promise<T> {
+    const { counters, uncommitted } = this.#state;
+    const release = uncommitted.take(caller, bytes);
     counters.uncommittedBytes += bytes;
     try {
       return await commit();
@@ -273,6 +284,7 @@ export class Hub {
         cause: error,
       });
     } finally {
+      release();
       counters.uncommittedBytes -= bytes;
       if (counters.uncommittedBytes === 0) this.#allCommitted.wake();
     }

@@ -1,3 +1,4 @@
+import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -163,6 +164,17 @@ describe('ingest', () => {
     const third = hub.ingest([three], POST);
     log.commit();
     expect((await third).admissions).toEqual(['admitted']);
+  });
+
+  it('hub has room for the owner while the batches of another caller fill its share', async () => {
+    const [one, two, three] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
+    const { hub, log } = testEndpoint({ maxUncommittedBytes: one.json.length });
+    const flood = hub.ingest([one], POST);
+    expect(rejectionOf(() => hub.ingest([two], POST))).toMatchObject({ code: 'overloaded' });
+    const own = hub.ingest([three], { ...POST, principal: { ...EVERYTHING, name: 'owner' } });
+    log.commit();
+    await flood;
+    expect((await own).admissions).toEqual(['admitted']);
   });
 
   it('hub accepts a batch above maxUncommittedBytes if no other waits', async () => {
