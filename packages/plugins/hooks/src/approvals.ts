@@ -152,6 +152,8 @@ export function createApprovals({
   /** By {@link requestKey}. */
   const open = new Map<string, Pending>();
   const inputs = new HeldInputs();
+  /** Keys of requests whose connection has just ended. `release` decides how they close. */
+  const reconnecting = new Set<string>();
   /** The Event that has accepted or rejected a command, by its dedupe key. */
   const acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   const connections: Connection[] = [];
@@ -215,9 +217,17 @@ export function createApprovals({
   const release = (pending: Pending): void => {
     if (!isWaiting(pending)) return;
     end(pending, { outcome: 'released' });
+    reconnecting.add(requestKey(pending.request));
     void delay(backgroundTimers, RECONNECT_MS, closing.signal).then(async (hasPassed) => {
       if (hasPassed) await closeUnlessWaiting(pending.request, closeAbandoned);
+      reconnecting.delete(requestKey(pending.request));
     });
+  };
+
+  /** Closes a request whose hook command has not come back after a start. */
+  const closeLeftOver: CloseRequest = (adapter, request) => {
+    if (reconnecting.has(requestKey(request))) return [];
+    return (readExpiry(request) <= Date.now() ? expire : askInTerminal)(adapter, request);
   };
 
   /** Returns the prompt that a command decides, and how; or why the command is rejected. */
@@ -386,10 +396,7 @@ export function createApprovals({
       if (!(await delay(backgroundTimers, RECONNECT_AFTER_START_MS, closing.signal))) return;
       try {
         for await (const request of readHeldRequests(history, instance)) {
-          await closeUnlessWaiting(
-            request,
-            readExpiry(request) <= Date.now() ? expire : askInTerminal,
-          );
+          await closeUnlessWaiting(request, closeLeftOver);
         }
       } catch (error) {
         if (!closing.signal.aborted) log.error({ err: error }, 'cannot read the open questions');

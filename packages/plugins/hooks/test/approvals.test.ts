@@ -756,6 +756,23 @@ describe('a hook command that loses its connection', () => {
     });
   });
 
+  it('a prompt counts as answered in the terminal if its hook ends during the check after a start', async () => {
+    await bench(async ({ approvals, clock, events, hold }) => {
+      const { pending } = await hold();
+      const recovered = approvals.recover();
+      await clock.advance(4500);
+      pending!.abandon();
+      await clock.advance(500);
+      await recovered;
+      await clock.advance(500);
+      await settle();
+      expect(events.slice(1)).toMatchObject([
+        { type: 'attention.answered', data: { via: 'oob' } },
+        { type: 'attention.resolved', data: { resolution: 'answered' } },
+      ]);
+    });
+  });
+
   it('a collector leaves the requests alone that wait at another one', async () => {
     await bench(async (fixture) => {
       await fixture.hold();
