@@ -75,12 +75,22 @@ it('an agent with a plugin exits while the collector is frozen, and its calls ar
 });
 
 it('a plugin gets the answer to a permission prompt, and its other calls pass meanwhile', async () => {
-  const program = `await event('permission.asked', { id: 'p', permission: 'bash' }); await event('session.compacted'); process.stdin.resume();`;
+  const program = `
+    await hooks['tool.execute.before']({ sessionID, callID: 'c', tool: 'bash' }, { args: { command: 'ls' } });
+    await event('permission.asked', { id: 'p', permission: 'bash', metadata: { command: 'ls' }, tool: { callID: 'c' } });
+    await event('session.compacted');
+    process.stdin.resume();`;
   const asking = agent('asking', program, { AEP_HOOK_TIMEOUT_MS: '60000' });
   await expect
     .poll(() => typesOf('asking'), PATIENT)
-    .toEqual(['session.started', 'run.started', 'attention.requested', 'session.compacted']);
-  const request = (await eventsOf('asking'))[2]?.id ?? '';
+    .toEqual([
+      'session.started',
+      'run.started',
+      'tool.requested',
+      'attention.requested',
+      'session.compacted',
+    ]);
+  const request = (await eventsOf('asking'))[3]?.id ?? '';
   expect(
     await aep.run(['respond', request, '--option', 'allow'], { env: { AEP_URL: collector.url } }),
   ).toMatchObject({ code: 0 });

@@ -292,9 +292,12 @@ describe('aep inbox', { timeout: 60_000 }, () => {
   it('inbox asks for all kinds of answers, and again after an invalid one', async () => {
     const demo = await startDemo();
     await demo.request(0);
-    const asked = await aep.run(['inbox', '-i', '--watch', '--session', demo.session], {
-      input: 'maybe\nallow go ahead\nAda\ny\n3\nbeta\n\nsoon\n',
-    });
+    const asking = aep.start(['inbox', '-i', '--watch', '--session', demo.session]);
+    asking.child.stdin?.write('maybe\nallow go ahead\nAda\ny\n3\nbeta\n\nsoon\n');
+    // The command ends with its input, so that stays open until all answers have a result.
+    await asking.output(/(?:: confirmed\n.*){3}/s);
+    asking.child.stdin?.end();
+    const asked = await asking.exit;
     expect([asked.code, asked.stderr]).toEqual([
       0,
       expect.stringContaining('no other agent waits'),
