@@ -46,6 +46,13 @@ function isWanted({ name, hasRows }) {
   return words.length === 0 || words.some((word) => name.includes(word));
 }
 
+const running = new Set();
+// A signal reaches only this process, unless it comes from a terminal.
+process.once('SIGTERM', () => {
+  for (const child of running) child.kill();
+  process.kill(process.pid, 'SIGTERM');
+});
+
 /** Runs one benchmark, and passes its text on. Returns its rows, or `undefined` if it fails. */
 async function run({ file, folder, name, hasRows }) {
   process.stderr.write(`\n── ${name} (load ${loadavg()[0].toFixed(1)})\n`);
@@ -56,7 +63,9 @@ async function run({ file, folder, name, hasRows }) {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
+  running.add(child);
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  running.delete(child);
   if (child.exitCode !== 0) return undefined;
   if (hasRows) return JSON.parse(output).rows.map((row) => ({ ...row, bench: name }));
 

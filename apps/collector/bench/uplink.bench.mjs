@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
+import { OWNER } from '@aepkit/access';
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
@@ -23,6 +24,8 @@ const LAPTOPS = size(1000, 2);
 const BACKLOG = Number(args[1] ?? size(600, 5));
 /** Events of one day: three for each of 500 calls. */
 const DAY_EVENTS = size(1500, 2);
+/** An uplink tries again forever. The benchmark fails after this many milliseconds. */
+const RETURN_MS = size(3_600_000, 60_000);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 
 // The collectors must not read your own settings, such as the uplink to your team.
@@ -143,15 +146,15 @@ central = await start('central', { port: central.port });
 // up.
 const alone = await start('alone');
 const senders = Array.from({ length: LAPTOPS }, (_, index) => {
-  let saved = 0;
+  const checkpoints = new Map();
   const history = {
     offset: () => BACKLOG,
     onCommit: () => () => undefined,
-    checkpoint: () => saved,
-    setCheckpoint: (_name, offset) => (saved = offset),
+    checkpoint: (name) => checkpoints.get(name),
+    setCheckpoint: (name, offset) => checkpoints.set(name, offset),
     *events({ after }) {
       for (let seq = after; seq < BACKLOG; seq += 1) {
-        yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1 };
+        yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1, sender: OWNER };
       }
     },
   };
@@ -167,6 +170,7 @@ const hookMs = new Map([
   [alone, []],
 ]);
 let memory = 0;
+const deadline = performance.now() + RETURN_MS;
 do {
   for (const [{ url }, times] of hookMs) {
     const begin = performance.now();
@@ -178,6 +182,8 @@ do {
     times.push(performance.now() - begin);
     await sleep(50);
   }
+  const late = performance.now() > deadline && senders.find(({ state }) => state.waiting > 0);
+  if (late) throw new Error(`an uplink does not finish: ${JSON.stringify(late.state)}`);
   const metrics = await (await request(`${central.url}/metrics`)).text();
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
 } while (senders.some(({ state }) => state.waiting > 0));

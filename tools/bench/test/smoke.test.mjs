@@ -8,9 +8,17 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 const RUN = join(import.meta.dirname, '../run.mjs');
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
+/** Ends a run that hangs. */
+const ending = new AbortController();
 const run = (...args) =>
-  promisify(execFile)(process.execPath, [RUN, ...args], { maxBuffer: 16 * 1024 * 1024 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  promisify(execFile)(process.execPath, [RUN, ...args], {
+    maxBuffer: 16 * 1024 * 1024,
+    signal: ending.signal,
+  });
+afterAll(() => {
+  ending.abort();
+  rmSync(folder, { recursive: true, force: true });
+});
 
 describe('npm run bench', () => {
   it('npm run bench runs every benchmark with tiny sizes, and prints and writes its rows', async () => {
