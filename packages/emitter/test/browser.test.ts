@@ -17,6 +17,12 @@ describe('the root entry', () => {
       metafile: true,
       // A Node built-in is kept as an import, for the test to see.
       external: ['node:*', 'fs', 'crypto', 'util', 'buffer', 'path', 'os', 'module'],
+      // Marks each use of a Node global. Redaction rules have the same words as text.
+      define: Object.fromEntries(
+        ['process', 'Buffer', '__dirname']
+          .flatMap((name) => [name, `globalThis.${name}`])
+          .map((name) => [name, 'NODE_GLOBAL']),
+      ),
       logLevel: 'silent',
     });
     const imports = Object.values(result.metafile.inputs).flatMap((input) =>
@@ -27,7 +33,7 @@ describe('the root entry', () => {
       Object.keys(result.metafile.inputs).filter((path) => /binding-|spool/.test(path)),
     ).toEqual([]);
     const code = result.outputFiles[0]!.text;
-    expect(code).not.toMatch(/\brequire\(|\bprocess\.|\bBuffer\b|\b__dirname\b/);
+    expect(code.match(/.*(?:\brequire\(|NODE_GLOBAL).*/g)).toBeNull();
 
     const context = createContext({
       TextDecoder,

@@ -190,13 +190,20 @@ describe('a payload', () => {
     for (let level = 0; level < 40; level += 1) shared = { a: shared, b: shared };
     expect(await rejected(shared)).toBe('too-large');
     // Removed content does not count for the size of the Event.
-    const event = await emitted(
-      { tool: { name: 'A' }, result: 'x'.repeat(2 ** 21) },
-      { ceiling: 'metadata' },
-      'tool.completed',
-    );
-    expect(event.data).toMatchObject({ result_digest: expect.stringMatching(/^[0-9a-f]{32}$/) });
     const limit = 1000;
+    const tool = { name: 'A' };
+    const completed = (length: number) =>
+      emitted(
+        { tool, result: 'x'.repeat(length) },
+        { ceiling: 'metadata', maxEventBytes: limit },
+        'tool.completed',
+      );
+    expect((await completed(2 * limit)).data).toEqual({
+      tool,
+      result_digest: expect.stringMatching(/^[0-9a-f]{32}$/),
+    });
+    // Content that is too large to be searched for secrets has no digest.
+    expect((await completed(2 ** 21)).data).toEqual({ tool });
     const size = JSON.stringify(await emitted({ a: '' })).length;
     await emitted({ a: 'x'.repeat(limit - size) }, { maxEventBytes: limit });
     await expect(

@@ -6,6 +6,8 @@ import type { EmitterOptions } from '../src/index.js';
 import { collect, emitAny, redactorOf } from './support.js';
 
 const mask = redactorOf((text) => text.replaceAll('hunter2', '[REDACTED:secret]'));
+/** Removes the same word as personal data. Unlike a secret, that leaves the digest in place. */
+const maskPii = redactorOf((text) => text.replaceAll('hunter2', '[REDACTED:pii]'));
 const tool = { name: 'Bash' };
 
 async function emitted(
@@ -89,7 +91,7 @@ describe('a ceiling', () => {
     async (type, metadata, redacted, full) => {
       const given = { ...metadata, ...redacted, ...full };
       const masked = JSON.parse(
-        JSON.stringify({ ...metadata, ...redacted }).replaceAll('hunter2', '[REDACTED:secret]'),
+        JSON.stringify({ ...metadata, ...redacted }).replaceAll('hunter2', '[REDACTED:pii]'),
       ) as JsonObject;
       const at = async (
         ceiling: Capture,
@@ -104,7 +106,7 @@ describe('a ceiling', () => {
       expect(await at('none')).toEqual(['none', undefined]);
       expect(await at('metadata')).toEqual(['metadata', metadata]);
       expect(await at('full')).toEqual(['full', given]);
-      expect(await at('redacted', mask)).toEqual(['redacted', masked]);
+      expect(await at('redacted', maskPii)).toEqual(['redacted', masked]);
       // Without a pipeline nothing is certified as redacted.
       expect(await at('redacted', false)).toEqual(['metadata', metadata]);
     },
@@ -241,7 +243,7 @@ describe('derived members', () => {
     const args = { b: 'hunter2', a: 'é' };
     for (const options of [
       {},
-      { ceiling: 'redacted', redactor: mask },
+      { ceiling: 'redacted', redactor: maskPii },
       { ceiling: 'full' },
     ] as const) {
       const event = await emitted(
@@ -261,6 +263,22 @@ describe('derived members', () => {
       query_digest: digest('q'),
     });
   });
+
+  it.each([
+    ['tool.requested', 'args', { tool, args: { command: 'hunter2' } }],
+    ['tool.completed', 'result', { tool, result: 'hunter2' }],
+    ['resource.retrieval.requested', 'query', { query: 'hunter2' }],
+  ] as const)(
+    '%s has no digest at any ceiling if its %s has a secret',
+    async (type, name, data) => {
+      for (const ceiling of ['metadata', 'redacted', 'full'] as const) {
+        const withSecret = await emitted(type, data, { ceiling, redactor: mask });
+        expect(withSecret.data).not.toHaveProperty(`${name}_digest`);
+        const withPii = await emitted(type, data, { ceiling, redactor: maskPii });
+        expect(withPii.data).toHaveProperty(`${name}_digest`);
+      }
+    },
+  );
 
   it('emitter makes a redacted copy of documents and citations, and drops the original [T-046, T-048]', async () => {
     const documents = [{ id: 'd', score: 1, metadata: { rank: 1 }, content: 'hunter2' }];
