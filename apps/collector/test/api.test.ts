@@ -290,8 +290,8 @@ describe('/api/requests', () => {
     expect(await Promise.all([withKey('allow'), withKey('allow')])).toEqual([200, 200]);
     expect(await (await agent).text()).toContain('allow');
     await expect
-      .poll(async () => (await get('requests?state=settled')).body.requests)
-      .toMatchObject([{ outcome: 'answered', decision: 'allow' }]);
+      .poll(async () => (await get('requests?state=sent')).body.requests)
+      .toMatchObject([{ outcome: 'sent', decision: 'allow' }]);
     expect(await (await answer(path, { decision: { option: 'allow' } })).json()).toMatchObject({
       error: 'settled',
       first: { decision: 'allow', by: 'aepkit' },

@@ -279,7 +279,9 @@ describe('session ids', () => {
         seq: 0,
       }),
     );
-    expect((await post(collector.url, ndjson(events))).status).toBe(202);
+    while (events.length > 0) {
+      expect((await post(collector.url, ndjson(events.splice(0, 500)))).status).toBe(202);
+    }
     const { data } = await readReplay(collector.url, {
       from: 'all',
       filter: '{"type":"session.started"}',
