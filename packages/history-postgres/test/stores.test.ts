@@ -243,7 +243,7 @@ it('an upgrade of schema version 4 leaves old sessions to the next sender with a
   await store.history.close();
   await db.exec(`
     ALTER TABLE events DROP COLUMN sender, DROP COLUMN arrived_at;
-    ALTER TABLE sessions DROP COLUMN sender, DROP COLUMN arrived_at;
+    ALTER TABLE sessions DROP COLUMN sender, DROP COLUMN arrived_at, DROP COLUMN seen_pos;
     ALTER TABLE repeats DROP COLUMN sender;
     DROP FUNCTION aep_move;
     UPDATE aep_version SET version = 4, oldest = 0`);
