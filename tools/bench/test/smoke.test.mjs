@@ -20,7 +20,8 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('npm run bench', () => {
+// All benchmarks together take minutes on a busy machine.
+describe('npm run bench', { timeout: 300_000 }, () => {
   it('npm run bench runs every benchmark with tiny sizes, and prints and writes its rows', async () => {
     const file = join(folder, 'results.json');
     const { stdout } = await run('--smoke', '--json', file);
