@@ -544,12 +544,7 @@ export class Linker {
     if (linked.length > 0) return linked;
     const unlinked = this.#session
       .requests()
-      .filter(
-        (open) =>
-          open.call === undefined &&
-          open.memory.kind === 'permission' &&
-          open.memory.subject === tool?.name,
-      );
+      .filter((open) => open.call === undefined && isAboutTool(open, tool?.name));
     return unlinked.length === 1 ? unlinked : [];
   }
 
@@ -594,4 +589,15 @@ function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolea
     prompt === digest(own(event.data, 'prompt') ?? null) &&
     JSON.stringify(memory.fields) === JSON.stringify(fields)
   );
+}
+
+/**
+ * A request that names a tool can be of any kind: a tool that asks questions has a form, and at
+ * `none` the kind is unknown. Without a name, only a permission prompt is about a tool.
+ */
+function isAboutTool(
+  { memory: { kind, subject } }: OpenRequest,
+  tool: string | undefined,
+): boolean {
+  return subject === tool && (tool !== undefined || kind === 'permission');
 }

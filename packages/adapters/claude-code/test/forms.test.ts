@@ -72,6 +72,17 @@ describe('AskUserQuestion', () => {
     expect(data(answered)).toEqual({ answer: { values: { '2': ['1', '2'] } }, via: 'oob' });
   });
 
+  it('the answers close a form even if the start of its call was not reported', () => {
+    const hook = feeder();
+    const [request] = hook('PermissionRequest', call);
+    const answers = { 'Which checks?': 'lint' };
+    expect(hook('PostToolUse', { ...call, tool_response: { answers } })).toMatchObject([
+      { type: 'attention.answered', subject: request?.id },
+      { type: 'attention.resolved', subject: request?.id },
+      { type: 'tool.completed' },
+    ]);
+  });
+
   it.each([{}, { questions: 'x' }, { questions: [] }, { questions: [null, 5] }])(
     'AskUserQuestion becomes a permission request if its input has no question: %j',
     (input) => {
