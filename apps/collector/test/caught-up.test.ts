@@ -21,10 +21,12 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
     ['tool.completed', { tool: { name: 'Read' } }, { total: 2, counts: { failed: 0 } }],
     ['x.codex.tool.status', { tool, status: 'error' }, { total: 2, counts: { failed: 1 } }],
   ] as const;
+  // In a session that has long been silent, no call is shown as running.
+  const time = new Date().toISOString();
   for (const [seq, [type, data, shown]] of steps.entries()) {
     await post(
       collector.url,
-      ndjson([buildWire({ seq, type, data, run: 'r', capture: 'redacted' })]),
+      ndjson([buildWire({ seq, type, time, data, run: 'r', capture: 'redacted' })]),
     );
     expect(await get('turns/1/rows')).toMatchObject(shown);
   }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, symlink } from 'node:fs/promises';
+import { mkdir, readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
@@ -82,13 +82,16 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
     await page.getByText('The first call is here').waitFor();
     await page.getByRole('button', { name: 'Confirm this choice' }).click();
     await page.getByText('Until you choose').waitFor({ state: 'detached' });
-    await prompt('Say hello');
-    await page.getByText('Say hello').waitFor();
+    await prompt('Look around');
+    await page.getByText('Look around').waitFor();
     const saved = page.waitForResponse((response) => response.request().method() !== 'GET');
     await page.getByText('Everything, unchanged').click();
     await saved;
     await prompt('Use token=abc');
     await page.getByText('Use token=abc').waitFor();
+    // Later tests find this session by its last prompt.
+    await prompt('Say hello');
+    await page.getByText('Say hello').waitFor();
     await page.getByRole('link', { name: 'See all sessions' }).click();
     expect(await page.getByRole('link', { name: /Working/ }).count()).toBe(1);
     const key = await test.token();
@@ -119,6 +122,8 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
     const spool = await openSpool({ path: test.dir.file('waiting') });
     await spool.append([{ text: '{}' }, { text: '{}' }], 'codex');
     const link = join(hookFolder(test.collector.data), 'spool');
+    // The collector has created its own spool, for the reserve.
+    await rm(link, { recursive: true });
     // The collector cannot take the calls during this delivery.
     await spool.drain(async () => {
       await symlink(test.dir.file('waiting'), link);

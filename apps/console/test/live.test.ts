@@ -5,8 +5,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { HOUR_MS } from '../src/format.js';
 import { isRecent, now } from '../src/live.js';
 
-// That file needs a browser.
+// These files need a browser.
 vi.mock('../src/browser-key.js', () => ({}));
+vi.mock('../src/route.js', () => ({ ROOT: 'http://localhost/' }));
 
 it('the lists of sessions are checked once a minute, and no session stays recent for more than an hour', () => {
   const session = { state: 'quiet', lastAt: 30_000, pinned: false } as Session;
