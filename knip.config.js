@@ -36,7 +36,18 @@ export default {
   ],
   rules: { cycles: 'error' },
   cycles: { dynamicImports: true },
-  ignoreBinaries: ['mount', 'nats-server', 'ps', 'tmux', 'umount', 'unshare'],
+  ignoreBinaries: [
+    'clang',
+    'mount',
+    'nats-server',
+    'perl',
+    'ps',
+    'rustc',
+    'script',
+    'tmux',
+    'umount',
+    'unshare',
+  ],
   workspaces: {
     // The dependency gives contributors `npx aep`.
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli'] },

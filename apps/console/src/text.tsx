@@ -55,12 +55,12 @@ export function Text({ text }: { text: string }) {
 }
 
 /** Returns the beginning of a string, with up to `lines` lines and `chars` characters. */
-export function beginning(text: string, lines: number, chars: number): string {
+function beginning(text: string, lines: number, chars: number): string {
   return text.slice(0, chars).split('\n', lines).join('\n');
 }
 
 /** A button that says how much of a string is not shown: `36 more lines`. */
-export function More({ rest, onClick }: { rest: string; onClick: () => void }) {
+function More({ rest, onClick }: { rest: string; onClick: () => void }) {
   if (rest === '') return null;
   // If at most one more line follows, the button counts characters, because that line can be very
   // long.

@@ -91,7 +91,7 @@ function isTokenName(name: unknown): boolean {
 }
 
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
-export function hashToken(token: string, place: string, line?: number): string {
+function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;
   if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) {
     return `sha256:${hash('sha256', token)}`;

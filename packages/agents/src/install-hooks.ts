@@ -195,7 +195,9 @@ async function wantedHooks(agent: Agent, options: InstallOptions): Promise<reado
     throw new HookError('unsupported', `${title} does not let hooks answer questions`);
   }
 
-  const version = await agentVersion(agent.hookSettings);
+  // Some agents take seconds to print their version, so ask only if the hooks depend on it.
+  const isStrict = agent.hookSettings.strictVersions !== undefined;
+  const version = isStrict ? await agentVersion(agent.hookSettings) : undefined;
   const available = hooks.filter((event) => acceptsHook(agent.hookSettings, event, version));
   const unknown = events?.find((event) => !available.includes(event));
   if (unknown !== undefined) {

@@ -76,7 +76,7 @@ export function describeObstacle(obstacle: Obstacle): string {
 }
 
 /** Explains removed secrets in a preview that has no obstacle. */
-export const PLAIN_SECRET_NOTE = 'The hidden part is a plain value, not code.';
+export const PLAIN_SECRET_NOTE = 'The hidden part looks like a plain value, not code.';
 
 /** Warns of a request for which `leavesSandbox` is true. */
 export const SANDBOX_WARNING = 'This can run outside the sandbox, with all your rights.';

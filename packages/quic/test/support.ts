@@ -34,7 +34,7 @@ async function echo(stream: QuicStream): Promise<void> {
 }
 
 /** Sends the bytes of each two-way stream back. */
-export async function echoAll(connection: QuicConnection): Promise<void> {
+async function echoAll(connection: QuicConnection): Promise<void> {
   for (;;) {
     const stream = await connection.accept('bidi');
     if (stream === undefined) return;

@@ -65,7 +65,7 @@ export async function readSentQuestions(
  * all other Events do.
  */
 export class RemoteDecisions {
-  /** Open questions that the central collector has stored and may answer, by id. */
+  /** Open questions that the central collector has stored and may answer, by {@link toKey}. */
   readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
   readonly #host: Pick<Host, 'hub' | 'log'>;
   readonly #socket: SocketClient;
@@ -107,13 +107,12 @@ export class RemoteDecisions {
       // People must see what they allow. The uplink cannot redact, so it lowers a `full` question
       // to `metadata` if `uplink-capture` is `redacted`.
       if (acceptsRespond(wire) && (capture === 'redacted' || capture === 'full')) {
-        this.#open.set(id, wire);
+        this.#open.set(toKey(session, id), wire);
       } else if (type === 'attention.resolved' || type === 'attention.timeout') {
-        // Any sender can name the question in a session of its own.
-        if (this.#open.get(subject)?.event.session === session) this.#open.delete(subject);
+        this.#open.delete(toKey(session, subject));
       }
     }
-    this.#claim(events.filter(({ event }) => this.#open.has(event.id)));
+    this.#claim(events.filter(({ event }) => this.#open.has(toKey(event.session, event.id))));
   }
 
   close(): Promise<void> {
@@ -128,7 +127,8 @@ export class RemoteDecisions {
   async #receive(command: WireEvent): Promise<void> {
     // The setting allows only decisions on the questions in `#open`, whatever the central collector
     // sends.
-    if (command.event.type !== RESPOND || !this.#open.has(command.event.subject ?? '')) return;
+    const { type, session, subject = '' } = command.event;
+    if (type !== RESPOND || !this.#open.has(toKey(session, subject))) return;
     try {
       await this.#host.hub.ingest([command], {
         principal: CENTRAL_COLLECTOR,
@@ -142,4 +142,9 @@ export class RemoteDecisions {
       );
     }
   }
+}
+
+/** Any sender can use the id of a question in a session of its own. */
+function toKey(session: string | undefined, id: string): string {
+  return JSON.stringify([session, id]);
 }
