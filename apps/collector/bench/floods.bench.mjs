@@ -78,7 +78,7 @@ async function storeLargeSession() {
 /** Repeats a request until the flood has ended. Returns the times in milliseconds. */
 async function repeatDuring(flood, send) {
   const waits = [];
-  let isOver = false;
+  let isOver;
   do {
     const start = performance.now();
     await send();

@@ -233,34 +233,41 @@ function Slot({ question, isWaiting, keepsHeight }: SlotProps) {
       </div>
     );
   }
+  return (
+    <div ref={slot} style={{ minHeight: `${height.current}px` }}>
+      <Result question={question} isFromHere={isFromHere} />
+    </div>
+  );
+}
+
+/** What has become of a question that no longer waits. */
+function Result({ question, isFromHere }: { question: Question; isFromHere: boolean }) {
   const isSame = (each: Question): boolean => questionKey(each) === questionKey(question);
   const unconfirmed = sent.value.find(isSame);
   const ended = unconfirmed ?? settled.value.find(isSame);
   const isLate = unconfirmed !== undefined && isOverdue(unconfirmed);
   return (
-    <div ref={slot} style={{ minHeight: `${height.current}px` }}>
-      <article class={isLate ? 'card box settled late' : 'card box settled'} tabIndex={-1}>
-        <header class="line">
-          <h3 class="line">
-            <SessionName name={question.name} id={question.sessionId} />
-          </h3>
-          <span class={isLate ? 'ask' : 'quiet'} role="status">
-            {describeResult(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
-            {formatTime(ended?.settledAt ?? now.value, now.value)}
-          </span>
-        </header>
-        {unconfirmed && (
-          <>
-            <p class="mono cut">{visible(question.text ?? question.tool ?? '')}</p>
-            <p class="note">
-              {isLate
-                ? 'The agent may not have got it. Check its terminal.'
-                : 'Waiting for the agent to confirm it.'}
-            </p>
-          </>
-        )}
-      </article>
-    </div>
+    <article class={isLate ? 'card box settled late' : 'card box settled'} tabIndex={-1}>
+      <header class="line">
+        <h3 class="line">
+          <SessionName name={question.name} id={question.sessionId} />
+        </h3>
+        <span class={isLate ? 'ask' : 'quiet'} role="status">
+          {describeResult(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
+          {formatTime(ended?.settledAt ?? now.value, now.value)}
+        </span>
+      </header>
+      {unconfirmed && (
+        <>
+          <p class="mono cut">{visible(question.text ?? question.tool ?? '')}</p>
+          <p class="note">
+            {isLate
+              ? 'The agent may not have got it. Check its terminal.'
+              : 'Waiting for the agent to confirm it.'}
+          </p>
+        </>
+      )}
+    </article>
   );
 }
 

@@ -120,13 +120,12 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const needsToken = ownCollector === undefined && url !== undefined && token !== undefined;
   const saved: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
-  const defaultTimeoutMs = isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
   const spool = findSpool(base, folder, env);
 
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? defaultTimeoutMs,
+    timeoutMs: findTimeoutMs(env, isLocal),
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
@@ -139,6 +138,11 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     ...findCapture(env, saved),
     mustReduce: mustReduce(env),
   };
+}
+
+function findTimeoutMs(env: Environment, isLocal: boolean): number {
+  const defaultMs = isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
+  return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? defaultMs;
 }
 
 /**

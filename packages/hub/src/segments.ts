@@ -161,7 +161,7 @@ export async function* readReplay(
   { from, upTo, wanted }: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
-  const sole = wanted.length === 1 ? wanted[0] : undefined;
+  const sole = findSole(wanted);
   // A log may put off parsing until `step.event.event` is read. The empty filter matches every
   // Event, so skip it and save the parsing.
   const wantsAll = sole?.filter.text === '{}';
@@ -226,4 +226,9 @@ async function limitToSenders(
   const { sessions } = toReplayHint(subscriptions);
   const own = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
   return { sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
+}
+
+/** Returns the subscription of a replay that has only one. */
+function findSole(wanted: readonly LiveSubscription[]): LiveSubscription | undefined {
+  return wanted.length === 1 ? wanted[0] : undefined;
 }

@@ -50,8 +50,7 @@ export async function composeMessage(
   values: { readonly 'notify-text': boolean },
 ) {
   const { reason, activity, name } = trigger;
-  const knownAgent = await AGENTS.get(activity.agent)?.();
-  const agent = knownAgent?.hookSettings.title ?? shortenName(activity.agent);
+  const agent = await findAgentTitle(activity.agent);
   const session = shortenName(name ?? toOverview(activity, Date.now()).name);
   const {
     titleEnd,
@@ -86,6 +85,11 @@ export async function composeMessage(
     // A part of a call can look harmless, so only a message with all of it gets an Allow button.
     options: isWhole ? options : options.filter((option) => option === 'deny'),
   };
+}
+
+async function findAgentTitle(agent: string): Promise<string> {
+  const known = await AGENTS.get(agent)?.();
+  return known?.hookSettings.title ?? shortenName(agent);
 }
 
 interface Details {

@@ -46,9 +46,9 @@ export class SentLog {
   /** Start of the log, in milliseconds since 1970. It says nothing about earlier questions. */
   since: number = Date.now() - BEFORE_START_MS;
   /** By id of their trigger. */
-  readonly questions: BoundedMap<true> = new BoundedMap(MAX_QUESTIONS);
+  readonly questions: BoundedMap<true> = new BoundedMap<true>(MAX_QUESTIONS);
   /** By their `hash`. */
-  readonly buttons: BoundedMap<SentButton> = new BoundedMap(MAX_BUTTONS);
+  readonly buttons: BoundedMap<SentButton> = new BoundedMap<SentButton>(MAX_BUTTONS);
   /** Writes the file. Never rejects. */
   readonly save: () => Promise<void> = coalesced(() => this.#write());
   readonly #path: string;
