@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
@@ -28,11 +28,11 @@ const collector = launchNode(script, {
 const [, url] = await collector.output(/ready at (http:\S+:\d+)/);
 const { token } = await readOwnerToken(ownerTokenFile(folder));
 
-async function post(path, body) {
-  const headers = { 'content-type': 'application/x-ndjson' };
+async function post(path, body, expectedStatus = 202) {
+  const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
   const response = await fetch(url + path, { method: 'POST', headers, body });
-  await response.arrayBuffer();
-  return response.status;
+  const text = await response.text();
+  if (response.status !== expectedStatus) throw new Error(`${path}: ${response.status} ${text}`);
 }
 
 async function get(path, headers) {
@@ -50,7 +50,7 @@ async function callHook() {
   });
   call.end(JSON.stringify({ session_id: 'own', hook_event_name: 'PostCompact' }));
   const [response] = await once(call, 'response');
-  const body = await text(response);
+  const body = await readText(response);
   if (response.statusCode !== 202) throw new Error(body);
 }
 
@@ -135,8 +135,8 @@ try {
   await measure('50 reports over 399 days', readOften(`/api/tools?since=${since}`));
   await measure('100 streams', openStreams());
 
-  const batch = createSessions(size(10_000, 2), 'whole');
-  await measure('10,000 new sessions in a batch', post('/events', batch));
+  const batch = createSessions(size(10_000, 501), 'whole');
+  await measure('10,000 new sessions in a batch, which is rejected', post('/events', batch, 413));
   const parts = times(20, (part) => createSessions(size(500, 2), `part-${part}`));
   const posted = Promise.all(parts.map((part) => post('/events', part)));
   await measure('10,000 new sessions in 20 batches', posted);

@@ -20,8 +20,8 @@ import { Slices } from '@aepkit/utils/slices';
 const MAX_KNOWN_CALLS = 10_000;
 /** Records above this size are checked in a thread, since that removes their secrets again. */
 const LARGE_RECORD_CHARS = 32_768;
-/** Calls in one commit. All other senders wait for a commit, so it has to be short. */
-const MAX_COMMIT_CALLS = 50;
+/** Size of the records in one commit. All other senders wait for it, so it has to be short. */
+const MAX_COMMIT_CHARS = 262_144;
 /** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
 
@@ -263,8 +263,8 @@ export function createHookIngest({
         await restore(adapter, session);
         const fresh = await findNewCalls(adapter, group);
         taken.known += group.length - fresh.length;
-        for (let start = 0; start < fresh.length; start += MAX_COMMIT_CALLS) {
-          await storeCalls(adapter, fresh.slice(start, start + MAX_COMMIT_CALLS), { from, taken });
+        for (const part of splitIntoCommits(fresh)) {
+          await storeCalls(adapter, part, { from, taken });
         }
       });
     }
@@ -343,6 +343,20 @@ export function createHookIngest({
 /** Returns a key for a map, from a name that is only unique within its session. */
 function withSession(name: string, session: string): string {
   return `${name} ${session}`;
+}
+
+function* splitIntoCommits(calls: readonly IndexedRecord[]): Generator<readonly IndexedRecord[]> {
+  let start = 0;
+  let chars = 0;
+  // The last call ends a part anyway, so the usual single call is never measured.
+  for (const [index, { record }] of calls.slice(0, -1).entries()) {
+    chars += JSON.stringify(record).length;
+    if (chars < MAX_COMMIT_CHARS) continue;
+    yield calls.slice(start, index + 1);
+    start = index + 1;
+    chars = 0;
+  }
+  yield calls.slice(start);
 }
 
 function isSameSession({ record: a }: IndexedRecord, { record: b }: IndexedRecord): boolean {
