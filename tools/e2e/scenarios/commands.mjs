@@ -58,12 +58,35 @@ export const scenarios = [
       const session = await t.sessionId();
       await t.say(t.agent.quit);
       await t.terminal.waitForExit();
+      await t.agent.waitForRelease?.(t.home, session);
       await t.agree('after the exit', { state: 'ended' }, session);
       await t.startAgent({ resume: session });
       await t.terminal.waitFor('There are twelve.');
       await t.say('Count the returns', [{ text: 'There are three.' }]);
       await t.idle('There are three.');
       await t.keeps('after the resume', { ...IDLE, sessions: 1, turns: ['finished', 'finished'] });
+    },
+  },
+  {
+    name: 'reconnect',
+    agents: ['codex-shared'],
+    expects:
+      'A session that the server keeps after /quit stays open, and continues in a new terminal.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const session = await t.sessionId();
+      await t.say(t.agent.quit);
+      await t.terminal.waitForExit();
+      await t.keeps('without the terminal', IDLE);
+      await t.startAgent({ resume: session });
+      await t.terminal.waitFor('There are twelve.');
+      await t.say('Count the returns', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      await t.keeps('in the new terminal', {
+        ...IDLE,
+        sessions: 1,
+        turns: ['finished', 'finished'],
+      });
     },
   },
 ];

@@ -27,6 +27,7 @@ export const AGENT = 'codex';
 export const coverage: Coverage = {
   recordedVersion: '0.171.0',
   partly: {
+    turns: 'After /quit, the shared server of Codex keeps the session open for about a minute.',
     outcomes: 'Only the transcript shows that a command has failed.',
     answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
   },

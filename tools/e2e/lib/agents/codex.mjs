@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { write } from '../files.mjs';
+import { until } from '../wait.mjs';
 import { NUMBERED_KEYS } from './keys.mjs';
 
 /** Codex, with its turns in the process of the terminal. */
@@ -89,5 +91,11 @@ export const sharedCodex = {
     await terminal.waitFor(question);
     await terminal.pressUntil('2', async () => !(await terminal.has(/› 1\. Review hooks/)));
     if (await terminal.has(question)) await terminal.press('Enter');
+  },
+
+  /** The server keeps an idle session, and its lock, for a minute after the terminal has left. */
+  async waitForRelease(home, session) {
+    const lock = join(home, `.codex/thread-writer-locks/${session}.lock`);
+    await until('the server releases the session', () => !existsSync(lock));
   },
 };
