@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -391,9 +392,12 @@ it('docs/api.md lists the routes of the description', async () => {
     return `| \`${name}\` | ${summary} | ${code(query)} | ${code(security[0]?.token ?? [])} |\n`;
   });
   const file = fileURLToPath(new URL('../docs/api.md', import.meta.url));
-  const text = (await readFile(file, 'utf8')).replace(
-    /^\| Route \|[^]*?\n(?=\n)/m,
+  const table = /^\| Route +\|[^]*?\n(?=\n)/m;
+  const page = await readFile(file, 'utf8');
+  expect(page).toMatch(table);
+  const text = page.replace(
+    table,
     () => `| Route | What it does | Parameters | Scope |\n|---|---|---|---|\n${rows.join('')}`,
   );
-  await expect(text).toMatchFileSnapshot(file);
+  await expect(await formatMarkdown(text)).toMatchFileSnapshot(file);
 });

@@ -34,7 +34,11 @@ export const AGENT = 'claude-code';
 /** Limits of what aepkit sees of Claude Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
-  partly: {},
+  partly: {
+    turns:
+      'A prompt that you queue during a turn counts as part of that turn. ' +
+      'After a shell command that you run with !, the state can be wrong until your next prompt.',
+  },
   missing: {},
   signals: {
     status: 'Esc, answers in the terminal, the real end of a turn',
