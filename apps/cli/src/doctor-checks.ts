@@ -5,7 +5,7 @@ import { access, readdir, realpath, stat, statfs } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 
-import { formatCount, formatDuration } from '@aepkit/activity';
+import { formatCount, formatDuration, MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/lost-calls';
 import { findCollector } from '@aepkit/collector/running';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
@@ -114,8 +114,6 @@ async function* checkPlugins({ plugins, values }: Configuration): AsyncGenerator
 
 /** Longest wait for the collector, in milliseconds. */
 const TIMEOUT_MS = 10_000;
-/** Clocks may differ by this much, in milliseconds. */
-const MAX_SKEW_MS = 60_000;
 
 const usesOtherCollector = (): boolean => variable('AEP_URL') !== undefined;
 
@@ -225,9 +223,9 @@ async function* checkClock({ data }: UserSettings): AsyncGenerator<Finding> {
   const skewMs = Math.abs(history.now - Date.now());
   const aheadMs = Math.max(0, ...sessions.map(({ clockAheadMs }) => clockAheadMs));
   const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
-  if (skewMs > MAX_SKEW_MS) {
+  if (skewMs > MAX_CLOCK_SKEW_MS) {
     yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
-  } else if (aheadMs > MAX_SKEW_MS) {
+  } else if (aheadMs > MAX_CLOCK_SKEW_MS) {
     yield warning(`an Event came with a time ${formatDuration(aheadMs)} in the future`, remedy);
   } else yield ok('agrees with the collector and the latest Events');
 }

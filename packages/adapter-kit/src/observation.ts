@@ -1,6 +1,6 @@
 // Agents call no hook for Esc, "No" or a crash. So the collector also looks at them.
 
-/** What an agent does in one session, as far as that can be seen from outside. */
+/** State of an agent in one session, as far as that can be seen from outside. */
 export interface Observation {
   /**
    * - `busy`: it works, and shows no dialog.
@@ -32,7 +32,7 @@ export interface TranscriptTurn {
   readonly since: number;
 }
 
-/** What the collector can read for an adapter. No method throws. */
+/** Sources that the collector can read for an adapter. No method throws. */
 export interface Sources {
   readonly session: string;
   /** Id of the agent's process. Undefined if that is not known to run on this machine. */
@@ -54,7 +54,7 @@ export interface Sources {
 
 /**
  * Says what an agent does. The package of an agent can export one as `observe`. The collector calls
- * it twice a second for each live session. It notices by itself when the process has ended.
+ * it twice a second for each live session. It also notices when the process has ended.
  */
 export type Observe = (sources: Sources) => Observation;
 

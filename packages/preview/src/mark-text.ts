@@ -1,8 +1,8 @@
-// Finds characters with which a text can look like another. With a no-break space before `#`, the
-// rest of a command looks like a comment, and still runs.
+// Finds characters with which one string can look like another. With a no-break space before `#`,
+// the rest of a command looks like a comment, and still runs.
 
 /**
- * A part of a text. `code` is a character as its code, such as `\u00a0`. `secret` is a removed
+ * Part of a string. `code` is a character as its code, such as `\u00a0`. `secret` is a removed
  * secret, and has the words to show for it.
  */
 export interface Segment {
@@ -38,7 +38,7 @@ const FOREIGN =
 const GREEK = /\p{Script=Greek}/gu;
 
 /**
- * Splits a text for a person who decides about it. Invisible characters, unusual spaces and the
+ * Splits a string for the person who decides. Invisible characters, unusual spaces and the
  * foreign letters in a word that mixes scripts become codes. Line feeds and tabs stay.
  *
  * @param secrets `secrets` of the preview that has the text. Default: none
@@ -63,7 +63,7 @@ export function markText(text: string, secrets = ''): Segment[] {
   return segments;
 }
 
-/** Returns a text with the codes of {@link markText}, for places that have no styles. */
+/** Returns a string with the codes of {@link markText}, for places that have no styles. */
 export function toMarkedString(text: string): string {
   return markText(text)
     .map((segment) => segment.text)

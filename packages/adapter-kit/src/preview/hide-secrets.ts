@@ -16,11 +16,11 @@ const LAST_MARK = 0xf8ff;
  */
 const MAX_CHECKED_CHARS = 2_000_000;
 
-/** Returns the parts of a text that a redactor replaces. */
+/** Returns the parts of a string that a redactor replaces. */
 export function findRedacted(text: string, redactor: Redactor): readonly Finding[] {
   const { find } = redactor as Partial<FindingRedactor>;
   if (find !== undefined) return find(text);
-  // Another pipeline does not say where it changes a text.
+  // Another pipeline does not say where it changes a string.
   return redactor.text(text) === text ? [] : [{ kind: 'secret', start: 0, end: text.length }];
 }
 
@@ -31,7 +31,7 @@ export function hideSecrets(preview: Preview, redactor: Redactor): Preview {
   return defined({ blocks, secrets: hider.secrets, obstacle: preview.obstacle ?? hider.obstacle });
 }
 
-/** How a text takes effect. Removed text and text for people are `inert`. */
+/** How a string takes effect. Removed text and text for people are `inert`. */
 type Role = 'command' | 'content' | 'name' | 'inert';
 
 const TEXT_ROLES: Partial<Record<Block['type'], Role>> = {

@@ -28,8 +28,8 @@ const READER = /^(?:(?:cat|cut|echo|grep|head|jq|tail|tee|true|wc)(?: |$)|python
 const DISCARD = /\d?>(?:&\d|\s*\/dev\/null)(?=[\s;&|)]|$)/g;
 
 /**
- * Returns whether the part of a text from `start` to `end` is a plain value: it has only letters,
- * digits and `-_./+=`, and does not stand where the name of a program could.
+ * Returns whether the part of a string from `start` to `end` is a plain value. Such a value has
+ * only letters, digits and `-_./+=`, and is not in the place of a program's name.
  *
  * @param isCommand whether the text is one shell command. Otherwise each line is read separately
  */

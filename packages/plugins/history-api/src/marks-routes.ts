@@ -17,7 +17,7 @@ const MAX_ROWS = 5000;
  */
 const LONGEST_TURN_MS = 86_400_000;
 /** How far the clock of a client may be ahead of ours, in milliseconds. */
-const MAX_CLOCK_SKEW_MS = 300_000;
+const MAX_CLIENT_AHEAD_MS = 300_000;
 
 /** Adds `GET /api/seen`. */
 export function seenRoute(api: AddRoute, history: HistoryReader): void {
@@ -63,7 +63,7 @@ async function readSeenAt(history: HistoryReader): Promise<number> {
 export function markSeenRoute(api: AddRoute, history: History): void {
   api(ROUTES['PUT /api/seen'], async ({ body }) => {
     const now = Date.now();
-    if (body.at > now + MAX_CLOCK_SKEW_MS) {
+    if (body.at > now + MAX_CLIENT_AHEAD_MS) {
       throw new RouteError(
         400,
         'invalid-body',
