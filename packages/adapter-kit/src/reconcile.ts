@@ -2,10 +2,11 @@
 import type { WireEvent } from '@aepkit/envelope';
 import type { OpenRequest } from '@aepkit/taxonomy/producer';
 
+import type { LinkOptions } from './event-writer.js';
 import { type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
 import { RECORD_VERSION } from './hook-record.js';
 import type { HookSession, OpenRun, ProposedEnd } from './hook-session.js';
-import { Linker, type LinkOptions } from './link-events.js';
+import { Linker } from './link-events.js';
 import type { Observation } from './observation.js';
 import { findRequestEnd } from './request-end.js';
 import { nameEvent } from './transcript.js';
@@ -55,7 +56,7 @@ function closeRequests(observation: Observation, options: ReconcileOptions): rea
   const linker = createLinker(now, options);
   for (const request of session.requests().filter(isDialog)) {
     const end = findEnd(observation, request, session);
-    if (end !== undefined) linker.close(request, end);
+    if (end !== undefined) linker.requests.close(request, end);
   }
   return linker.events;
 }

@@ -23,6 +23,7 @@ import { BoundedMap, checkLimit, defined, ownString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './define-adapter.js';
 import { AdapterError } from './errors.js';
+import type { LinkOptions } from './event-writer.js';
 import type {
   AdapterOptions,
   AnswerDraft,
@@ -37,7 +38,7 @@ import type {
 import { DEFAULT_SEVERITIES, lowerPayload } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
-import { linkEvents, type LinkOptions } from './link-events.js';
+import { linkEvents } from './link-events.js';
 import type { Observation } from './observation.js';
 import { createReply, findTerminalPrompt } from './questions.js';
 import { type CallReader, readCall } from './read-call.js';

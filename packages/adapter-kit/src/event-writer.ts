@@ -1,0 +1,91 @@
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { ceilingOf, type OpenCall } from '@aepkit/taxonomy/producer';
+import { defined } from '@aepkit/utils';
+
+import type { PlaceOptions } from './hook-adapter.js';
+import type { RecordedEvent } from './hook-event.js';
+import type { HookRecord } from './hook-record.js';
+import type { HookSession } from './hook-session.js';
+import { idAfter } from './idempotency-key.js';
+
+/** How the Events of a hook call are made. */
+export interface LinkOptions extends PlaceOptions {
+  readonly session: HookSession;
+  readonly createId: () => string;
+  /** Whether a call belongs to the run that it names and to no other. */
+  readonly namedRuns: boolean;
+}
+
+type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
+
+/** Attributes of an Event that no hook reports. */
+export interface InferredAttributes extends Link {
+  readonly subject?: string | undefined;
+  readonly capture?: RecordedEvent['capture'];
+}
+
+/** Adds the Events of one hook call to its session, and collects them. */
+export class EventWriter {
+  readonly events: WireEvent[] = [];
+  readonly record: HookRecord;
+  readonly session: HookSession;
+  readonly #options: LinkOptions;
+
+  constructor(record: HookRecord, options: LinkOptions) {
+    this.record = record;
+    this.session = options.session;
+    this.#options = options;
+  }
+
+  /** Makes an Event that no hook reports. */
+  emitInferred(
+    type: string,
+    data: JsonObject,
+    { subject, capture = 'metadata', ...link }: InferredAttributes,
+  ): string {
+    const isHidden = ceilingOf(this.record, type) === 'none';
+    const payload = isHidden ? { capture: 'none' as const } : { capture, data };
+    return this.emit(defined({ type, subject, ...payload }), link);
+  }
+
+  /** Returns the type `x.{agent}.{name}`. */
+  vendorType(name: string): string {
+    return `x.${this.record.agent}.${name}`;
+  }
+
+  /** Makes an Event, and returns its id. */
+  emit(event: RecordedEvent, link: Link = {}, time: number = this.record.time): string {
+    const { key: idempotencyKey } = this.record;
+    const id =
+      idempotencyKey === undefined
+        ? this.#options.createId()
+        : idAfter(idempotencyKey, this.events.length);
+    this.events.push(this.session.place(event, { ...link, id, time }));
+    return id;
+  }
+
+  /** Returns the open call that an Event is about. */
+  findCall({ tool }: RecordedEvent): OpenCall | undefined {
+    return tool === undefined ? undefined : this.session.findCall(tool);
+  }
+
+  /**
+   * Returns the run of an Event. A reliable name comes first, then the open run, then any other
+   * name.
+   */
+  findRun({ type, outsideRun }: RecordedEvent): string | undefined {
+    if (outsideRun === true || type === 'session.started') return undefined;
+    return this.exactRun() ?? this.session.run?.id ?? this.namedRunUnlessEnded();
+  }
+
+  /** Returns the run that the hook names, if this agent's names are reliable. */
+  exactRun(): string | undefined {
+    return this.#options.namedRuns ? this.record.run : undefined;
+  }
+
+  /** Returns the run that the hook names, unless that has ended. */
+  namedRunUnlessEnded(): string | undefined {
+    const { run } = this.record;
+    return run === undefined || this.session.hasEnded(run) ? undefined : run;
+  }
+}
