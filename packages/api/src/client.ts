@@ -12,6 +12,7 @@ export {
   type RequestOptions,
   toApiError,
 } from './client/client.js';
+export { readConversation, WHOLE_TEXT_CHARS } from './client/conversation.js';
 export {
   listSessions,
   matchSessions,

@@ -1,6 +1,22 @@
 // The contracts of the collector's API, and its data. Times are in milliseconds since 1970.
 export { AUDIT_ENTRY, type AuditEntry } from './routes/audit.js';
 export { BROWSER_KEY_INFO, type BrowserKeyInfo } from './routes/browser-keys.js';
+export {
+  CONVERSATION,
+  type Conversation,
+  CONVERSATION_ITEM,
+  type ConversationItem,
+  TODO,
+  type Todo,
+} from './routes/conversation.js';
+export {
+  CHANGED_FILE,
+  CHANGED_FILES,
+  type ChangedFile,
+  type ChangedFiles,
+  EDIT,
+  type Edit,
+} from './routes/edits.js';
 export { SEEN, type Seen } from './routes/marks.js';
 export { FIRST_DECISION, type FirstDecision, QUESTION, type Question } from './routes/requests.js';
 export {

@@ -17,6 +17,12 @@ import { integer, limit, list, SESSION_ID, string } from './parameters.js';
 /** Maximum number of rows in one response. */
 export const MAX_ROWS = 500;
 
+/**
+ * Says whether a response has the text of a session. `not-stored`: its capture level has no text.
+ * `hidden`: the caller may not read content.
+ */
+export const TEXT_STATE = Type.Enum(['shown', 'not-stored', 'hidden']);
+
 /** Properties that count tokens. The input includes the tokens from the cache. */
 export const TOKENS = {
   inputTokens: NUMBER,

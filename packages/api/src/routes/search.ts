@@ -73,6 +73,9 @@ const CONDITIONS = {
   agent: string('name of an agent'),
   tool: string('name of a tool'),
   folder: folders('folder of the session, or one above it; needs a token'),
+  changed: string(
+    'path of a file or folder, or its last parts: finds the calls that changed it; needs a token',
+  ),
   outcome: list('outcomes of the call, or of the turn', Type.String()),
   place: string('where the words are, such as `prompt`, `command` or `error`; needs a token'),
   since: integer('earliest time'),

@@ -2,6 +2,8 @@ import { defineRoute, routeTable } from '../contract.js';
 import { ANY_OBJECT, gated } from '../schema.js';
 import { AUDIT_ROUTES } from './audit.js';
 import { BROWSER_KEY_ROUTES } from './browser-keys.js';
+import { CONVERSATION_ROUTES } from './conversation.js';
+import { EDIT_ROUTES } from './edits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
 import { PREVIEW_ROUTES } from './previews.js';
@@ -31,6 +33,8 @@ const DESCRIPTION_ROUTES = routeTable(
 export type Routes = typeof SESSION_ROUTES &
   typeof ROW_ROUTES &
   typeof TIMELINE_ROUTES &
+  typeof CONVERSATION_ROUTES &
+  typeof EDIT_ROUTES &
   typeof REQUEST_ROUTES &
   typeof PREVIEW_ROUTES &
   typeof SEARCH_ROUTES &
@@ -51,6 +55,8 @@ export const ROUTES: Routes = {
   ...SESSION_ROUTES,
   ...ROW_ROUTES,
   ...TIMELINE_ROUTES,
+  ...CONVERSATION_ROUTES,
+  ...EDIT_ROUTES,
   ...REQUEST_ROUTES,
   ...PREVIEW_ROUTES,
   ...SEARCH_ROUTES,

@@ -1,0 +1,34 @@
+// Reads a whole conversation, window by window.
+import type { ConversationItem } from '../routes/conversation.js';
+import type { Client } from './client.js';
+import { MAX_PAGE_ROWS } from './sessions.js';
+
+/** The largest value of the parameter `chars`, at which no text is cut. */
+export const WHOLE_TEXT_CHARS = 16_777_216;
+
+/**
+ * Yields the items of a conversation from its start, with their whole texts. Rejects with ApiError.
+ *
+ * @param query `turn` is the number of the only turn. Default: all turns
+ */
+export async function* readConversation(
+  client: Pick<Client, 'call'>,
+  { sessionId, turn }: { readonly sessionId: number; readonly turn?: number | undefined },
+): AsyncGenerator<ConversationItem> {
+  const query = { sessionId, count: MAX_PAGE_ROWS, chars: WHOLE_TEXT_CHARS };
+  let start: { from: number } | { turn: number } = turn === undefined ? { from: 0 } : { turn };
+  for (;;) {
+    const page = await client.call('GET /api/sessions/{sessionId}/conversation', {
+      ...query,
+      ...start,
+    });
+    for (const item of page.items) {
+      if (turn !== undefined && item.turn !== turn) return;
+      yield item;
+    }
+
+    const next: number = page.from + page.items.length;
+    if (page.items.length === 0 || next >= page.total) return;
+    start = { from: next };
+  }
+}

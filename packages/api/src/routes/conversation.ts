@@ -1,0 +1,144 @@
+// A session as people read it: prompts, what the agent said, and its calls folded into lines.
+import * as Type from 'typebox';
+
+import { WHOLE_TEXT_CHARS } from '../client/conversation.js';
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  CONTENT,
+  type Data,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+  withDefault,
+} from '../schema.js';
+import { CHANGED_FILE } from './edits.js';
+import { integer, SESSION_ID, string } from './parameters.js';
+import { CALL, MAX_ROWS, REQUEST, TEXT_STATE } from './rows.js';
+
+/** Schema of {@link Todo}. */
+export const TODO = Type.Object(
+  { text: CONTENT, status: Type.Enum(['pending', 'in-progress', 'completed', 'cancelled']) },
+  { title: 'Todo' },
+);
+/** A step in the to-do list of an agent. */
+export type Todo = Data<typeof TODO>;
+
+const TEXT = { text: CONTENT, chars: NUMBER };
+
+function item<Kind extends string, Properties extends Type.TProperties>(
+  kind: Kind,
+  properties: Properties,
+) {
+  const common = { id: METADATA, time: NUMBER, turn: NUMBER_OR_NULL };
+  return Type.Object({ kind: Type.Literal(kind), ...common, ...properties });
+}
+
+/** Schema of {@link ConversationItem}. */
+export const CONVERSATION_ITEM = Type.Union(
+  [
+    item('prompt', { ...TEXT, startsTurn: Type.Boolean() }),
+    item('notice', { ...TEXT, startsTurn: Type.Boolean() }),
+    item('text', TEXT),
+    item('thinking', TEXT),
+    item('calls', { summary: METADATA, count: NUMBER, ms: NUMBER }),
+    item('edits', {
+      count: NUMBER,
+      files: Type.Array(CHANGED_FILE),
+      fileCount: NUMBER,
+      linesAdded: NUMBER,
+      linesRemoved: NUMBER,
+      request: nullable(REQUEST),
+    }),
+    item('call', { call: CALL, count: NUMBER, ms: NUMBER, request: nullable(REQUEST) }),
+    item('todos', { summary: METADATA, todos: Type.Array(TODO) }),
+    item('plan', { ...TEXT, call: CALL, request: nullable(REQUEST) }),
+    item('subagent', { ...TEXT, title: CONTENT, call: CALL, count: NUMBER, ms: NUMBER_OR_NULL }),
+    item('question', {
+      questions: Type.Array(Type.Object({ question: CONTENT, answer: CONTENT })),
+      request: nullable(REQUEST),
+    }),
+    item('end', { ...TEXT, outcome: Type.Enum(['failed', 'cancelled', 'unfinished']) }),
+  ],
+  { title: 'ConversationItem' },
+);
+/**
+ * A part of a conversation. Its `id` stays while it grows. `text` is Markdown, cut to the parameter
+ * `chars`. The property `chars` is the length of the whole text. `request` is the permission prompt
+ * that a person got for the call. `summary` is a line for people.
+ *
+ * | `kind`     | Meaning                                                                       |
+ * | ---------- | ----------------------------------------------------------------------------- |
+ * | `prompt`   | what the person wrote. Without `startsTurn`, they wrote it during the turn    |
+ * | `notice`   | a line from the agent's program: a background task has ended, or a compaction |
+ * | `text`     | what the agent said                                                           |
+ * | `thinking` | what the agent thought                                                        |
+ * | `calls`    | `count` calls that succeeded: "Read 12 files, searched 3 times"               |
+ * | `edits`    | `count` calls that changed `fileCount` files. `files` has the first 20        |
+ * | `call`     | a call that runs, did not succeed or needed a decision, `count` times in a row |
+ * | `todos`    | the whole to-do list after a change                                           |
+ * | `plan`     | a plan that the agent proposed                                                |
+ * | `subagent` | a subagent that made `count` calls. `text` is its report                      |
+ * | `question` | questions of the agent, with the answers of the person                        |
+ * | `end`      | the end of a turn that did not finish. `text` is the error                    |
+ */
+export type ConversationItem = Data<typeof CONVERSATION_ITEM>;
+
+/** Schema of {@link Conversation}. */
+export const CONVERSATION = Type.Object({
+  total: NUMBER,
+  from: NUMBER,
+  target: Type.Optional(NUMBER),
+  items: Type.Array(CONVERSATION_ITEM),
+  todos: Type.Array(TODO),
+  textState: TEXT_STATE,
+});
+/**
+ * A window of a conversation that has `total` items. It begins with the item at the index `from`.
+ * `target` is the index of the item that the request asked for. `todos` is the latest to-do list.
+ */
+export type Conversation = Data<typeof CONVERSATION>;
+
+/** Routes for the conversation of a session. */
+export const CONVERSATION_ROUTES = routeTable(
+  defineRoute('GET /api/sessions/{sessionId}/conversation', {
+    summary:
+      'a window of the conversation over all turns: its end, or `from` an index, ' +
+      'or from a target (`item`, `turn`, `call`, `at` or `time`). ' +
+      'A window with very long texts has fewer items than `count`. ' +
+      'To follow a session, ask again when `/api/changes` reports it',
+    scope: 'observe',
+    parameters: {
+      sessionId: SESSION_ID,
+      from: integer('index of the first item'),
+      item: string('`id` of an item'),
+      turn: integer('`number` of a turn'),
+      call: integer('`number` of a call'),
+      at: string('`id` of an Event'),
+      time: integer('a time'),
+      lead: withDefault(integer('number of items before the target', 0, MAX_ROWS), 0),
+      count: withDefault(integer('maximum number of items in the response', 1, MAX_ROWS), 100),
+      chars: withDefault(integer('maximum length of each text', 2, WHOLE_TEXT_CHARS), 10_000),
+    },
+    response: CONVERSATION,
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/conversation/{item}/calls', {
+    summary: 'the calls in an item of the conversation',
+    scope: 'observe',
+    parameters: {
+      sessionId: SESSION_ID,
+      item: string('`id` of the item'),
+      from: withDefault(integer('index of the first call'), 0),
+      count: withDefault(integer('maximum number of calls in the response', 1, MAX_ROWS), 100),
+    },
+    response: Type.Object({ total: NUMBER, calls: Type.Array(CALL) }),
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/markdown', {
+    summary: 'the conversation as a Markdown document, without thinking and without output',
+    scope: 'observe',
+    parameters: { sessionId: SESSION_ID, turn: integer('`number` of the only turn') },
+    response: Type.Object({ markdown: CONTENT }),
+  }),
+);
