@@ -152,11 +152,7 @@ export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
   const updates: Changes[] = [];
   updatesDuringLoads.add(updates);
-  const loading = Promise.all([
-    api.call('GET /api/agents'),
-    fetchSessions(wantedPages),
-    loadQuestions(),
-  ]);
+  const loading = Promise.all([api.call('GET /api/agents'), fetchSessionsAndQuestions()]);
   const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
 
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
@@ -170,6 +166,16 @@ export async function loadAll(): Promise<void> {
     if (update.revision > list.revision) await applyUpdate(update);
   }
   checkVersion().catch(() => undefined);
+}
+
+/**
+ * Returns the sessions, and loads the questions. The order matters: the stream reports what changes
+ * after the revision of the sessions, so older questions could lack one that it never reports.
+ */
+async function fetchSessionsAndQuestions(): Promise<SessionList> {
+  const list = await fetchSessions(wantedPages);
+  await loadQuestions();
+  return list;
 }
 
 /** Returns several pages of sessions as one list. */

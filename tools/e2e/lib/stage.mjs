@@ -175,6 +175,9 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     /** Opens the page at the address that `aep console` prints. Returns a page of Playwright. */
     async openPage() {
+      // Without a session, the page would go to the set-up and stay there.
+      const hasSession = async () => (await aep.sessions()).length > 0;
+      if (!(await poll(hasSession, patienceMs))) throw new Error('expected a session, saw none');
       t.page = await openWindow();
       const { code, stdout, stderr } = await aep.run('console');
       if (code !== 0) throw new Error(`aep console: ${stderr}`);

@@ -34,8 +34,8 @@ export const scenarios = [
     answersFromElsewhere: true,
     expects: 'A command that redaction hides cannot be allowed. A reason arrives as it was typed.',
     async run(t) {
-      await t.openPage();
       await steps.proposeCommand(t, 'TOKEN="$(touch MARK)" git status');
+      await t.openPage();
       await t.shows('the card', CARD, [/secret removed[^]*can run a command/]);
       await t.shows('the buttons', BUTTONS, ['Deny', 'Deny, and say why']);
 
@@ -103,7 +103,6 @@ export const scenarios = [
     prepare: (t) =>
       t.write('.codex/config.toml', 'sandbox_workspace_write.exclude_slash_tmp = true'),
     async run(t) {
-      await t.openPage();
       t.write('../fruit.txt', 'apple\nbanana\n');
       const patch = [
         '*** Begin Patch',
@@ -119,6 +118,7 @@ export const scenarios = [
         DONE,
       ]);
 
+      await t.openPage();
       await t.shows('the patch', `${CARD} :is(.removed, .added) code`, [
         'banana',
         'lychee',
