@@ -707,9 +707,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../config
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope

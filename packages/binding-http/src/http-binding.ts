@@ -1,18 +1,18 @@
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
 import { type Hub, HubError } from '@aepkit/hub';
+import { EVENT_LIMITS, type EventBounds, readEvents, toRejection } from '@aepkit/hub/batch';
 import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
-import { type HttpRejection, rejection, toRejection } from './http-statuses.js';
+import { type HttpRejection, rejection } from './http-statuses.js';
 import {
   type BodyReaderOptions,
   type ReadBody,
   resolveBodyOptions,
   sharedBodyReader,
 } from './read-body.js';
-import { EVENT_LIMITS, type EventBounds, readEvents } from './read-events.js';
 import { bodyShape, type RequestView, requestView } from './request.js';
 import { corsHeaders, errorResponse, preflightHeaders } from './response.js';
 

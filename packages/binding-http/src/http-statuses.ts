@@ -1,9 +1,6 @@
 // Error responses of `POST /events`. To add one, add a row to STATUSES and throw
 // `rejection(code, message)`.
-import { AccessError } from '@aepkit/access';
-import { EnvelopeError } from '@aepkit/envelope';
-import { HubError } from '@aepkit/hub';
-import { defined } from '@aepkit/utils';
+import type { EventLocation } from '@aepkit/hub/batch';
 import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
 
 /**
@@ -18,7 +15,6 @@ const STATUSES = {
   'unsupported-media-type': 415,
   'unsupported-content-encoding': 415,
   'unsupported-version': 426,
-  'internal-error': 500,
   overloaded: 503,
 } as const;
 
@@ -46,59 +42,4 @@ export function rejection(
 export interface HttpRejection extends RejectedRequest {
   /** The route that rejected it. */
   readonly route: 'events' | 'discovery';
-}
-
-/** Place of an Event in its request: `index` from 0, `line` from 1. */
-export interface EventLocation {
-  readonly index: number;
-  readonly line: number;
-}
-
-/**
- * Returns the error response for an error, with the location of the Event in the request. An
- * unknown error becomes a 500 without details.
- */
-export function toRejection(error: unknown, location?: EventLocation): RouteError {
-  if (error instanceof RouteError) return error;
-  if (error instanceof EnvelopeError) {
-    const { status, code, message, path } = error;
-    return new RouteError(
-      status,
-      status === 413 ? 'too-large' : 'invalid-event',
-      message,
-      {},
-      { ...location, path, code },
-    );
-  }
-  if (error instanceof HubError) {
-    const { status, code, detail } = error;
-    // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
-    return new RouteError(
-      status,
-      code === 'unauthorized' ? 'forbidden' : code,
-      detail,
-      {},
-      { ...location, code },
-    );
-  }
-  if (error instanceof AccessError) {
-    const { status, code, message, wwwAuthenticate } = error;
-    if (status === 401) {
-      return new RouteError(
-        status,
-        'unauthorized',
-        message,
-        defined({ 'www-authenticate': wwwAuthenticate }),
-        { code },
-      );
-    }
-    return new RouteError(
-      status,
-      code === 'insufficient-scope' ? 'forbidden' : code,
-      message,
-      {},
-      { code },
-    );
-  }
-  return rejection('internal-error', 'the request could not be handled');
 }

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 
 import { honoRequestInfo, type RequestInfo } from '@aepkit/access';
+import type { BodyShape } from '@aepkit/hub/batch';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
@@ -48,9 +49,6 @@ export function requestView(c: Context): RequestView {
     },
   };
 }
-
-/** The two forms of a POST body (AEP-0003 §3.2). */
-export type BodyShape = 'single' | 'batch';
 
 const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
   ['application/json', 'single'],

@@ -1,8 +1,7 @@
+import { type BodyShape, type EventBounds, readEvents } from '@aepkit/hub/batch';
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type EventBounds, readEvents } from '../src/read-events.js';
-import type { BodyShape } from '../src/request.js';
 import { outcome } from './support.js';
 
 const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000, maxSessions: 500 };

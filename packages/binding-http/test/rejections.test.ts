@@ -1,9 +1,8 @@
 import { AccessError, type AccessErrorCode } from '@aepkit/access';
 import { ENVELOPE_ERROR_CODES, EnvelopeError } from '@aepkit/envelope';
 import { HubError, type HubErrorCode } from '@aepkit/hub';
+import { toRejection } from '@aepkit/hub/batch';
 import { describe, expect, it } from 'vitest';
-
-import { toRejection } from '../src/http-statuses.js';
 
 describe('toRejection', () => {
   it.each(ENVELOPE_ERROR_CODES.map((code) => [code, code === 'too-large' ? 413 : 400] as const))(

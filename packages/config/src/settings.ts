@@ -46,6 +46,20 @@ export const endpointSettings = {
     unit: 'bytes',
     help: 'Maximum size of one Event.',
   }),
+  'max-body-bytes': integer({
+    default: 16_777_216,
+    min: 1024,
+    max: 268_435_456,
+    unit: 'bytes',
+    help: 'Maximum size of one request, after decompression.',
+  }),
+  'max-batch': integer({
+    default: 10_000,
+    min: 1,
+    max: 1_000_000,
+    unit: 'Events',
+    help: 'Maximum length of one request.',
+  }),
   'max-connections': integer({
     default: 1000,
     min: 1,

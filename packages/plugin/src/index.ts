@@ -9,6 +9,7 @@ export type {
   StoredSession,
   UpgradeHandler,
 } from './host.js';
+export { type BatchLimits, toBatchLimits } from './batch-limits.js';
 export { json } from './json.js';
 export {
   definePlugin,

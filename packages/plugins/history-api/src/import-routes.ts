@@ -6,12 +6,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Principal, senderOf, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
-import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { httpBinding } from '@aepkit/binding-http/server';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
-import type { Host } from '@aepkit/plugin';
+import type { BatchLimits, Host } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
@@ -50,7 +49,7 @@ interface ImportRequest {
  */
 export function importRoutes(
   host: Host,
-  { api, history, limits }: { api: AddRoute; history: History; limits: HttpLimits },
+  { api, history, limits }: { api: AddRoute; history: History; limits: BatchLimits },
 ): void {
   // The HTTP binding reads the body, and knows nothing about uplinks. `requests` carries the uplink
   // header to `ingest`, and the count of duplicates back.

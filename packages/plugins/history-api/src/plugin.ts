@@ -1,7 +1,6 @@
 import type { AddRoute } from '@aepkit/api/server';
-import { HTTP_LIMITS } from '@aepkit/binding-http/plugin';
 import { type HistoryReader } from '@aepkit/history';
-import { definePlugin, defineService } from '@aepkit/plugin';
+import { definePlugin, defineService, toBatchLimits } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { HISTORY, mapHistoryError } from '@aepkit/storage';
 
@@ -36,9 +35,9 @@ export const DECISIONS = defineService<Decide>('@aepkit/plugin-history-api');
 /** Adds the routes that read and change the history. Each file beside this one serves a subject. */
 export const historyApiPlugin = definePlugin({
   name: 'history-api',
-  needs: { api: API, history: HISTORY, limits: HTTP_LIMITS },
+  needs: { api: API, history: HISTORY },
   provides: [DECISIONS],
-  setup(host, _values, { api, history, limits }) {
+  setup(host, values, { api, history }) {
     const { hub } = host;
     host.mapErrors(mapHistoryError);
     host.provide(DECISIONS, (given) => decideRequest({ ...given, history, hub }));
@@ -60,7 +59,7 @@ export const historyApiPlugin = definePlugin({
     deletionRoutes(api, history);
     markSeenRoute(api, history);
     moveRoute(api, history, readPeople);
-    importRoutes(host, { api, history, limits });
+    importRoutes(host, { api, history, limits: toBatchLimits(values) });
     return changeRoutes(api, history, readPeople);
   },
 });

@@ -13,7 +13,6 @@ import {
   prepareLostCalls,
 } from '@aepkit/agents/lost-calls';
 import type { HookState } from '@aepkit/api';
-import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { hookFolder } from '@aepkit/config/folders';
 import type { History } from '@aepkit/history';
 import {
@@ -22,7 +21,7 @@ import {
   PROOF_HEADER,
   writeCommandSettings,
 } from '@aepkit/hook-client/protocol';
-import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
+import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import type { Context } from 'hono';
 
@@ -46,7 +45,7 @@ export interface HookServerParts {
   readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log'>;
   readonly history: History;
   readonly data: string;
-  readonly limits: HttpLimits;
+  readonly limits: BatchLimits;
   readonly agents: readonly Agent[];
   readonly startCommand: CommandSettings['start'];
 }

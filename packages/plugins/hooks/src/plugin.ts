@@ -1,8 +1,7 @@
 // To follow one hook call, start in `route.ts`.
 import { AGENTS } from '@aepkit/agents';
-import { HTTP_LIMITS } from '@aepkit/binding-http/plugin';
 import type { CommandSettings } from '@aepkit/hook-client/protocol';
-import { definePlugin, defineService, optional } from '@aepkit/plugin';
+import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
@@ -36,14 +35,13 @@ export const hooksPlugin = definePlugin({
     api: API,
     history: HISTORY,
     data: DATA_FOLDER,
-    limits: HTTP_LIMITS,
     installation: optional(INSTALLATION),
   },
   check(values) {
     loadCapture(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
   },
-  async setup(host, values, { api, history, data, limits, installation }) {
+  async setup(host, values, { api, history, data, installation }) {
     // One process has to number all hook calls of a session, so collectors that share a database
     // accept no hook calls.
     if (values.store !== undefined) {
@@ -54,6 +52,7 @@ export const hooksPlugin = definePlugin({
 
     const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
     const startCommand = installation?.startCommand;
+    const limits = toBatchLimits(values);
     const server = new HookServer({ host, history, data, limits, agents, startCommand }, values);
     await server.load();
 

@@ -4,11 +4,10 @@ import type { ServerResponse } from 'node:http';
 import { FairQueue, OWNER, type Principal, senderOf } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
 import { findAgentProcess } from '@aepkit/agents/process';
-import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { bodyReader } from '@aepkit/binding-http/server';
 import { isCapture } from '@aepkit/envelope';
 import { type CaptureSettings } from '@aepkit/hook-client/protocol';
-import { json, RouteError, type RouteHandler } from '@aepkit/plugin';
+import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { defined, ignoreErrors, own } from '@aepkit/utils';
 import type { Context } from 'hono';
 
@@ -33,7 +32,7 @@ const PARENT_HEADER = 'aep-parent';
 
 /** Parts of {@link hookRoute}. */
 export interface HookRouteParts {
-  readonly limits: HttpLimits;
+  readonly limits: BatchLimits;
   /** Returns the settings in force. */
   readonly settings: () => CaptureSettings;
   readonly adapters: ReadonlyMap<string, HookAdapter>;

@@ -3,10 +3,12 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
-import type { RouteError } from '@aepkit/utils/http';
+import { RouteError } from '@aepkit/utils/http';
 
-import { type EventLocation, rejection, toRejection } from './http-statuses.js';
-import type { BodyShape } from './request.js';
+import { type EventLocation, toRejection } from './rejection.js';
+
+/** Form of a body: one Event, or one Event per line. */
+export type BodyShape = 'single' | 'batch';
 
 /** Default limits of Events. */
 export const EVENT_LIMITS = {
@@ -104,14 +106,15 @@ function findLines(bytes: Buffer, bounds: EventBounds): Line[] {
     if (!isBlank(bytes, start, end)) found.push({ start, end, line });
     const blankLines = line - found.length;
     if (found.length > bounds.maxLines || blankLines > bounds.maxLines) {
-      throw rejection('too-large', `the batch has more than ${bounds.maxLines} lines`, {
+      throw tooLarge(`the batch has more than ${bounds.maxLines} lines`, {
         code: 'too-many-lines',
       });
     }
     start = end + 1;
   }
   if (found.length === 0) {
-    throw rejection('invalid-event', 'the batch contains no Event', { code: 'empty-batch' });
+    const members = { code: 'empty-batch' };
+    throw new RouteError(400, 'invalid-event', 'the batch contains no Event', {}, members);
   }
   return found;
 }
@@ -126,12 +129,16 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
 
 function tooManySessions({ maxSessions }: EventBounds): RouteError {
   const detail = `the batch has Events of more than ${maxSessions} sessions. Send it in parts`;
-  return rejection('too-large', detail, { code: 'too-many-sessions' });
+  return tooLarge(detail, { code: 'too-many-sessions' });
 }
 
 function lineTooLong(location: EventLocation, bounds: EventBounds): RouteError {
-  return rejection('too-large', `the line is longer than ${bounds.maxEventBytes} bytes`, {
+  return tooLarge(`the line is longer than ${bounds.maxEventBytes} bytes`, {
     code: 'too-large',
     ...location,
   });
+}
+
+function tooLarge(detail: string, members: RouteError['members']): RouteError {
+  return new RouteError(413, 'too-large', detail, {}, members);
 }
