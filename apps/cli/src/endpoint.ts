@@ -128,12 +128,12 @@ async function readToken(path: string): Promise<string> {
 function parseTokenLine(line: string): string | undefined {
   if (line.startsWith('#')) return undefined;
   if (line.startsWith('{')) return ignoreErrors(() => ownString(JSON.parse(line), 'token'));
-  // A line of a token file is NAME SCOPES TOKEN. If it has only the hash of the token, it is of no
-  // use here.
+  // A line of a token file is NAME SCOPES TOKEN. If it has only the hash of the token, or names
+  // a key or a user, it is of no use here.
   const [first, scopes, token = ''] = line.split(/[ \t]+/);
   if (scopes === undefined) return first;
   const mayControl = scopes === 'all' || scopes.split(',').includes('control');
-  return mayControl && !token.startsWith('sha256:') ? token : undefined;
+  return mayControl && !token.includes(':') ? token : undefined;
 }
 
 /** Returns URL and token of a route, as the clients of the bindings take them. */

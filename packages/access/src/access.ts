@@ -1,11 +1,13 @@
 import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
 import { AccessError, proofNeeded } from './errors.js';
 import { originKey } from './host.js';
+import type { ProvedPeer } from './peer.js';
 import { ANONYMOUS, hasRightsOf, type Principal, type Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import {
   isTokenText,
+  LIMITED_OWNER,
   type OwnerTokens,
   parseBearer,
   type TokenEntry,
@@ -103,23 +105,38 @@ export class Access {
    * @throws AccessError; respond with its `status` and `wwwAuthenticate`.
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
-    const principal = this.authenticate(request, options);
-    if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) {
-      return principal;
-    }
-    if (principal.needsProof === true) throw proofNeeded();
-    if (scope === 'owner') {
-      throw new AccessError(
-        'insufficient-scope',
-        'only the owner of this endpoint may do this, on the machine where it runs',
-      );
-    }
-    const caller = principal.authenticated ? 'this token' : 'a caller without a token';
-    const action = scope === 'metrics' ? 'read metrics' : scope;
+    return checkScope(this.authenticate(request, options), scope);
+  }
+
+  /**
+   * Like {@link Access.admit}, for a caller that its transport has proved. See
+   * {@link Access.findPeer}.
+   *
+   * @throws AccessError `invalid-token`, `insufficient-scope`, `proof-needed`
+   */
+  admitPeer(peer: ProvedPeer, scope: Scope): Principal {
+    const principal = this.findPeer(peer);
+    if (principal !== undefined) return checkScope(principal, scope);
+    const [kind, name] = 'uid' in peer ? ['user', peer.uid] : ['key', peer.fingerprint];
     throw new AccessError(
-      'insufficient-scope',
-      `${caller} has no right to ${action}. Use a token with the scope ${scope}`,
+      'invalid-token',
+      `this ${kind} is not known, or has expired. The operator can add it: aep token create NAME --scope ${scope} --${kind} ${name}`,
     );
+  }
+
+  /**
+   * Returns the rights of a caller that its transport has proved, or undefined if it has none.
+   *
+   * - A user or key with an entry in the tokens has the rights of that entry.
+   * - The user of this process can emit and observe as the owner. It cannot control, because its
+   *   agents run as the same user.
+   * - Another user is a caller without a token.
+   */
+  findPeer(peer: ProvedPeer): Principal | undefined {
+    const configured = this.#tokens.byPeer(peer);
+    if (configured !== undefined || !('uid' in peer)) return configured;
+    if (peer.uid === process.getuid?.()) return LIMITED_OWNER;
+    return this.#access.anonymous.length > 0 ? this.#anonymous : undefined;
   }
 
   /** Like {@link Access.admit}, for a route that needs no scope. */
@@ -234,6 +251,26 @@ export class Access {
     }
     return token;
   }
+}
+
+/** Returns the caller, or throws AccessError if it lacks the scope. */
+function checkScope(principal: Principal, scope: Scope): Principal {
+  if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) {
+    return principal;
+  }
+  if (principal.needsProof === true) throw proofNeeded();
+  if (scope === 'owner') {
+    throw new AccessError(
+      'insufficient-scope',
+      'only the owner of this endpoint may do this, on the machine where it runs',
+    );
+  }
+  const caller = principal.authenticated ? 'this token' : 'a caller without a token';
+  const action = scope === 'metrics' ? 'read metrics' : scope;
+  throw new AccessError(
+    'insufficient-scope',
+    `${caller} has no right to ${action}. Use a token with the scope ${scope}`,
+  );
 }
 
 /**

@@ -10,6 +10,7 @@ export {
   streamRejection,
 } from './errors.js';
 export { isLoopbackHost } from './host.js';
+export { isPeerToken, type ProvedPeer, toPeerToken } from './peer.js';
 export {
   ANONYMOUS,
   type CallerRestriction,

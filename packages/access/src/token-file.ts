@@ -9,7 +9,8 @@ import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 /**
  * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
  * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
- * `token` is the token, or `sha256:` and 64 hex digits. Limits can follow: `agent=a,b`,
+ * `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand
+ * for a caller that its transport proves. Limits can follow: `agent=a,b`,
  * `session=a,b` (percent-encoded), `expires=TIME`, `rate=N` (Events or requests per second),
  * `person=NAME` and `only=own` (only the sessions of this token and of its person).
  * Empty lines and lines that start with `#` are skipped.

@@ -1,6 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
+import { isPeerToken, type ProvedPeer, toPeerToken } from './peer.js';
 import {
   ANONYMOUS,
   OWNER,
@@ -32,7 +33,10 @@ export interface TokenEntry {
    * its `person`. Default `false`.
    */
   readonly ownSessions?: boolean | undefined;
-  /** The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. */
+  /**
+   * The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. For a caller
+   * that its transport proves, it is the result of {@link toPeerToken}.
+   */
   readonly token: string;
   readonly scopes: readonly Scope[];
   /** Default: all agents and sessions. A list has 1 to 100 values, without `*`. */
@@ -128,7 +132,7 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
   }
   return {
     ...entry,
-    token: hashToken(token, place, line),
+    token: isPeerToken(token) ? token : hashToken(token, place, line),
     scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)),
   };
 }
@@ -145,10 +149,14 @@ function isValueList(values: unknown): boolean {
   return values.every((value) => typeof value === 'string' && value !== '' && !value.includes('*'));
 }
 
-interface StoredToken {
-  readonly digest: Buffer;
+/** The rights of an entry, and their end in milliseconds since 1970. */
+interface Grant {
   readonly principal: Principal;
   readonly expiresAt: number;
+}
+
+interface StoredToken extends Grant {
+  readonly digest: Buffer;
 }
 
 function storedToken(hashed: string, principal: Principal, expiresAt = Infinity): StoredToken {
@@ -158,6 +166,18 @@ function storedToken(hashed: string, principal: Principal, expiresAt = Infinity)
     expiresAt,
   };
 }
+
+function unlessExpired(grant: Grant | undefined): Principal | undefined {
+  return grant !== undefined && Date.now() < grant.expiresAt ? grant.principal : undefined;
+}
+
+/** The owner with the rights that an agent may have, too: it can emit and observe. */
+export const LIMITED_OWNER: Principal = Object.freeze({
+  name: OWNER,
+  authenticated: true,
+  scopes: new Set<Scope>(['emit', 'observe']),
+  needsProof: true,
+});
 
 /**
  * Throws if two entries have the same name or token, or if there are more than {@link MAX_TOKENS}.
@@ -199,16 +219,14 @@ export interface OwnerTokens {
 }
 
 function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): StoredToken[] {
-  const owner = { name: OWNER, authenticated: true };
   const stored: StoredToken[] = [];
   if (ownerToken !== undefined) {
     const scopes = new Set<Scope>([...SCOPES, 'owner']);
-    stored.push(storedToken(hashToken(ownerToken, 'ownerToken'), { ...owner, scopes }));
+    const owner = { name: OWNER, authenticated: true, scopes };
+    stored.push(storedToken(hashToken(ownerToken, 'ownerToken'), owner));
   }
   if (limitedOwnerToken !== undefined) {
-    const hashed = hashToken(limitedOwnerToken, 'limitedOwnerToken');
-    const scopes = new Set<Scope>(['emit', 'observe']);
-    stored.push(storedToken(hashed, { ...owner, scopes, needsProof: true }));
+    stored.push(storedToken(hashToken(limitedOwnerToken, 'limitedOwnerToken'), LIMITED_OWNER));
   }
   return stored;
 }
@@ -221,20 +239,21 @@ function findOwnSenders({ name, person }: TokenEntry, all: readonly TokenEntry[]
 
 /** Tokens of an endpoint. It stores only their hashes. */
 export class TokenTable {
-  /** Hashes of the configured tokens. */
+  /** Hashes of the configured tokens. They serve as secrets, so no peer is among them. */
   readonly hashes: readonly string[];
   /** Person of each configured token, by its name. */
   readonly people: ReadonlyMap<string, string | undefined>;
-  readonly #byId = new Map<string, StoredToken>();
-  readonly #all: StoredToken[];
+  readonly #byId = new Map<string, Grant>();
+  readonly #peers = new Map<string, Grant>();
+  readonly #all: StoredToken[] = [];
 
   constructor(entries: readonly TokenEntry[], owner: OwnerTokens = {}) {
     const checked = entries.map((entry, index) => checkEntry(entry, `tokens[${index}]`));
     checkUnique(checked, (index) => `tokens[${index}]`);
-    this.hashes = checked.map(({ token }) => token);
+    this.hashes = checked.map(({ token }) => token).filter((token) => !isPeerToken(token));
     this.people = new Map(checked.map(({ name, person }) => [name, person]));
     for (const entry of checked) {
-      const { name, token, scopes, rate, expiresAt } = entry;
+      const { name, token, scopes, rate, expiresAt = Infinity } = entry;
       const only =
         entry.ownSessions === true
           ? { ...entry.only, sender: findOwnSenders(entry, checked) }
@@ -243,18 +262,24 @@ export class TokenTable {
       // secret, so it gets a hash of that hash.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       const principal = { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate };
-      this.#byId.set(tokenId, storedToken(token, principal, expiresAt));
+      const grant = { principal: Object.freeze(principal), expiresAt };
+      this.#byId.set(tokenId, grant);
+      if (isPeerToken(token)) this.#peers.set(token, grant);
+      else this.#all.push(storedToken(token, principal, expiresAt));
     }
-    this.#all = [...this.#byId.values(), ...storedOwnerTokens(owner)];
+    this.#all.push(...storedOwnerTokens(owner));
   }
 
   get size(): number {
-    return this.#all.length;
+    return this.#all.length + this.#peers.size;
   }
 
   byId(tokenId: string): Principal | undefined {
-    const stored = this.#byId.get(tokenId);
-    return stored !== undefined && Date.now() < stored.expiresAt ? stored.principal : undefined;
+    return unlessExpired(this.#byId.get(tokenId));
+  }
+
+  byPeer(peer: ProvedPeer): Principal | undefined {
+    return unlessExpired(this.#peers.get(toPeerToken(peer)));
   }
 
   /**

@@ -3,6 +3,7 @@ import {
   type AdmitOptions,
   parseTokenFile,
   type Principal,
+  type ProvedPeer,
   type RequestInfo,
   type Scope,
   singleToken,
@@ -84,10 +85,15 @@ export class EndpointAccess extends Access {
    */
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
     const principal = super.admit(request, scope, options);
-    const { problem } = this.#watermarks;
-    if (scope === 'emit' && problem !== undefined) {
-      throw httpError('overloaded', problem, { 'retry-after': '1' });
-    }
+    this.#checkRoom(scope);
+    return principal;
+  }
+
+  /** Also throws RouteError `rate-limited` and `overloaded`, as `admit` does. */
+  override admitPeer(peer: ProvedPeer, scope: Scope): Principal {
+    const principal = super.admitPeer(peer, scope);
+    this.rates.countRequest(principal);
+    this.#checkRoom(scope);
     return principal;
   }
 
@@ -98,6 +104,13 @@ export class EndpointAccess extends Access {
   isRequestRevoked(incoming: object): boolean {
     const principal = (incoming as Incoming)[ADMITTED];
     return principal !== undefined && this.isRevoked(principal);
+  }
+
+  #checkRoom(scope: Scope): void {
+    const { problem } = this.#watermarks;
+    if (scope === 'emit' && problem !== undefined) {
+      throw httpError('overloaded', problem, { 'retry-after': '1' });
+    }
   }
 }
 

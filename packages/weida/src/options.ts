@@ -75,9 +75,11 @@ export interface ServeOptions extends CommonOptions {
   readonly authorize?: Authorize | undefined;
   /**
    * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, also
-   * without a key. Default: `anyone` on loopback. Other addresses have no default.
+   * without a key. A function decides for each handshake. Default: `anyone` on loopback. Other
+   * addresses have no default.
    */
-  readonly clients?: readonly string[] | 'any-key' | 'anyone' | undefined;
+  readonly clients?:
+    readonly string[] | ((fingerprint: string) => boolean) | 'any-key' | 'anyone' | undefined;
   /** Permissions of the socket file. Default: `0o600`, only its owner can connect. */
   readonly socketMode?: number | undefined;
 }

@@ -106,6 +106,7 @@ function toTrust(
   const isLoopback = LOOPBACK.check(ip, isIPv6(ip) ? 'ipv6' : 'ipv4');
   if (clients === 'anyone' || (clients === undefined && isLoopback)) return undefined;
   if (clients === 'any-key') return () => true;
+  if (typeof clients === 'function') return clients;
   if (!Array.isArray(clients) || !clients.every(isFingerprint)) {
     throw new WeidaError(
       'invalid-argument',
