@@ -79,8 +79,8 @@ export interface Ingress {
   readonly principal: Principal;
   /**
    * Only a `connection` can claim sessions and send commands (AEP-0004 §4.1). `post`: an HTTP
-   * request. `link`: from an upstream endpoint, whose commands are only stored. `adapter`: made in
-   * this process, for example from a hook call.
+   * request. `link`: from an upstream endpoint or a log, whose commands are only stored. `adapter`:
+   * made in this process, for example from a hook call.
    */
   readonly via: 'post' | 'connection' | 'link' | 'adapter';
   /** Required if `via` is `connection`. */

@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import type { Principal } from '@aepkit/access';
 import type { Discovery } from '@aepkit/binding-http/client';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { EndpointError, errorMessage } from '@aepkit/endpoint';
-import { type Hub } from '@aepkit/hub';
+import { type Hub, IngestQueue } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { delay, systemTimers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { OwnChain } from './chain.js';
-import { LinkIngest } from './link-ingest.js';
 import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
 import {
   inspectUpstream,
@@ -29,6 +29,17 @@ const RECHECK_MS = 10_000;
 /** This many redelivered Events are a sign of a loop. */
 const SUSPICIOUS_EVENTS = 64;
 const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
+
+/**
+ * The upstream has authorised these Events. Commands among them are stored, but not sent to agents.
+ */
+const LINK: Principal = {
+  name: 'upstream',
+  // No token can have this name.
+  sender: 'plugin:upstream',
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+};
 
 /** State of a link. `rejected`: the upstream rejects this endpoint, or cannot be read as it is. */
 export type LinkState = 'connecting' | 'open' | 'rejected';
@@ -54,7 +65,7 @@ export class Link {
   readonly url: string;
   state: LinkState = 'connecting';
   readonly #options: LinkOptions;
-  readonly #ingest: LinkIngest;
+  readonly #ingest: IngestQueue;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
@@ -67,9 +78,12 @@ export class Link {
     this.url = options.upstream.url;
     this.#options = options;
     this.#positions = options.positions;
-    this.#ingest = new LinkIngest(options.hub, (error) =>
-      this.#log('error', 'cannot store an Event from the upstream', { err: error }),
-    );
+    this.#ingest = new IngestQueue(options.hub, {
+      from: { principal: LINK, via: 'link' },
+      onRejected: (error) =>
+        this.#log('error', 'cannot store an Event from the upstream', { err: error }),
+      signal: this.#stop.signal,
+    });
     this.#running = this.#run();
   }
 
