@@ -109,13 +109,13 @@ describe('emit', () => {
     expect([sent.code, lines(sent.stdout).length, said.length]).toEqual([0, 24, 21]);
     expect([said[0], said[20]]).toEqual([
       `aep: warning: ${log}:2: missing-member at $.data.tool: is required`,
-      'aep: warning: 3 more invalid Events. To list them, run: aep validate',
+      'aep: warning: 3 more lines with problems. To list them, run: aep validate',
     ]);
     const strict = await aep.run(['emit', log, '--dry-run', '--strict']);
     expect(strict).toMatchObject({
       code: 1,
-      stdout: '',
-      stderr: `aep: ${log}:2: missing-member at $.data.tool: is required. Lines from 1 on were not sent\n`,
+      stdout: `${good.json}\n`,
+      stderr: `aep: ${log}:2: missing-member at $.data.tool: is required. Lines from 2 on were not sent\n`,
     });
   });
 });

@@ -31,7 +31,7 @@ describe('aep validate', () => {
 
 describe('aep emit', () => {
   it('emit counts the accepted Events of a batch that was sent in two halves', async () => {
-    const answers = [413, 202, 400];
+    const answers = [413, 202, 404];
     const server = createServer((request, response) => {
       request.resume().on('end', () => {
         response.writeHead(answers.shift() ?? 500, { 'content-type': 'application/json' });
@@ -53,7 +53,7 @@ describe('aep emit', () => {
     server.close();
   });
 
-  it('emit reports how many Events before an invalid line were accepted, and which lines were not sent', async () => {
+  it('emit --strict reports how many Events before an invalid line were accepted, and which lines were not sent', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process } = await startCollector(aep);
@@ -64,11 +64,11 @@ describe('aep emit', () => {
       file,
       `\uFEFF${events.map(({ json }) => `${json}\n`).join('')}{"bad":1}\n${buildWire({ session: 't' }).json}\n`,
     );
-    const { code, stderr } = await aep.run(['emit', file, '--url', url]);
+    const { code, stderr } = await aep.run(['emit', file, '--strict', '--url', url]);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/:511: .*Lines from 501 on were not sent\. 500 Events accepted before/);
+    expect(stderr).toMatch(/:511: .*Lines from 511 on were not sent\. 510 Events accepted before/);
     const held = await aep.run(['tail', '--json', '--no-follow', '--url', url]);
-    expect(lines(held.stdout)).toHaveLength(500);
+    expect(lines(held.stdout)).toHaveLength(510);
     await process.stop();
   });
 });

@@ -1,6 +1,3 @@
-import { formatCount } from '@aepkit/activity';
-import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
-import { readLines } from '@aepkit/binding-jsonl/logs';
 import {
   AEP_VERSION,
   type AepEvent,
@@ -17,16 +14,15 @@ import { checkEmission } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { inBatches } from '../batches.js';
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag, nonNegative, URL_FLAG } from '../command.js';
-import { findEndpoint, sendErrorText, toRoute } from '../endpoint.js';
-import { toCliError } from '../errors.js';
+import { Destination } from '../emit/destination.js';
+import { EventLines } from '../emit/event-lines.js';
 import { eventIssues, issueText, unknownMembers } from '../event-text.js';
 import { print, say } from '../terminal.js';
 
 /** `aep emit`. */
 export const emitCommand = new Command('emit')
-  .description('Send one Event made from flags, or a file of Events.')
+  .description('Send one Event made from flags, or the Events of a file or a pipe as they come.')
   .argument('[file]', 'File of Events (JSONL), or - for standard input')
   .option('--type <type>', 'Type of the Event, such as progress.status')
   .option('--session <session>', 'Id of its session')
@@ -41,48 +37,74 @@ export const emitCommand = new Command('emit')
     'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)',
     nonNegative,
   )
-  .option('--strict', 'Send nothing that aep validate would report (default: warn, and send it)')
+  .option(
+    '--strict',
+    'Stop at the first problem (default: warn, and skip lines that are not Events)',
+  )
   .option('--dry-run', 'Print the Events instead of sending them')
   .option(...URL_FLAG)
   .addHelpText(
     'after',
-    '\nExample: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'',
+    '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',
   );
 emitCommand.action(emit);
 
 type EmitFlags = FlagsOf<typeof emitCommand>;
-
-/** Number of Events in one request. */
-const BATCH_EVENTS = 500;
-/** Maximum number of invalid Events that are reported separately. */
-const MAX_WARNED = 20;
 
 /** Sends the Event that the flags describe, or the Events of a file unchanged. */
 async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
   if ((file === undefined) === (flags.type === undefined)) {
     throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
   }
-  const batches =
-    file === undefined ? [[createEvent(flags)]] : inBatches(readEvents(file, flags), BATCH_EVENTS);
-  if (flags.dryRun === true) {
-    for await (const batch of batches) await print(batch.map(({ json }) => json));
-    return;
-  }
+  await (file === undefined ? emitOne(createEvent(flags), flags) : emitFile(file, flags));
+}
 
-  const endpoint = await findEndpoint(flags);
-  const emitter = new HttpEmitter({ ...toRoute(endpoint, 'events'), maxAttempts: 4 });
-  let sent = 0;
+function emitOne(event: WireEvent, flags: EmitFlags): Promise<void> {
+  if (flags.dryRun === true) return print(event.json);
+  return sendWith(flags, (destination) =>
+    destination.send([{ event }], (_, reason) => {
+      throw new CliError(reason);
+    }),
+  );
+}
+
+async function emitFile(file: string, flags: EmitFlags): Promise<void> {
+  // Ctrl-C also reaches the program that writes to the pipe, and its last Events say how it ended.
+  // So only a second Ctrl-C ends this command before its input.
+  if (file === '-' && !process.stdin.isTTY) process.once('SIGINT', () => undefined);
+  const input = new EventLines(file, flags);
   try {
-    for await (const batch of batches) sent += (await emitter.send(batch)).accepted;
-  } catch (error) {
-    // Report how many Events were accepted, so that you can continue after them.
-    if (error instanceof HttpEmitError) sent += error.accepted;
-    const before = sent === 0 ? '' : `. ${formatCount(sent, 'Event')} accepted before the error`;
-    if (error instanceof HttpEmitError) throw new CliError(sendErrorText(endpoint, error) + before);
-    const { message, exitCode } = toCliError(error);
-    throw new CliError(message + before, exitCode);
+    await (flags.dryRun === true ? printLines(input) : sendLines(input, flags));
+  } finally {
+    // After an error, an open pipe would keep this process running.
+    process.stdin.destroy();
   }
-  say(`${sent} accepted`);
+  input.summarize();
+  if (input.skipped > 0) process.exitCode = EXIT.failure;
+}
+
+async function printLines(input: EventLines): Promise<void> {
+  for await (const lines of input.batches()) await print(lines.map(({ event }) => event.json));
+}
+
+function sendLines(input: EventLines, flags: EmitFlags): Promise<void> {
+  return sendWith(flags, async (destination) => {
+    for await (const lines of input.batches()) {
+      await destination.send(lines, (line, reason) => input.skip(line, reason));
+    }
+  });
+}
+
+/** Runs `send`, and reports how many Events were accepted, also after an error. */
+async function sendWith(
+  flags: EmitFlags,
+  send: (destination: Destination) => Promise<void>,
+): Promise<void> {
+  const destination = await Destination.find(flags);
+  await send(destination).catch((error: unknown) => {
+    throw destination.toError(error);
+  });
+  say(`${destination.accepted} accepted`);
 }
 
 /**
@@ -151,34 +173,5 @@ function checkEvent(event: AepEvent): WireEvent {
     return wire;
   } catch (error) {
     throw error instanceof EnvelopeError ? invalid(error) : error;
-  }
-}
-
-async function* readEvents(file: string, { strict }: EmitFlags): AsyncGenerator<WireEvent> {
-  let events = 0;
-  let invalid = 0;
-  let firstUnsent = 1;
-  for await (const line of readLines([file])) {
-    if (line.type !== 'event' && line.type !== 'bad') continue;
-    const issues = line.type === 'bad' ? [line] : eventIssues(line.event.event);
-    const problem =
-      issues.length === 0 ? undefined : `${file}:${line.line}: ${issues.map(issueText).join('; ')}`;
-    if (line.type === 'bad' || (problem !== undefined && strict === true)) {
-      throw new CliError(`${problem}. Lines from ${firstUnsent} on were not sent`);
-    }
-    if (problem !== undefined) {
-      invalid += 1;
-      if (invalid <= MAX_WARNED) say(`aep: warning: ${problem}`);
-    }
-
-    yield line.event;
-    events += 1;
-    // A full batch is sent before the next line is read. An error drops the unfinished batch.
-    if (events % BATCH_EVENTS === 0) firstUnsent = line.line + 1;
-  }
-  if (invalid > MAX_WARNED) {
-    say(
-      `aep: warning: ${invalid - MAX_WARNED} more invalid Events. To list them, run: aep validate`,
-    );
   }
 }

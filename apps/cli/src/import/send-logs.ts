@@ -140,9 +140,7 @@ export async function sendLogs(
   return counts;
 }
 
-/** An invalid line ends its batch, so that it is reported without a wait for more input. */
 function measureLine(line: Line): number {
-  if (line.type === 'bad') return BATCH_CHARS;
   return Math.max(MIN_LINE_CHARS, line.type === 'event' ? line.event.json.length : 0);
 }
 

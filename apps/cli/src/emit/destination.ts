@@ -1,0 +1,103 @@
+import { formatCount } from '@aepkit/activity';
+import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import type { WireEvent } from '@aepkit/envelope';
+import { delay, systemTimers } from '@aepkit/utils';
+
+import { CliError } from '../command.js';
+import {
+  type Endpoint,
+  type EndpointFlags,
+  findEndpoint,
+  sendErrorText,
+  toRoute,
+} from '../endpoint.js';
+import { toCliError } from '../errors.js';
+import { sayOnce } from '../terminal.js';
+
+/** How long a collector that has accepted Events may be away, in milliseconds. */
+const RESTART_MS = 60_000;
+const RETRY_MS = 250;
+/** Errors during a restart. Each start of a collector creates a new owner token. */
+const RESTART_CODES: ReadonlySet<string> = new Set(['network', 'unavailable', 'unauthorized']);
+
+/** The endpoint to which `aep emit` sends. It waits for a collector that restarts. */
+export class Destination {
+  /** Number of Events that the endpoint has accepted. */
+  accepted = 0;
+  readonly #flags: EndpointFlags;
+  #endpoint: Endpoint;
+
+  private constructor(flags: EndpointFlags, endpoint: Endpoint) {
+    this.#flags = flags;
+    this.#endpoint = endpoint;
+  }
+
+  /** Finds the endpoint of the flags. Throws CliError. */
+  static async find(flags: EndpointFlags): Promise<Destination> {
+    return new Destination(flags, await findEndpoint(flags));
+  }
+
+  /**
+   * Sends Events in their order.
+   *
+   * @param onRejected gets each Event that the endpoint rejects for its own sake. It may throw
+   */
+  async send<Item extends { readonly event: WireEvent }>(
+    items: readonly Item[],
+    onRejected: (item: Item, reason: string) => void,
+  ): Promise<void> {
+    const before = this.accepted;
+    try {
+      await this.#sendAll(items.map(({ event }) => event));
+    } catch (error) {
+      if (!(error instanceof HttpEmitError) || error.index === undefined) throw error;
+      const [first] = items;
+      if (first !== undefined && items.length === 1) {
+        onRejected(first, this.#explain(error));
+        return;
+      }
+      // The endpoint rejects a request as a whole, and may have a reason against each Event.
+      for (const item of items.slice(this.accepted - before)) await this.send([item], onRejected);
+    }
+  }
+
+  /** Returns the error for the user. It says how many Events were accepted before. */
+  toError(error: unknown): CliError {
+    const { message, exitCode } =
+      error instanceof HttpEmitError ? new CliError(this.#explain(error)) : toCliError(error);
+    if (this.accepted === 0) return new CliError(message, exitCode);
+    const count = formatCount(this.accepted, 'Event');
+    return new CliError(`${message}. ${count} accepted before the error`, exitCode);
+  }
+
+  #explain(error: HttpEmitError): string {
+    return sendErrorText(this.#endpoint, error);
+  }
+
+  async #sendAll(events: readonly WireEvent[]): Promise<void> {
+    const deadline = performance.now() + RESTART_MS;
+    const before = this.accepted;
+    for (;;) {
+      const rest = events.slice(this.accepted - before);
+      try {
+        await new HttpEmitter({ ...toRoute(this.#endpoint, 'events'), maxAttempts: 4 }).send(rest);
+        this.accepted += rest.length;
+        return;
+      } catch (error) {
+        if (!(error instanceof HttpEmitError)) throw error;
+        this.accepted += error.accepted;
+        const mayRestart = this.accepted > 0 && RESTART_CODES.has(error.code);
+        if (!mayRestart || performance.now() > deadline) throw error;
+      }
+      sayOnce(`waiting for ${this.#endpoint.url}`);
+      await delay(systemTimers, RETRY_MS);
+      await this.#findAgain();
+    }
+  }
+
+  async #findAgain(): Promise<void> {
+    const found = await findEndpoint(this.#flags);
+    // Without its token, the rest of a session would come from another sender.
+    if (found.token !== undefined) this.#endpoint = found;
+  }
+}
