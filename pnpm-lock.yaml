@@ -223,6 +223,9 @@ importers:
       '@aepkit/plugin-browser-keys':
         specifier: workspace:^
         version: link:../../packages/plugins/browser-keys
+      '@aepkit/plugin-follow':
+        specifier: workspace:^
+        version: link:../../packages/plugins/follow
       '@aepkit/plugin-history-api':
         specifier: workspace:^
         version: link:../../packages/plugins/history-api
@@ -1248,6 +1251,30 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
+
+  packages/plugins/follow:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/binding-jsonl':
+        specifier: workspace:^
+        version: link:../../binding-jsonl
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
 
   packages/plugins/history-api:
     dependencies:

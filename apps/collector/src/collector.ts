@@ -17,6 +17,7 @@ import { definePlugin, type Log } from '@aepkit/plugin';
 import { apiPlugin } from '@aepkit/plugin-api';
 import { auditPlugin } from '@aepkit/plugin-audit';
 import { browserKeysPlugin } from '@aepkit/plugin-browser-keys';
+import { followPlugin } from '@aepkit/plugin-follow';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
 import { hooksPlugin, INSTALLATION } from '@aepkit/plugin-hooks';
 import { notifyPlugin } from '@aepkit/plugin-notify';
@@ -45,6 +46,7 @@ export const COLLECTOR = {
     hooksPlugin,
     notifyPlugin,
     upstreamPlugin,
+    followPlugin,
   ],
 } as const;
 

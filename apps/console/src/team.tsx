@@ -9,6 +9,7 @@ import { changeSettings, settings } from './settings.js';
 const NAMES = new Map([
   [OWNER, 'the owner'],
   [UNKNOWN, 'an unknown sender'],
+  ['plugin:follow', 'a log file'],
   ['plugin:uplink', 'your team'],
   ['plugin:upstream', 'an upstream'],
 ]);

@@ -129,6 +129,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const { from } = this.#settings;
     const rotated = await this.#scan();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
+    if (from === 'oldest' && rotated.length > 0) return yield* this.#switchFile(rotated);
     if ((await this.#stat()) === undefined) return;
     this.#current = await Tail.open(this.#path, from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();

@@ -61,9 +61,10 @@ export type FollowItem = FollowedLine | FollowNote;
 export interface FollowOptions extends LineReaderOptions {
   /**
    * Where to start: at the beginning (`start`, the default), after the last complete line (`end`),
-   * or at a stored position. With `end`, line numbers do not count the skipped lines.
+   * or at a stored position. `oldest` begins with the oldest rotated file. With `end`, line numbers
+   * do not count the skipped lines.
    */
-  readonly from?: 'start' | 'end' | JsonlPosition;
+  readonly from?: 'start' | 'oldest' | 'end' | JsonlPosition;
   /** Ends the iteration when aborted. */
   readonly signal?: AbortSignal;
   /** Ends the iteration after the existing lines, instead of waiting for more. Default: `false`. */
@@ -93,10 +94,10 @@ export type FollowSettings = FollowOptions &
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
   // The type proves nothing here, because a position usually comes from a stored file.
-  if (from !== 'start' && from !== 'end' && !isPosition(from)) {
+  if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isPosition(from)) {
     throw new JsonlFollowError(
       'invalid-position',
-      'from must be start, end, or a position that a follower returned',
+      'from must be start, oldest, end, or a position that a follower returned',
     );
   }
   const limits = resolveLimits(options, { maxLineBytes: DEFAULT_MAX_BYTES, pollMs: 1_000 });

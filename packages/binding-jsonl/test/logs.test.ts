@@ -1,4 +1,4 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -47,4 +47,30 @@ it('writeLogs replaces logs only on request, and never other files', async () =>
     code: 'not-replaceable',
   });
   expect(await readdir(dir.path)).toEqual(['logs']);
+});
+
+it('followLogs reads rotated files first if it starts at the oldest line', async () => {
+  await using dir = await tempDir();
+  for (const [index, name] of ['a.jsonl.2', 'a.jsonl.1', 'a.jsonl'].entries()) {
+    await writeFile(dir.file(name), `${EVENTS[index]!.json}\n`);
+    await utimes(dir.file(name), index + 1, index + 1);
+  }
+  expect(await readIds(dir.path)).toEqual(['a3']);
+  expect(await readIds(dir.path, { from: 'oldest' })).toEqual(['a1', 'b2', 'a3']);
+});
+
+it('followLogs reports a subfolder that it cannot read, and reads the others', async () => {
+  await using dir = await tempDir();
+  for (const [index, folder] of ['a', 'b', 'c'].entries()) {
+    await mkdir(dir.file(folder));
+    await writeFile(dir.file(folder, 's.jsonl'), `${EVENTS[index]!.json}\n`);
+  }
+  const seen: string[] = [];
+  const onNote: FollowLogsOptions['onNote'] = (_, { type }) =>
+    type === 'unreadable' && seen.push(type);
+  for await (const { event } of followLogs(dir.path, { once: true, onNote })) {
+    seen.push(event.id);
+    await rm(dir.file('b'), { recursive: true, force: true });
+  }
+  expect(seen).toEqual(['a1', 'unreadable', 'a3']);
 });

@@ -48,6 +48,7 @@ const LAYERS = [
     packages: [
       'plugin-audit',
       'plugin-browser-keys',
+      'plugin-follow',
       'plugin-history-api',
       'plugin-hooks',
       'plugin-retention',

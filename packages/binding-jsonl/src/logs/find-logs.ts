@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
 
-import { readError } from '../errors.js';
+import { JsonlLogsError, readError } from '../errors.js';
 import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '../file-names.js';
 import { STANDARD_INPUT } from './read-lines.js';
 
@@ -40,7 +40,7 @@ export async function findLogs(
   const groups: LogFiles[][] = [];
   for (const path of paths) {
     const logs = (await isFolder(path))
-      ? await Array.fromAsync(walkLogs(path, onLeftOut))
+      ? await Array.fromAsync(walkLogs(path, { onLeftOut }))
       : [{ path, files: [path] }];
     for (const group of groupBySession(logs)) groups.push(group);
   }
@@ -66,14 +66,20 @@ function* groupBySession(logs: readonly Log[]): Generator<LogFiles[]> {
   }
 }
 
+/** Options of {@link walkLogs}. */
+interface WalkOptions {
+  /** Receives each file that is not a log. */
+  readonly onLeftOut?: ((path: string) => void) | undefined;
+  /** Receives the error of a subfolder, which is then left out. Default: the error is thrown. */
+  readonly onUnreadable?: (error: JsonlLogsError) => void;
+}
+
 /**
  * Yields every log below a folder, sorted by name. Does not follow symbolic links to folders, which
  * could lead back to the start.
  */
-export async function* walkLogs(
-  folder: string,
-  onLeftOut?: (path: string) => void,
-): AsyncGenerator<Log> {
+export async function* walkLogs(folder: string, options: WalkOptions = {}): AsyncGenerator<Log> {
+  const { onLeftOut, onUnreadable } = options;
   const entries = await readdir(folder, { withFileTypes: true }).catch((error: unknown) => {
     throw readError(error, folder);
   });
@@ -94,7 +100,13 @@ export async function* walkLogs(
   }
 
   for (const entry of entries) {
-    if (entry.isDirectory()) yield* walkLogs(join(folder, entry.name), onLeftOut);
+    if (!entry.isDirectory()) continue;
+    try {
+      yield* walkLogs(join(folder, entry.name), options);
+    } catch (error) {
+      if (onUnreadable === undefined || !(error instanceof JsonlLogsError)) throw error;
+      onUnreadable(error);
+    }
   }
 }
 

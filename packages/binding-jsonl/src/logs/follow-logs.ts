@@ -13,21 +13,24 @@ import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './r
 
 /** Minimum time between two checks of a folder, in milliseconds. */
 const MIN_INTERVAL_MS = 500;
-/** The next check waits this many times as long as the last one took. */
+/** The next check waits this many times as long as the last one searched for changes. */
 const REST_FACTOR = 10;
 
 /**
- * An item of a log that is not an Event. `unreadable`: this log of a folder is left out until it
+ * An item of a log that is not an Event. `unreadable`: this log or subfolder is left out until it
  * changes.
  */
 export type LogNote =
   | Exclude<FollowItem | Line, { readonly type: 'event' }>
-  | { readonly type: 'unreadable'; readonly error: JsonlFollowError };
+  | { readonly type: 'unreadable'; readonly error: JsonlFollowError | JsonlLogsError };
 
 /** Options of {@link followLogs}. */
 export interface FollowLogsOptions extends ReadLinesOptions {
-  /** Where to start in an existing log that has no stored position. Default: `start`. */
-  readonly from?: 'start' | 'end';
+  /**
+   * Where to start in an existing log that has no stored position. `oldest` includes its rotated
+   * files. Default: `start`.
+   */
+  readonly from?: 'start' | 'oldest' | 'end';
   /** Starts with this many of the last Events. Default: all. */
   readonly last?: number | undefined;
   /** Ends after the existing Events, instead of waiting for more. Default: `false`. */
@@ -71,7 +74,9 @@ class LogsFollower {
   /** Fingerprint of each log when it was last read. */
   #fingerprints = new Map<string, string>();
   /** Where to begin in a log that has no position. */
-  #start: 'start' | 'end';
+  #start: 'start' | 'oldest' | 'end';
+  /** Time that the latest check of the folder has spent on Events, in milliseconds. */
+  #readingMs = 0;
 
   constructor(root: string, cursor: LogCursor, options: FollowLogsOptions) {
     this.#root = root;
@@ -111,8 +116,9 @@ class LogsFollower {
       yield* this.#readChangedLogs();
       if (once) return;
 
-      const restMs = Math.max(MIN_INTERVAL_MS, (performance.now() - began) * REST_FACTOR);
-      await delay(systemTimers, restMs, signal);
+      // Otherwise a minute of old Events would delay the next new one by ten minutes.
+      const searchMs = performance.now() - began - this.#readingMs;
+      await delay(systemTimers, Math.max(MIN_INTERVAL_MS, searchMs * REST_FACTOR), signal);
       if (signal?.aborted === true) return;
     }
   }
@@ -121,24 +127,29 @@ class LogsFollower {
   async *#readChangedLogs(): AsyncGenerator<WireEvent> {
     const before = this.#fingerprints;
     this.#fingerprints = new Map();
-    for await (const { path, files } of walkLogs(this.#root)) {
+    this.#readingMs = 0;
+    const onUnreadable = (error: JsonlLogsError): void =>
+      this.#options.onNote?.(error.path ?? this.#root, { type: 'unreadable', error });
+    for await (const { path, files } of walkLogs(this.#root, { onUnreadable })) {
       if (this.#options.signal?.aborted === true) return;
       const log = relative(this.#root, path);
       const fingerprint = await readFingerprint(files);
       this.#fingerprints.set(log, fingerprint);
       if (fingerprint === before.get(log)) continue;
+      const began = performance.now();
       try {
         yield* this.#readLog(path, { once: true });
       } catch (error) {
         if (!(error instanceof JsonlFollowError)) throw error;
         this.#options.onNote?.(path, { type: 'unreadable', error });
       }
+      this.#readingMs += performance.now() - began;
     }
 
     const { positions } = this.#cursor;
     for (const log of positions.keys()) if (!this.#fingerprints.has(log)) positions.delete(log);
-    // All Events in a log that appears later are new.
-    this.#start = 'start';
+    // All Events in a log that appears later are new, even if it was rotated since.
+    this.#start = 'oldest';
   }
 
   /** Yields the Events of one log. With `once`, it stops at the end of the file. */

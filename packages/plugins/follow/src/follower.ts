@@ -1,0 +1,137 @@
+import { stat } from 'node:fs/promises';
+
+import type { Principal } from '@aepkit/access';
+import { followLogs, type LogNote, type LogPositions } from '@aepkit/binding-jsonl/logs';
+import { type Hub, IngestQueue } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
+import { delay, systemTimers } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+import { PositionFile } from './position-file.js';
+
+/** Pause after an error of the folder, in milliseconds. */
+const RETRY_MS = 500;
+/** Each kind of problem is logged at most this often, in milliseconds. */
+const WARNING_MS = 60_000;
+
+/**
+ * Any program that can write a file can send these Events, also an agent in a sandbox. So they are
+ * not the owner's, and cannot add to the sessions of hooks.
+ */
+const LOG_FILES: Principal = {
+  name: 'follow',
+  // No token can have this name.
+  sender: 'plugin:follow',
+  scopes: new Set(['emit'] as const),
+  authenticated: false,
+};
+
+/** Options of {@link Follower}. */
+export interface FollowerOptions {
+  readonly folder: string;
+  /** Data folder of the collector. */
+  readonly data: string;
+  readonly hub: Pick<Hub, 'ingest'>;
+  readonly log: Log;
+  readonly maxLineBytes: number;
+}
+
+/** Stores the Events of the logs below one folder. */
+export class Follower {
+  /** Number of lines that were not stored. */
+  skipped = 0;
+  readonly #options: FollowerOptions;
+  readonly #file: PositionFile;
+  readonly #queue: IngestQueue;
+  readonly #stop = new AbortController();
+  readonly #warnedAt = new Map<string, number>();
+  #running: Promise<void> | undefined;
+
+  constructor(options: FollowerOptions) {
+    this.#options = options;
+    this.#file = new PositionFile(options.data, options.folder);
+    this.#queue = new IngestQueue(options.hub, {
+      // A command in a log is a record. It is stored, and reaches no agent.
+      from: { principal: LOG_FILES, via: 'link' },
+      onRejected: (error) => {
+        this.skipped += 1;
+        this.#warn('skipped an Event of a log, because it was rejected', errorCode(error), {
+          err: error,
+        });
+      },
+      signal: this.#stop.signal,
+    });
+  }
+
+  /** Reads until {@link Follower.stop}. If the folder is missing or unreadable, it waits. */
+  start(): void {
+    this.#running = this.#run();
+  }
+
+  /** Resolves when the Events that were read are stored, and their positions are saved. */
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    do {
+      await this.#follow().catch((error: unknown) => {
+        const reason = (error as Error).message;
+        this.#warn('cannot follow the folder; trying again', errorCode(error), { reason });
+      });
+    } while (await delay(systemTimers, RETRY_MS, this.#stop.signal));
+  }
+
+  async #follow(): Promise<void> {
+    const { folder, maxLineBytes } = this.#options;
+    if (!(await stat(folder)).isDirectory()) throw new Error('it is not a folder');
+    const events = followLogs(folder, {
+      from: 'oldest',
+      maxLineBytes,
+      signal: this.#stop.signal,
+      positions: { load: () => this.#load(), save: (positions) => this.#save(positions) },
+      onNote: (path, note) => this.#report(path, note),
+    });
+    for await (const event of events) await this.#queue.add(event);
+  }
+
+  async #load(): Promise<LogPositions> {
+    const positions = await this.#file.read();
+    if (positions !== undefined) return positions;
+    const file = this.#file.path;
+    this.#warn('the positions are damaged, so all logs are read again', undefined, { file });
+    return {};
+  }
+
+  /**
+   * The Events before a position are stored first. After a crash some are then read twice, and the
+   * history drops those.
+   */
+  async #save(positions: LogPositions): Promise<void> {
+    if (await this.#queue.flush()) await this.#file.write(positions);
+  }
+
+  #report(path: string, note: LogNote): void {
+    if (note.type === 'bad' || note.type === 'tail' || note.type === 'skipped-version') {
+      const code = note.type === 'bad' ? note.code : note.type;
+      this.skipped += 1;
+      this.#warn('skipped a line that is not an Event. To list all, run: aep validate', code, {
+        path,
+        line: note.line,
+      });
+    } else if (note.type === 'lost' || note.type === 'truncated') {
+      this.#warn('a log was cut or replaced, so Events may be missing', note.type, { path });
+    } else if (note.type === 'unreadable') {
+      this.#warn('cannot read a log', note.error.errno, { path });
+    }
+  }
+
+  /** A damaged file can have millions of bad lines. */
+  #warn(message: string, code: string | undefined, info: object): void {
+    const kind = `${message} ${code}`;
+    if (performance.now() - (this.#warnedAt.get(kind) ?? -Infinity) < WARNING_MS) return;
+    this.#warnedAt.set(kind, performance.now());
+    this.#options.log.warn({ folder: this.#options.folder, code, ...info }, message);
+  }
+}
