@@ -111,6 +111,9 @@ importers:
       '@aepkit/hook-client':
         specifier: workspace:^
         version: link:../../packages/hook-client
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../packages/installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
@@ -211,6 +214,9 @@ importers:
       '@aepkit/history':
         specifier: workspace:^
         version: link:../../packages/history
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../packages/installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
@@ -629,6 +635,9 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../installation
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -1153,6 +1162,19 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/installation:
+    dependencies:
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+
   packages/plugin:
     dependencies:
       '@aepkit/access':
@@ -1381,6 +1403,9 @@ importers:
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../../hub
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../plugin

@@ -1,5 +1,5 @@
-// Runs `npm start`: installs and builds what the `aep` command needs, and starts the collector. The
-// output of install and build is hidden.
+// Runs `npm start`: installs and builds what the `aep` command needs, starts the collector and
+// opens the page. The output of install and build is hidden.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -47,10 +47,14 @@ const ownNode = join(
   `node_modules/node24-${process.platform}-${process.arch}/bin/node${isWindows ? '.exe' : ''}`,
 );
 const node = existsSync(ownNode) ? ownNode : process.execPath;
-const child = spawn(node, ['apps/cli/bin/aep.js', 'collector', ...process.argv.slice(2)], {
-  cwd: ROOT,
-  stdio: 'inherit',
-});
+const child = spawn(
+  node,
+  ['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)],
+  {
+    cwd: ROOT,
+    stdio: 'inherit',
+  },
+);
 // The terminal sends Ctrl-C to the collector too. So this script ignores it, and waits until the
 // collector has ended.
 process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));

@@ -42,6 +42,9 @@ const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
   relay: startsHarmlessServer,
 };
 
+/** Flags of a server that an agent may set. `--open` does nothing for an agent. */
+const HARMLESS_FLAGS: readonly string[] = ['port', 'logLevel', 'open'];
+
 /** Commands that make their changes without the collector, which therefore cannot log them. */
 const LOGGED_COMMANDS = [
   ...['setup', 'hooks install', 'hooks uninstall', 'token create', 'token revoke'],
@@ -109,7 +112,7 @@ function loadsNoPlugin({ config }: Flags): boolean {
  * folder that has its own token. `args` has the flags of plugins.
  */
 function startsHarmlessServer(flags: Flags, args: readonly string[]): boolean {
-  const hasHarmlessFlags = Object.keys(flags).every((key) => key === 'port' || key === 'logLevel');
+  const hasHarmlessFlags = Object.keys(flags).every((key) => HARMLESS_FLAGS.includes(key));
   return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags);
 }
 

@@ -1,14 +1,15 @@
 // Runs this user's collector as a service, in place of any other on the data folder.
-import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 
-import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
+import { removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
 import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
 import { hookFolder } from '@aepkit/config/folders';
 import { agentFolderVariables } from '@aepkit/hook-client';
+import { lastingPaths } from '@aepkit/installation';
 import { isServiceProcess, Service, type ServiceStatus } from '@aepkit/service';
 
 import { CliError } from './command.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from './installation.js';
+import { HOOK_PROGRAM, installation } from './installation.js';
 
 /**
  * Variables with paths, on which commands and service have to agree. The service does not get the
@@ -28,7 +29,7 @@ const service = new Service();
 
 /** Returns the state of the service. */
 export function serviceStatus(): Promise<ServiceStatus> {
-  return service.status(MAIN_PROGRAM);
+  return service.status(lastingPaths().main);
 }
 
 /** Returns the variables of this process that the service gets. */
@@ -51,18 +52,13 @@ export async function serviceEnvironment(): Promise<Readonly<Record<string, stri
 
 /**
  * Installs the service or renews it, and waits for its collector. It replaces a collector that runs
- * on the data folder. Throws CliError and ServiceError.
+ * on the data folder. Throws CliError, ServiceError and InstallationError.
  */
 export async function installService(data: string): Promise<void> {
-  if (/[\\/](?:_npx|dlx)[\\/]/.test(MAIN_PROGRAM)) {
-    throw new CliError(
-      'cannot install the service: aep runs from a temporary cache. Install it first: npm install -g @aepkit/cli',
-    );
-  }
-  // `node` in the hook folder is a link that `restart` writes. It points to Node by a name that
-  // upgrades keep.
-  const node = process.platform === 'win32' ? nodePath() : join(hookFolder(data), 'node');
-  await service.write({ node, main: MAIN_PROGRAM, env: await serviceEnvironment() });
+  const { node, main } = lastingPaths();
+  // First, so that nothing is copied on a machine without a service manager.
+  await service.write({ node, main, env: await serviceEnvironment() });
+  await installation.keep();
   await restart(data);
 }
 

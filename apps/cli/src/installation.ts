@@ -11,6 +11,7 @@ import {
   type Values,
 } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
+import { Installation } from '@aepkit/installation';
 import { hookSettings } from '@aepkit/plugin-hooks/settings';
 
 /**
@@ -29,6 +30,9 @@ export const HOOK_PROGRAM: string = load.resolve('@aepkit/hook-client/run-hook')
 
 /** File that runs `aep`. */
 export const MAIN_PROGRAM: string = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
+
+/** This program, and its lasting copy. */
+export const installation = new Installation(MAIN_PROGRAM);
 
 /** Sources of the settings of this user's collector, if it starts without flags. */
 export const USER_SOURCES = { env: process.env, userConfig: settingsFile() };

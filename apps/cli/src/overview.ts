@@ -23,13 +23,13 @@ export function formatOverview(): string {
   const rows = Object.entries(EVERYDAY_COMMANDS).map(
     ([name, text]) => `  ${name.padEnd(11)}${text}`,
   );
-  return `Usage: aep <command> [options]
+  return `Usage: aep [command] [options]
 
 ${DESCRIPTION}
 
 ${rows.join('\n')}
 
-Start with:    aep setup
+Start with:    aep (runs the collector, and opens the page)
 All commands:  aep help all
 One command:   aep COMMAND --help
 Version:       aep --version

@@ -1,3 +1,4 @@
+import { findRunningAgent } from '@aepkit/agents/running-agent';
 import {
   Command,
   CommanderError,
@@ -75,12 +76,24 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
 /** Runs `aep`. Returns its exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
   try {
-    const program = await createProgram(neededCommands(argv.slice(2)));
-    await program.parseAsync(argv);
+    const args = withDefaultCommand(argv.slice(2));
+    const program = await createProgram(neededCommands(args));
+    await program.parseAsync(args, { from: 'user' });
     return Number(process.exitCode ?? EXIT.ok);
   } catch (error) {
     return report(error);
   }
+}
+
+/**
+ * Without a command, `aep` starts the collector and opens the page, so that `npx @aepkit/cli` is
+ * enough. An agent gets the help instead: it would wait for a collector that never ends.
+ */
+function withDefaultCommand(args: readonly string[]): readonly string[] {
+  const [first] = args;
+  const hasCommand = first !== undefined && !/^--(?!help$|version$)\w/.test(first);
+  if (hasCommand) return args;
+  return findRunningAgent() === undefined ? ['collector', '--open', ...args] : ['--help'];
 }
 
 /**

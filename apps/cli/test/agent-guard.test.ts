@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 
 import { readAudit } from '@aepkit/plugin-audit/log';
 import { launch, tempDir } from '@aepkit/testkit';
@@ -58,6 +58,22 @@ it.each([
   expect([home.file('loaded'), home.file('anywhere')].filter(existsSync)).toEqual([]);
 });
 
+it('aep without a command shows an agent the help, and starts nothing', async () => {
+  expect(await aep.run([], { env: AGENT })).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Usage: aep') as string,
+  });
+});
+
+it('aep collector renews the lasting copy for a person, but not for an agent', async () => {
+  const node = '.local/lib/aepkit/node';
+  await writeFiles(home, { [node]: 'old' });
+  await run('collector', AGENT);
+  expect((await stat(home.file(node))).size).toBe(3);
+  await run('collector');
+  expect((await stat(home.file(node))).size).toBeGreaterThan(3);
+});
+
 it('an agent cannot load a plugin by a variable', async () => {
   const { code } = await run('doctor', { ...AGENT, AEP_CONFIG: home.file('plugin.toml') });
   expect([code, existsSync(home.file('loaded'))]).toEqual([3, false]);
@@ -112,7 +128,13 @@ it('the audit log has changes by commands and by the API, and attempts of agents
 
 it('aep setup hides the data folder, and aep doctor warns of rules that allow all of aep', async () => {
   await using other = await tempDir();
-  const allow = ['Bash(aep *)', 'Bash(npx --no aep token:*)', 'Bash(aep status *)', 'Bash(aepx)'];
+  const allow = [
+    'Bash(aep *)',
+    'Bash(npx --no aep token:*)',
+    'Bash(aep status *)',
+    'Bash(aepx)',
+    'Bash(npx @aepkit/cli *)',
+  ];
   await writeFiles(other, { '.claude/settings.json': JSON.stringify({ permissions: { allow } }) });
   const options = { input: 'y\ny\n', env: { PATH: '' } };
   await aepIn(other.path).run(['setup'], options);
@@ -123,7 +145,11 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
   });
 
   const { stdout } = await aepIn(other.path).run(['doctor'], options);
-  expect(stdout.match(/(?<=may run ").*?(?=")/g)).toEqual(['aep *', 'npx --no aep token:*']);
+  expect(stdout.match(/(?<=may run ").*?(?=")/g)).toEqual([
+    'aep *',
+    'npx --no aep token:*',
+    'npx @aepkit/cli *',
+  ]);
 });
 
 it.each(['status', 'tail --no-follow', 'hooks status', 'doctor'])(

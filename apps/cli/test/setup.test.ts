@@ -3,10 +3,10 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { tempDir } from '@aepkit/testkit';
+import { launch, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, freePort, startCollector } from './support.js';
+import { aepIn, cleanEnv, freePort, startCollector } from './support.js';
 
 it.runIf(process.platform === 'linux')(
   'aep setup connects agents, saves the answers, and starts the collector in the background',
@@ -18,9 +18,12 @@ it.runIf(process.platform === 'linux')(
     await mkdir(home.file('.codex'));
     await mkdir(home.file('.gemini'));
     const env = { AEP_PORT: String(port), PATH: '' };
-    // Codex after a look at the change, not Gemini CLI, readable text after a slip, and with the
-    // agents.
-    const { code, stdout, stderr } = await aep.run(['setup'], { input: 's\ny\nn\nx\n\ny\n', env });
+    // Codex after a look at the change, not Gemini CLI, readable text after a slip, with the
+    // agents, and with aep on the PATH.
+    const { code, stdout, stderr } = await aep.run(['setup'], {
+      input: 's\ny\nn\nx\n\ny\ny\n',
+      env,
+    });
     const { pid } = JSON.parse(
       await readFile(home.file('.local/share/aepkit/owner-token'), 'utf8'),
     ) as { pid: number };
@@ -34,6 +37,13 @@ it.runIf(process.platform === 'linux')(
         'capture = "redacted"\nautostart = true\n',
       );
       await expect(readFile(home.file('.gemini/settings.json'))).rejects.toThrow('ENOENT');
+      // The lasting copy of a clone has the files that commands load late.
+      const installed = launch(home.file('.local/bin/aep'), {
+        args: ['help', 'command-taken'],
+        env: cleanEnv(home.path),
+      });
+      expect(await installed.exit).toMatchObject({ code: 0, stderr: '' });
+      expect((await fetch(`http://127.0.0.1:${port}/assets/main.mjs`)).status).toBe(200);
       await mkdir(home.file('.claude/projects/shop'), { recursive: true });
       const prompt = {
         type: 'user',
@@ -144,7 +154,7 @@ it(
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const env = { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, PATH: '' };
     const stdout = expect.stringMatching(/Stopped before the end.*\naepkit runs/) as string;
-    expect(await aep.run(['setup'], { input: '\n'.repeat(10), env })).toMatchObject({
+    expect(await aep.run(['setup'], { input: '\n\nn\n\n', env })).toMatchObject({
       code: 0,
       stdout,
     });

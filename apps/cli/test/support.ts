@@ -17,10 +17,12 @@ export function cleanEnv(
 ): Record<string, string | undefined> {
   const cleared = Object.fromEntries(
     Object.keys(process.env)
-      .filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^CI$|_(DIR|HOME)$/.test(name))
+      .filter((name) =>
+        /^(AEP|XDG|CLAUDE_CODE)_|^(CI|ZDOTDIR|npm_command)$|_(DIR|HOME)$/.test(name),
+      )
       .map((name) => [name, undefined]),
   );
-  return { ...cleared, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
+  return { ...cleared, HOME: home, USERPROFILE: home, NO_COLOR: '1', BROWSER: 'none', ...more };
 }
 
 export interface Aep {

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 
-import { nodePath } from '@aepkit/agents/hooks';
 import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
@@ -13,15 +12,16 @@ import {
   type GivenValues,
   startEndpoint,
 } from '@aepkit/endpoint';
+import { Installation, lastingPaths, nodePath } from '@aepkit/installation';
 import { definePlugin, type Log } from '@aepkit/plugin';
 import { apiPlugin } from '@aepkit/plugin-api';
 import { auditPlugin } from '@aepkit/plugin-audit';
 import { browserKeysPlugin } from '@aepkit/plugin-browser-keys';
 import { followPlugin } from '@aepkit/plugin-follow';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
-import { hooksPlugin, INSTALLATION } from '@aepkit/plugin-hooks';
+import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
 import { notifyPlugin } from '@aepkit/plugin-notify';
-import { createPagePlugin } from '@aepkit/plugin-page';
+import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { retentionPlugin } from '@aepkit/plugin-retention';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
@@ -110,15 +110,23 @@ export function withProgram({ sources, hookCommand, main }: CollectorProgram): E
   // file, and so load a plugin from its project.
   const file = configPath(sources);
   const flags = file === undefined ? [] : ['--config', resolve(file)];
-  const installation = definePlugin({
-    name: 'installation',
-    provides: [INSTALLATION],
+  const installation = new Installation(main);
+  const plugin = definePlugin({
+    name: 'program',
+    provides: [PROGRAM, COMMAND_NAME],
     setup(host) {
-      host.provide(INSTALLATION, {
-        hookCommand,
-        startCommand: [nodePath(), main, 'collector', ...flags],
-      });
+      async function startCommand(): Promise<readonly [string, ...string[]]> {
+        try {
+          if (!installation.isKept) await installation.keep();
+          return [nodePath(), lastingPaths().main, 'collector', ...flags];
+        } catch (error) {
+          host.log.warn({ err: error }, `hooks can start aepkit only as long as ${main} exists`);
+          return [nodePath(), main, 'collector', ...flags];
+        }
+      }
+      host.provide(PROGRAM, { hookCommand, installation, startCommand });
+      host.provide(COMMAND_NAME, () => installation.commandName());
     },
   });
-  return { ...COLLECTOR, plugins: [installation, ...COLLECTOR.plugins] };
+  return { ...COLLECTOR, plugins: [plugin, ...COLLECTOR.plugins] };
 }

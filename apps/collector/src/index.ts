@@ -7,4 +7,4 @@ export {
   type CollectorValues,
   startCollector,
 } from './collector.js';
-export { defineProgram, runCollector } from './run-collector.js';
+export { defineProgram, runCollector, type RunCollectorOptions } from './run-collector.js';

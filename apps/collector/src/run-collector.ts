@@ -17,41 +17,67 @@ import {
   EndpointError,
   runEndpoint,
 } from '@aepkit/endpoint';
+import { Installation } from '@aepkit/installation';
 import { definePlugin, type Plugin } from '@aepkit/plugin';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { hookFolders } from '@aepkit/plugin-hooks';
 import { DATA_FOLDER } from '@aepkit/storage';
 
 import { type CollectorProgram, withProgram } from './collector.js';
-import { findCollector, type RunningCollector, stopCollector } from './running-collector.js';
+import { openBrowser } from './open-browser.js';
+import { findCollector, stopCollector } from './running-collector.js';
+
+/** Options of {@link runCollector}. */
+export interface RunCollectorOptions {
+  /** Whether to open the page in a browser, if a person runs this in a terminal. Default false. */
+  readonly open?: boolean | undefined;
+}
 
 /**
  * Runs a collector as a program; see `runEndpoint`. If a collector from before an upgrade uses the
  * data folder, it is stopped first. If an up-to-date collector uses the folder, this prints its
  * address and returns 0, or throws EndpointError `data-unusable` if flags would have no effect.
  */
-export async function runCollector(program: CollectorProgram): Promise<number> {
+export async function runCollector(
+  program: CollectorProgram,
+  { open = false }: RunCollectorOptions = {},
+): Promise<number> {
   const { sources, hookCommand } = program;
   const { data, store, port } = loadSomeSettings(
     { ...dataSettings, port: endpointSettings.port },
     sources,
   ).values;
   const definition = defineProgram(program);
+  const aep = await new Installation(program.main).commandName();
+  const advice = keyAdvice(data, sources, aep);
 
   const other = await findCollector(data, hookCommand);
   if (other !== undefined) {
     // With invalid settings, the running collector must stay.
     await checkEndpoint({ ...definition, sources });
-    if (!other.isOutdated) return await reportRunning(other, { data, port }, sources);
+    if (!other.isOutdated) {
+      const { flags = {} } = sources;
+      const stop = flags.data === undefined ? `${aep} stop` : `${aep} stop --data ${data}`;
+      rejectIgnoredFlags(Object.keys(flags), { url: other.url, port, stop });
+
+      const address = await findAddress(data);
+      const message = greeting('aepkit runs already', { url: other.url, address, advice });
+      process.stderr.write(`${message}It runs as process ${other.pid}. To stop it: ${stop}\n`);
+      if (open && address !== undefined) await openBrowser(address);
+      return 0;
+    }
     await stopCollector(data);
   }
 
   return await runEndpoint({
     ...definition,
     sources,
-    description: `history in ${store ?? data}\n${keyAdvice(data, sources)}`,
-    greet: async ({ url }) =>
-      `${await greeting('aepkit runs', { data, url }, sources)}Press Ctrl-C to stop it.\n`,
+    description: `history in ${store ?? data}\n${advice}`,
+    async greet({ url }) {
+      const address = await findAddress(data);
+      if (open && address !== undefined) void openBrowser(address);
+      return `${greeting('aepkit runs', { url, address, advice })}Press Ctrl-C to stop it.\n`;
+    },
   });
 }
 
@@ -79,50 +105,44 @@ function createUpgradePlugin(hookCommand: string): Plugin {
   });
 }
 
-/** Prints the address of a collector that runs already, and returns the exit code. */
-async function reportRunning(
-  { url, pid }: RunningCollector,
-  { data, port }: { data: string; port: number },
-  sources: SettingSources,
-): Promise<number> {
-  const { flags = {} } = sources;
-  const stop = flags.data === undefined ? 'aep stop' : `aep stop --data ${data}`;
+/** Throws EndpointError `data-unusable` if flags cannot apply, because a collector runs already. */
+function rejectIgnoredFlags(
+  flags: readonly string[],
+  { url, port, stop }: { url: string; port: number; stop: string },
+): void {
   const inForce = String(port) === new URL(url).port ? ['data', 'port'] : ['data'];
-  const ignored = Object.keys(flags).filter((key) => !inForce.includes(key));
-  if (ignored.length > 0) {
-    const names = ignored.map((key) => `--${key}`).join(', ');
-    const advice = `Stop it first: ${stop}. To run a second collector, name another folder with --data`;
-    throw new EndpointError(
-      'data-unusable',
-      `cannot apply ${names}: aepkit runs already (${url}). ${advice}`,
-    );
-  }
-
-  const message = await greeting('aepkit runs already', { data, url }, sources);
-  process.stderr.write(`${message}It runs as process ${pid}. To stop it: ${stop}\n`);
-  return 0;
+  const ignored = flags.filter((key) => !inForce.includes(key));
+  if (ignored.length === 0) return;
+  const names = ignored.map((key) => `--${key}`).join(', ');
+  const advice = `Stop it first: ${stop}. To run a second collector, name another folder with --data`;
+  throw new EndpointError(
+    'data-unusable',
+    `cannot apply ${names}: aepkit runs already (${url}). ${advice}`,
+  );
 }
 
 /**
- * Returns the message with the address of the page. In a terminal, the address contains a code that
- * gives one browser a key. Other output may be logged, so it gets the plain address and
- * {@link keyAdvice}.
+ * Returns the address of the page, with a code that gives one browser a key. Only a person in a
+ * terminal gets it, because other output may be logged.
  */
-async function greeting(
-  state: string,
-  { data, url }: { data: string; url: string },
-  sources: SettingSources,
-): Promise<string> {
+async function findAddress(data: string): Promise<string | undefined> {
   // Agents can have a terminal, too.
   const isForPerson = process.stderr.isTTY && findRunningAgent() === undefined;
   const owner = isForPerson ? await proveOwner(ownerTokenFile(data)) : undefined;
-  const address = owner && (await pageAddress(owner).catch(() => undefined));
-  if (address === undefined) return `${state} at ${url}. ${keyAdvice(data, sources)}\n`;
+  return owner && (await pageAddress(owner).catch(() => undefined));
+}
+
+/** Returns the message with the address of the page, or else with its URL and {@link keyAdvice}. */
+function greeting(
+  state: string,
+  { url, address, advice }: { url: string; address: string | undefined; advice: string },
+): string {
+  if (address === undefined) return `${state} at ${url}. ${advice}\n`;
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;
 }
 
 /** Returns advice on how to get a key for the page. It contains no secret, so it is safe to log. */
-function keyAdvice(data: string, sources: SettingSources): string {
+function keyAdvice(data: string, sources: SettingSources, aep: string): string {
   const { flags, env = {}, userConfig } = sources;
   // `aep console` finds a collector by its data folder, and does not know the flags, variables and
   // settings file of this run.
@@ -130,7 +150,5 @@ function keyAdvice(data: string, sources: SettingSources): string {
     (flags?.data ?? env.AEP_DATA) === undefined && configPath(sources) === userConfig
       ? ''
       : `AEP_DATA="${resolve(data)}" `;
-  // After `npm start` or `npx`, the command is not on the user's PATH.
-  const aep = env.npm_command === undefined ? 'aep' : 'npx --no aep';
   return `The page needs a key, which is never logged. For an address with a key, run: ${variable}${aep} console`;
 }

@@ -346,6 +346,8 @@ it('each route answers as the description says', async () => {
   webhook.close();
 
   await get('setup');
+  await get('setup/command');
+  await change('POST /api/setup/command');
   await change('PUT /api/setup/settings', { capture: 'redacted', autostart: false });
   for (const name of ['connect', 'disconnect']) {
     await get(`setup/agents/{agent}/${name}`, undefined, { agent: 'gemini-cli' });

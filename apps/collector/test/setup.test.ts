@@ -143,6 +143,7 @@ it('a new capture level takes effect immediately, and is saved in the settings f
 it.each([
   ['GET', '', undefined],
   ['PUT', '/settings', { capture: 'full' }],
+  ['POST', '/command', undefined],
   ['GET', '/agents/codex/connect', undefined],
   ['POST', '/agents/codex/connect', undefined],
 ] as const)('only the owner may use %s /api/setup%s', async (method, path, body) => {

@@ -1,6 +1,7 @@
 // Requests of the page to the collector's API.
 import { ApiError, createClient, type FetchInit } from '@aepkit/api/client';
 
+import { aep } from './aep-command.js';
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
 import { ROOT } from './route.js';
@@ -46,6 +47,6 @@ export function errorText(error: unknown): string {
   const response = asErrorResponse(error);
   if (response === undefined) return 'aepkit does not answer. Check that it runs.';
 
-  const advice = response.code === 'invalid-response' ? '. Check it with: npx --no aep doctor' : '';
+  const advice = response.code === 'invalid-response' ? `. Check it with: ${aep.value} doctor` : '';
   return sentence(response.message + advice);
 }

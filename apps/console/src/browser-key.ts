@@ -4,6 +4,7 @@ import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
+import { aep } from './aep-command.js';
 import { sentence, withQuery } from './format.js';
 import { ROOT } from './route.js';
 
@@ -64,7 +65,7 @@ async function loadBrowserKey(): Promise<void> {
     if (code !== null) await tradeCode(code);
   } catch (error) {
     codeError.value = hasCode(error, 'invalid-code')
-      ? 'This address was used before, or it has expired. Get a new one with: npx --no aep console'
+      ? `This address was used before, or it has expired. Get a new one with: ${aep.value} console`
       : sentence((error as Error).message);
   }
 

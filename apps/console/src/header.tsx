@@ -1,4 +1,5 @@
 // The header of all views, and the notices below it.
+import { aep } from './aep-command.js';
 import { codeError, hasBrowserKey } from './browser-key.js';
 import { Icon } from './drawing.js';
 import { askCount, formatCount, formatTime, sentence } from './format.js';
@@ -93,7 +94,7 @@ export function Notices() {
       {connection.value.live && !hasBrowserKey() && (
         <p class="notice">
           Names and numbers only. To read prompts and to answer, open the address that{' '}
-          <code>npx --no aep console</code> prints.
+          <code>{aep.value} console</code> prints.
         </p>
       )}
       {listError.value !== undefined && !needsKey.value && (

@@ -2,6 +2,7 @@
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 
+import { aep } from './aep-command.js';
 import { browserKeyLoaded } from './browser-key.js';
 import { copy } from './controls.js';
 import { Find } from './find/find.js';
@@ -27,7 +28,7 @@ function View() {
     return (
       <main>
         <p>
-          This browser needs a key. Open the address that <code>npx --no aep console</code> prints.
+          This browser needs a key. Open the address that <code>{aep.value} console</code> prints.
         </p>
       </main>
     );

@@ -5,6 +5,7 @@ import type { Block, Preview } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
 import { useMemo, useState } from 'preact/hooks';
 
+import { aep } from './aep-command.js';
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
 import { Secrets } from './card/marked-text.js';
@@ -229,7 +230,7 @@ function HowToAnswer({
   isReadable: boolean;
 }) {
   if (!hasBrowserKey()) return 'This browser may look, not answer.';
-  const command = `npx --no aep hooks install ${agent} --hold 60`;
+  const command = `${aep.value} hooks install ${agent} --hold 60`;
   // `control` means that aepkit can answer. If that was true for a recent question of this agent,
   // the person has run `command` already.
   const knowsCommand = settled.value.some(

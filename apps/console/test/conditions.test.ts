@@ -5,10 +5,10 @@ import { withQuery } from '../src/format.js';
 
 it('toCommand returns an aep search command that finds the same', () => {
   expect(toCommand("?text=it's+slow&tool=Bash&outcome=failed&session=12&time=7d", 'f3a1')).toBe(
-    "npx --no aep search 'it'\\''s' slow --tool Bash --outcome failed --session f3a1 --since 7d",
+    "aep search 'it'\\''s' slow --tool Bash --outcome failed --session f3a1 --since 7d",
   );
   expect(toCommand('?text=-x+%22no+such+file%22&until=0', undefined)).toBe(
-    "npx --no aep search --until 1970-01-01T00:00:00.000Z -- -x 'no such file'",
+    "aep search --until 1970-01-01T00:00:00.000Z -- -x 'no such file'",
   );
 });
 
@@ -24,7 +24,7 @@ it('toApiQuery turns a time range into a time, and counts each call once if the 
 
 it('toCommand does not let a link smuggle a second command into a terminal', () => {
   expect(toCommand('?text=a%03&time=1d;reboot&until=never', undefined)).toBe(
-    "npx --no aep search 'a\\u0003' --since '1d;reboot'",
+    "aep search 'a\\u0003' --since '1d;reboot'",
   );
 });
 

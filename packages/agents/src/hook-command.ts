@@ -3,8 +3,9 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
+import { nodePath } from '@aepkit/installation';
 
-import { nodePath, PROGRAM_NAME } from './hook-folder.js';
+import { PROGRAM_NAME } from './hook-folder.js';
 
 /**
  * End of a command line. If the launcher is broken, dash (the `sh` of Debian) ends with 2. For

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { realpathSync, type Stats } from 'node:fs';
+import type { Stats } from 'node:fs';
 import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { dirname, join } from 'node:path';
 
+import { nodePath } from '@aepkit/installation';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
@@ -18,7 +19,7 @@ const MAX_LOOKUP_MS = 5000;
 
 /**
  * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link
- * to this Node. They stay there if aepkit is moved or removed. Agents may run them at the same
+ * to Node. They stay there if aepkit is moved or removed. Agents may run them at the same
  * time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
  *
  * @param folder a folder of `hookFolder` in `@aepkit/config/folders`
@@ -109,26 +110,4 @@ async function replaceLink(path: string, target: string): Promise<void> {
   await rm(draft, { force: true });
   await symlink(target, draft);
   await rename(draft, path);
-}
-
-/**
- * Returns the path of this Node. Prefers a path in `PATH` that leads to it, such as a link, because
- * upgrades keep that path.
- */
-export function nodePath({
-  platform,
-  env,
-  execPath,
-}: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
-  // Relative folders and those in `node_modules` belong to one project, but hooks run in all.
-  const folders = (env.PATH ?? '')
-    .split(delimiter)
-    .filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
-  const name = platform === 'win32' ? 'node.exe' : 'node';
-  const candidates = folders.map((folder) => join(folder, name));
-  return candidates.find((file) => realPath(file) === realPath(execPath)) ?? execPath;
-}
-
-function realPath(path: string): string {
-  return ignoreErrors(() => realpathSync(path)) ?? path;
 }

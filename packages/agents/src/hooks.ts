@@ -1,6 +1,6 @@
 // Entry `@aepkit/agents/hooks`: installs, checks and removes the hooks of aepkit.
 export { HookError } from './errors.js';
-export { nodePath, writeHookFolder } from './hook-folder.js';
+export { writeHookFolder } from './hook-folder.js';
 export { describeProblem } from './hook-problems.js';
 export { hookStatus } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 
 import type { InstalledHook, TerminalPrompt } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
+import type { Installation } from '@aepkit/installation';
 
 import { HookError } from './errors.js';
 import { hookCommand, type HookCommandOptions } from './hook-command.js';
@@ -42,6 +43,8 @@ export interface UninstallOptions extends HookOptions {
 export interface InstallOptions extends UninstallOptions {
   /** File with the whole hook command. Hooks run a copy of it; see {@link writeHookFolder}. */
   readonly program: string;
+  /** The aepkit that runs. With it, hooks get a Node that lasts. Default: they use this one. */
+  readonly installation?: Pick<Installation, 'keepForHooks'> | undefined;
   /**
    * Data folder of the collector that gets the calls. Default: that of the user. Settings of a
    * project always name the default one.
@@ -73,17 +76,22 @@ export const MAX_APPROVAL_WAIT_S = 3600;
 
 /**
  * Adds the hooks of aepkit to the settings of an agent, or replaces them. Nothing else in the file
- * changes. Throws {@link HookError}.
+ * changes. Throws {@link HookError} and InstallationError.
  */
 export async function installHooks(name: string, options: InstallOptions): Promise<HookChange> {
   const agent = await loadAgent(name);
-  const wanted = await wantedHooks(agent, options);
+  const events = await wantedEvents(agent, options);
   const { title, emptyPlugin } = agent.hookSettings;
   // Only agents that load a plugin instead of hook commands have an `emptyPlugin`.
   if (emptyPlugin !== undefined && options.events !== undefined) {
     throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
   }
-  if (options.dryRun !== true) await writeHookFolder(chooseHookFolder(options), options.program);
+  if (options.dryRun !== true) {
+    await options.installation?.keepForHooks();
+    await writeHookFolder(chooseHookFolder(options), options.program);
+  }
+  // Only now, because on Windows a command names the lasting Node.
+  const wanted = events.map((event) => createHook(agent, event, options));
   return changeSettings(agent, options, (current, original) => {
     if (emptyPlugin === undefined) {
       return isInstalled(findHooks(current ?? '', name), wanted)
@@ -181,7 +189,7 @@ export function defaultHooks(
   );
 }
 
-async function wantedHooks(agent: Agent, options: InstallOptions): Promise<readonly WantedHook[]> {
+async function wantedEvents(agent: Agent, options: InstallOptions): Promise<readonly string[]> {
   const { holdS, events } = options;
   const { title } = agent.hookSettings;
   const { hooks, questions } = agent.adapter;
@@ -206,7 +214,7 @@ async function wantedHooks(agent: Agent, options: InstallOptions): Promise<reado
       `${title} has no hook ${JSON.stringify(unknown)}. It has ${available.join(', ')}`,
     );
   }
-  return (events ?? defaultHooks(agent, version)).map((event) => createHook(agent, event, options));
+  return events ?? defaultHooks(agent, version);
 }
 
 function createHook(

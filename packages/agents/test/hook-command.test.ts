@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { hookCommand, parseHookCommand } from '../src/hook-command.js';
-import { nodePath } from '../src/hook-folder.js';
 
 const linux = { platform: 'linux' as const, env: {}, execPath: '/usr/bin/node' };
 const windows = { platform: 'win32' as const, env: {}, execPath: 'C:\\node\\node.exe' };
@@ -103,23 +102,6 @@ it('a shell and parseHookCommand read the words of hookCommand as they were, wha
       },
     ),
     { numRuns: 30 },
-  );
-});
-
-it('nodePath prefers the name that Node has on the search path, which an upgrade keeps', async () => {
-  await using home = await tempDir();
-  const PATH = ['wrong', 'right', 'node_modules/.bin'].map((name) => home.file(name)).join(':');
-  await mkdir(home.file('node_modules/.bin'), { recursive: true });
-  await mkdir(home.file('wrong'));
-  await mkdir(home.file('right'));
-  await writeFile(home.file('wrong/node'), '');
-  await symlink(process.execPath, home.file('node_modules/.bin/node'));
-  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(
-    process.execPath,
-  );
-  await symlink(process.execPath, home.file('right/node'));
-  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(
-    home.file('right/node'),
   );
 });
 

@@ -58,6 +58,8 @@ export {
   type AgentSetup,
   CHOSEN,
   type Chosen,
+  COMMAND_SETUP,
+  type CommandSetup,
   HOOK_STATE,
   type HookState,
   KNOWN_AGENT,

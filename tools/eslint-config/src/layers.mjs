@@ -32,6 +32,7 @@ const LAYERS = [
   { pure: true, packages: family('adapters', 'adapter-') },
   { packages: ['access', 'config', 'quic', 'spool'] },
   { packages: ['weida'] },
+  { packages: ['installation'] },
   { packages: ['agents', 'service'] },
   { packages: ['hook-client'] },
   { packages: ['api'] },

@@ -11,7 +11,7 @@ import { Argument, Command } from '@commander-js/extra-typings';
 
 import { describeHooks, findAgents, paintedDiff, readStatuses } from '../agent-hooks.js';
 import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
-import { HOOK_PROGRAM, hookSocket, userSettings, variable } from '../installation.js';
+import { HOOK_PROGRAM, hookSocket, installation, userSettings, variable } from '../installation.js';
 import { print, say, sayOnce } from '../terminal.js';
 import { showStatus } from './hooks-status.js';
 
@@ -92,6 +92,7 @@ async function forAgents(
 async function install(agent: string, { project, dryRun, hold, events }: HookFlags): Promise<void> {
   const change = await installHooks(agent, {
     program: HOOK_PROGRAM,
+    installation,
     data: userSettings().data,
     project: project && process.cwd(),
     dryRun,

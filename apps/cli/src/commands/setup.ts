@@ -10,6 +10,7 @@ import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { dataSettings, loadSomeSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
+import { lastingPaths } from '@aepkit/installation';
 import { saveChoices } from '@aepkit/plugin-hooks';
 import { hookSettings } from '@aepkit/plugin-hooks/settings';
 import { Command } from '@commander-js/extra-typings';
@@ -19,7 +20,7 @@ import { connect } from '../api.js';
 import { CliError, pastTime } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { importPast } from '../import/import-past.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
+import { HOOK_PROGRAM, installation, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
@@ -33,8 +34,8 @@ export const setupCommand = new Command('setup')
 const YES_OR_NO = { y: 'Yes', n: 'No' };
 
 /**
- * Asks which agents to connect, what to store, whether agents start the collector, and which past
- * to import. Each answer applies immediately.
+ * Asks which agents to connect, what to store, whether agents start the collector, whether to put
+ * `aep` on the PATH, and which past to import. Each answer applies immediately.
  */
 async function setup(): Promise<void> {
   const { values, origins } = loadSomeSettings({ ...dataSettings, ...hookSettings }, USER_SOURCES);
@@ -49,17 +50,21 @@ async function setup(): Promise<void> {
       values.autostart ? 'y' : 'n',
     )) === 'y';
   await saveChoices(SETTINGS_FILE, { autostart });
+  await offerCommand();
   await print(`\nYour settings are in ${escapeText(SETTINGS_FILE)}`);
   if ((await findCollector(values.data)) === undefined) {
     if (!autostart) {
+      const aep = await installation.commandName();
       await print(
-        'Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install',
+        `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} service install`,
       );
-      return print('Then bring in your past sessions: aep import --from all');
+      return print(`Then bring in your past sessions: ${aep} import --from all`);
     }
     // Editors set such variables for people, too. Without a terminal, they would count.
     const env = Object.entries(process.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
-    await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], Object.fromEntries(env));
+    await installation.keep();
+    const { node, main } = lastingPaths();
+    await launchCollector([node, main, 'collector'], Object.fromEntries(env));
     if (!(await waitForCollector(values.data))) {
       throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
     }
@@ -124,6 +129,7 @@ async function offerHooks(agent: string, question: string, data: string): Promis
   // installed hooks.
   const change = await installHooks(agent, {
     program: HOOK_PROGRAM,
+    installation,
     data,
     holdS: (await hookStatus(agent)).holdS,
     dryRun: answer === 's',
@@ -139,6 +145,22 @@ async function offerHooks(agent: string, question: string, data: string): Promis
       : `${title} has its hooks, but cannot report yet:`,
   );
   await print([...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`));
+}
+
+async function offerCommand(): Promise<void> {
+  const { state, file, profile } = await installation.commandStatus();
+  if (state === 'taken') await print(`aep is the name of another program: ${escapeText(file)}`);
+  if (state !== 'missing') return;
+
+  const line = profile === undefined ? '' : `, and adds a line to ${profile.file}`;
+  const answer = await choose(`Put aep on your PATH? This writes ${file}${line}`, YES_OR_NO, 'y');
+  if (answer === 'n') return;
+  const added = await installation.addCommand();
+  await print(
+    added.state === 'ready'
+      ? 'aep is on your PATH.'
+      : 'Open a new terminal to use aep. If it does not find aep, add its folder to your PATH.',
+  );
 }
 
 async function offerImport(): Promise<void> {

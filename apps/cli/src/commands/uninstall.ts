@@ -13,12 +13,13 @@ import {
   settingsFile,
   stateFolder,
 } from '@aepkit/config/folders';
+import { lastingPaths } from '@aepkit/installation';
 import { isDataFile } from '@aepkit/storage/data-folder';
 import { Command } from '@commander-js/extra-typings';
 
 import { serviceStatus, uninstallService } from '../collector-service.js';
 import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { MAIN_PROGRAM, userSettings } from '../installation.js';
+import { installation, MAIN_PROGRAM, userSettings } from '../installation.js';
 import { confirm } from '../prompts.js';
 import { say } from '../terminal.js';
 
@@ -32,7 +33,7 @@ const HOOK_DATA = ['socket', 'spool', 'started', 'settings.json', 'lost.json'];
 /** `aep uninstall`. */
 export const uninstallCommand = new Command('uninstall')
   .description(
-    'Remove the hooks of all agents and the service, and stop aepkit. It asks before it deletes your history.',
+    'Remove the hooks of all agents, the service and this command, and stop aepkit. It asks before it deletes your history.',
   )
   .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
   .option('--delete-data', 'Delete history and settings as well')
@@ -62,6 +63,9 @@ async function uninstall(flags: UninstallFlags): Promise<void> {
     say('Deleted history and settings.');
   }
 
+  // Last, because this program may run from the lasting copy.
+  failures.push(...(await removeLastingCopy()));
+
   sayList('Left on this machine:', [...failures, ...describeRemains(places, isDeleting)]);
   if (failures.length > 0) process.exitCode = EXIT.failure;
 }
@@ -79,7 +83,7 @@ function describeRemains(places: readonly string[], isDataDeleted: boolean): str
     ...chosen.map(
       (path) => `${path}: named by a variable of your shell. Delete it if you no longer need it`,
     ),
-    programLeft(),
+    ...describeProgram(),
     'lines about aep in the profile of your shell, if you have added any',
   ];
 }
@@ -100,7 +104,7 @@ async function removeHookPrograms(data: string): Promise<void> {
  * Removes the hooks of the user, and those that were installed in projects on this machine. Returns
  * what went wrong, for people.
  */
-async function removeHooks(): Promise<readonly string[]> {
+async function removeHooks(): Promise<string[]> {
   const failures: string[] = [];
   for (const agent of AGENTS.keys()) {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
@@ -190,12 +194,29 @@ async function ownFiles(folder: string): Promise<readonly string[]> {
   return paths.filter((path) => existsSync(path));
 }
 
-/** Returns how to remove the program itself, which is an installed package or a clone. */
-function programLeft(): string {
-  if (MAIN_PROGRAM.includes(`${sep}node_modules${sep}`)) {
-    return 'the aep command. To remove it, run: npm uninstall -g @aepkit/cli';
+/** Removes the lasting copy and its command. Returns what went wrong, for people. */
+async function removeLastingCopy(): Promise<readonly string[]> {
+  try {
+    if (await installation.remove()) say(`Removed ${lastingPaths().folder}.`);
+    return [];
+  } catch (error) {
+    return [`${(error as Error).message}. Remove that yourself`];
   }
-  return `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`;
+}
+
+/** Returns how to remove the program that runs. */
+function describeProgram(): readonly string[] {
+  switch (installation.origin) {
+    case 'package':
+      return ['the aep command. To remove it, run: npm uninstall -g @aepkit/cli'];
+    case 'clone':
+      return [
+        `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`,
+      ];
+    case 'cache':
+    case 'copy':
+      return ['the clone or the download from which you first started aepkit, if it still exists'];
+  }
 }
 
 function sayList(heading: string, items: readonly string[]): void {

@@ -5,8 +5,9 @@ import type { Finding } from '@aepkit/plugin';
 import { isOpenCommand } from '../agent-guard.js';
 import { ok, warning } from './finding.js';
 
-/** `aep`, also with a path or after `npx`. The group has the rest of the rule. */
-const AEP_RULE = /^(?:(?:npx|pnpm|bunx)(?: \S+)*? )?(?:\S*\/)?aep(?:\.js)?(?=$|[ :*])(.*)$/s;
+/** `aep` or its package, also with a path or after `npx`. The group has the rest of the rule. */
+const AEP_RULE =
+  /^(?:(?:npx|pnpm|bunx)(?: \S+)*? )?(?:(?:\S*\/)?aep(?:\.m?js)?|@aepkit\/cli(?:@[^\s:*]+)?)(?=$|[ :*])(.*)$/s;
 
 /** Finds rules that let an agent run more of `aep` than it needs, also in the current project. */
 export async function* checkRules(): AsyncGenerator<Finding> {

@@ -2,6 +2,7 @@
 import type { TextPlace } from '@aepkit/activity';
 import type { SearchConditions } from '@aepkit/api';
 
+import { aep } from '../aep-command.js';
 import { DAY_MS, visible } from '../format.js';
 
 /** Names of the conditions in the address of the page. */
@@ -110,7 +111,7 @@ export function toCommand(search: string, session: string | undefined): string {
 
   const looksLikeFlag = words.some((word) => word.startsWith('-'));
   const args = looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags];
-  return ['npx --no aep search', ...args].join(' ');
+  return [`${aep.value} search`, ...args].join(' ');
 }
 
 /**

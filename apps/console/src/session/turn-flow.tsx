@@ -3,6 +3,7 @@ import type { Turn } from '@aepkit/api';
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { aep } from '../aep-command.js';
 import { Tabs } from '../controls.js';
 import type { Span } from '../drawing.js';
 import { formatCount, formatDuration } from '../format.js';
@@ -132,7 +133,7 @@ function MissingCalls({ turn }: { turn: Turn }) {
   return (
     <p class="nothing">
       No call for {formatDuration(silentMs)}. If the agent works, its calls do not arrive:{' '}
-      <code>npx --no aep hooks status</code> says why.
+      <code>{aep.value} hooks status</code> says why.
     </p>
   );
 }

@@ -2,12 +2,13 @@
 import type { AgentSetup } from '@aepkit/api';
 import { useMemo, useState } from 'preact/hooks';
 
+import { aep } from '../aep-command.js';
 import { api } from '../api.js';
 import { Icon } from '../drawing.js';
 import { formatCount, formatTime, sentence, visible } from '../format.js';
 import { agents, minute, sessions } from '../live.js';
 import { useAction, useLoad } from '../load.js';
-import { Step } from './steps.js';
+import { Step, withTilde } from './steps.js';
 
 const RELOAD_MS = 1000;
 
@@ -47,7 +48,7 @@ export function Agents({
           waiting > 0 && (
             <p key={agent} class="note">
               {title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run{' '}
-              <code>npx --no aep doctor</code>.
+              <code>{aep.value} doctor</code>.
             </p>
           ),
       )}
@@ -172,12 +173,4 @@ function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
 function changedLines(diff: string): string {
   const lines = diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line));
   return visible(lines.join('\n').trimEnd());
-}
-
-/**
- * Shortens a path for display. The browser does not know the home folder, so this recognises the
- * usual ones.
- */
-function withTilde(file: string): string {
-  return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
 }

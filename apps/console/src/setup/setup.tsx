@@ -1,5 +1,6 @@
 // The view for set-up.
 
+import { aep } from '../aep-command.js';
 import { api, asErrorResponse, errorText } from '../api.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
@@ -8,6 +9,7 @@ import { useListener } from '../keys.js';
 import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
 import { Strip, useHour } from '../strip.js';
+import { AddCommand } from './add-command.js';
 import { Agents } from './agents.js';
 import { Changes } from './changes.js';
 import { ImportPast } from './import-past.js';
@@ -35,6 +37,7 @@ export function Setup() {
           <CaptureLevel choice={state.settings.capture} save={save} />
           <ImportPast mayStart={state.settings.capture.origin !== 'default'} />
           <Autostart choice={state.settings.autostart} save={save} />
+          <AddCommand />
         </>
       )}
       <FirstSession />
@@ -59,9 +62,9 @@ function SetupError({ error }: { error: unknown }) {
           : errorText(error)
       }
     >
-      <Command text="npx --no aep setup">Set up aepkit in a terminal:</Command>
+      <Command text={`${aep.value} setup`}>Set up aepkit in a terminal:</Command>
       {lacksBrowserKey && (
-        <Command text="npx --no aep console">Or open the address that this prints:</Command>
+        <Command text={`${aep.value} console`}>Or open the address that this prints:</Command>
       )}
     </Step>
   );
@@ -85,7 +88,9 @@ function FirstSession() {
           </p>
         </div>
         <div class="placeholder nothing">Your first session appears here.</div>
-        <Command text="npx --no aep demo">No agent at hand? This plays a recorded session:</Command>
+        <Command text={`${aep.value} demo`}>
+          No agent at hand? This plays a recorded session:
+        </Command>
       </section>
     );
   }

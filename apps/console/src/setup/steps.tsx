@@ -168,3 +168,11 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
     </Step>
   );
 }
+
+/**
+ * Shortens a path for display. The browser does not know the home folder, so this recognises the
+ * usual ones.
+ */
+export function withTilde(file: string): string {
+  return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
+}

@@ -77,6 +77,18 @@ export const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP), settin
 /** Everything that set-up shows. */
 export type SetupState = Data<typeof SETUP_STATE>;
 
+/** Schema of {@link CommandSetup}. */
+export const COMMAND_SETUP = Type.Object({
+  state: Type.Enum(['ready', 'added', 'missing', 'taken']),
+  file: Type.String(),
+  profile: Type.Optional(Type.Object({ file: Type.String(), line: Type.String() })),
+});
+/**
+ * The command `aep`. It is `ready` on the PATH, `added` for new terminals, `missing`, or `taken` by
+ * another program. `profile` is the line that adding it would write into the profile of the shell.
+ */
+export type CommandSetup = Data<typeof COMMAND_SETUP>;
+
 const AGENT = { agent: string('name of the agent') };
 const PREVIEW = {
   summary: 'shows how `POST` changes the file',
@@ -114,6 +126,18 @@ export const SETUP_ROUTES = routeTable(
     ),
     invalidBodyCode: 'invalid-setting',
     response: Type.Object({ settings: CHOSEN }),
+  }),
+
+  defineRoute('GET /api/setup/command', {
+    summary: 'whether `aep` is on the PATH, and which files `POST` changes',
+    scope: 'owner',
+    response: COMMAND_SETUP,
+  }),
+
+  defineRoute('POST /api/setup/command', {
+    summary: 'copies aepkit to a place that lasts, and puts `aep` on the PATH',
+    scope: 'owner',
+    response: COMMAND_SETUP,
   }),
 
   defineRoute('GET /api/setup/agents/{agent}/connect', PREVIEW),

@@ -16,6 +16,7 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     const changes = Object.entries(body).map(([key, value]) => `${key} to ${String(value)}`);
     return `Set ${changes.join(' and ')}`;
   },
+  'POST /api/setup/command': (_input, { file }) => `Put ${file} on the PATH`,
   'POST /api/setup/agents/{agent}/connect': (_input, { agent }) => `Connected ${agent.title}`,
   'POST /api/setup/agents/{agent}/disconnect': (_input, { agent }) => `Disconnected ${agent.title}`,
   'POST /api/setup/agents/{agent}/hide': (_input, { agent }) =>

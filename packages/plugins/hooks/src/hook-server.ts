@@ -47,7 +47,7 @@ export interface HookServerParts {
   readonly data: string;
   readonly limits: BatchLimits;
   readonly agents: readonly Agent[];
-  readonly startCommand: CommandSettings['start'];
+  readonly startCommand: (() => Promise<CommandSettings['start']>) | undefined;
 }
 
 /** Takes hook calls from the port, from sockets and from spools. It does nothing before `start`. */
@@ -280,7 +280,7 @@ export class HookServer {
 
   /** Writes the settings that hook commands obey while no collector runs. */
   async #informCommands(values: HookValues): Promise<void> {
-    const start = values.autostart ? this.#parts.startCommand : undefined;
+    const start = values.autostart ? await this.#parts.startCommand?.() : undefined;
     const startEnv = start && pickStartVariables(process.env);
     const settings = defined({ env: captureVariables(values), start, startEnv });
     await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));

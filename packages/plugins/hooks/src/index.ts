@@ -1,3 +1,3 @@
 export { saveChoices } from './choices.js';
-export { hooksPlugin, INSTALLATION, type Installation } from './plugin.js';
+export { hooksPlugin, PROGRAM, type Program } from './plugin.js';
 export { hookFolders } from './socket.js';

@@ -1,11 +1,13 @@
 // To follow one hook call, start in `route.ts`.
 import { AGENTS } from '@aepkit/agents';
 import type { CommandSettings } from '@aepkit/hook-client/protocol';
+import type { Installation } from '@aepkit/installation';
 import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { agentsRoute } from './agents-route.js';
+import { commandRoutes } from './command-routes.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { previewRoute } from './previews.js';
@@ -15,17 +17,16 @@ import { setupRoutes } from './setup-routes.js';
 import { importRoutes } from './transcripts/import-routes.js';
 
 /** The program that runs the collector. */
-export interface Installation {
+export interface Program {
   /** File with the whole hook command, for `installHooks` in `@aepkit/agents/hooks`. */
   readonly hookCommand: string;
-  /** Program and arguments with which hooks start the collector. */
-  readonly startCommand: CommandSettings['start'];
+  readonly installation: Installation;
+  /** Returns program and arguments with which hooks start the collector. */
+  readonly startCommand: () => Promise<CommandSettings['start']>;
 }
 
-/**
- * Without an {@link Installation}, the page cannot connect agents, and hooks start no collector.
- */
-export const INSTALLATION = defineService<Installation>('@aepkit/plugin-hooks/installation');
+/** Without a {@link Program}, the page cannot connect agents, and hooks start no collector. */
+export const PROGRAM = defineService<Program>('@aepkit/plugin-hooks/program');
 
 /** Takes the hook calls and transcripts of agents, and adds the routes that connect agents. */
 export const hooksPlugin = definePlugin({
@@ -35,13 +36,13 @@ export const hooksPlugin = definePlugin({
     api: API,
     history: HISTORY,
     data: DATA_FOLDER,
-    installation: optional(INSTALLATION),
+    program: optional(PROGRAM),
   },
   check(values) {
     loadCapture(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
   },
-  async setup(host, values, { api, history, data, installation }) {
+  async setup(host, values, { api, history, data, program }) {
     // One process has to number all hook calls of a session, so collectors that share a database
     // accept no hook calls.
     if (values.store !== undefined) {
@@ -51,13 +52,14 @@ export const hooksPlugin = definePlugin({
     }
 
     const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
-    const startCommand = installation?.startCommand;
+    const startCommand = program?.startCommand;
     const limits = toBatchLimits(values);
     const server = new HookServer({ host, history, data, limits, agents, startCommand }, values);
     await server.load();
 
     const settings = (): HookValues => server.values;
-    setupRoutes({ host, api, data, settings, hookCommand: installation?.hookCommand });
+    setupRoutes({ host, api, data, settings, program });
+    commandRoutes(api, program?.installation);
     importRoutes(api, server.imports, settings);
     agentsRoute(api, server);
     previewRoute(api, server.previews);

@@ -12,6 +12,7 @@ import {
 import { type AgentSetup, ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
 import { privateFolders } from '@aepkit/config/folders';
+import type { Installation } from '@aepkit/installation';
 import type { Host } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
@@ -26,8 +27,9 @@ export interface SetupParts {
   readonly data: string;
   /** Returns the settings in force. */
   readonly settings: () => HookValues;
-  /** File with the whole hook command. Without it, agents cannot be connected. */
-  readonly hookCommand: string | undefined;
+  /** Without it, agents cannot be connected. */
+  readonly program:
+    { readonly hookCommand: string; readonly installation: Installation } | undefined;
 }
 
 /**
@@ -72,7 +74,7 @@ interface HookRequest {
 }
 
 async function changeHooks(
-  { data, hookCommand }: SetupParts,
+  { data, program }: SetupParts,
   { agent, action, dryRun }: HookRequest,
 ): Promise<HookChange> {
   if (!AGENTS.has(agent)) {
@@ -81,15 +83,16 @@ async function changeHooks(
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
   if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
-  if (hookCommand === undefined) {
+  if (program === undefined) {
     throw new RouteError(
       409,
       'no-hook-command',
       'this collector has no hook command to install. Run: aep hooks install',
     );
   }
+  const { hookCommand, installation } = program;
   const { holdS } = await hookStatus(agent);
-  return await installHooks(agent, { program: hookCommand, data, holdS, dryRun });
+  return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
 }
 
 async function readAgentSetup(agent: string, data: string): Promise<AgentSetup> {

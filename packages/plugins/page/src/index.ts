@@ -4,7 +4,14 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { localUrl } from '@aepkit/access/owner-token';
-import { definePlugin, type Empty, type Plugin, RouteError } from '@aepkit/plugin';
+import {
+  definePlugin,
+  defineService,
+  type Empty,
+  optional,
+  type Plugin,
+  RouteError,
+} from '@aepkit/plugin';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 
@@ -51,18 +58,27 @@ const VIEWS = {
 const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
 const METHODS = ['GET', 'HEAD'];
 
+/**
+ * Returns what the user types for `aep`, such as `npx @aepkit/cli`. The page shows it in advice.
+ */
+export const COMMAND_NAME = defineService<() => Promise<string>>(
+  '@aepkit/plugin-page/command-name',
+);
+
 /** Creates the plugin that serves the built page in a folder. Its routes need no token. */
 export function createPagePlugin(folder: string): Plugin<Empty> {
   return definePlugin({
     name: 'page',
-    setup(host) {
+    needs: { commandName: optional(COMMAND_NAME) },
+    setup(host, _values, { commandName }) {
       let own: URL | undefined;
       for (const [path, file] of Object.entries(VIEWS)) {
         host.route(
           path,
           METHODS,
           'open',
-          (c) => redirectToAddress(c, own) ?? serveFile(c, folder, file),
+          async (c) =>
+            redirectToAddress(c, own) ?? serveFile(c, folder, file, await commandName?.()),
         );
       }
       host.route('/assets/:name', METHODS, 'open', (c) =>
@@ -89,8 +105,17 @@ function redirectToAddress(c: Context, own: URL | undefined): Response | undefin
   return new Response(null, { status: 302, headers: { location: url.href } });
 }
 
-/** Returns a file of the page. Throws RouteError `not-found`. */
-async function serveFile(c: Context, folder: string, name: string): Promise<Response> {
+/**
+ * Returns a file of the page. Throws RouteError `not-found`.
+ *
+ * @param command what the user types for `aep`, for an HTML file
+ */
+async function serveFile(
+  c: Context,
+  folder: string,
+  name: string,
+  command = 'aep',
+): Promise<Response> {
   const type = FILE_NAME.test(name) ? getMimeType(name) : undefined;
   const path = join(folder, name);
   if (type === undefined || !existsSync(path)) {
@@ -100,13 +125,20 @@ async function serveFile(c: Context, folder: string, name: string): Promise<Resp
   // The build has compressed the larger files.
   const accepted = c.req.header('accept-encoding')?.split(/, */) ?? [];
   const encoding = ['br', 'gzip'].find(
-    (each) => accepted.includes(each) && existsSync(`${path}.${each}`),
+    (each) => command === 'aep' && accepted.includes(each) && existsSync(`${path}.${each}`),
   );
-  const bytes = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+  const stored = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+  const bytes = command === 'aep' ? stored : withCommand(stored, command);
 
   const etag = `"${hash('sha256', bytes, 'base64url')}"`;
   const headers: Record<string, string> = { ...HEADERS, 'content-type': type, etag };
   if (encoding !== undefined) headers['content-encoding'] = encoding;
   if (c.req.header('if-none-match') === etag) return new Response(null, { status: 304, headers });
   return new Response(bytes, { headers });
+}
+
+/** The script of the page reads `data-aep` of the root element. */
+function withCommand(page: Buffer, command: string): Buffer<ArrayBuffer> {
+  const value = command.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
+  return Buffer.from(page.toString().replace('<html', () => `<html data-aep="${value}"`));
 }

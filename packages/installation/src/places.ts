@@ -1,0 +1,82 @@
+// Which places last, and which can vanish.
+import { existsSync, realpathSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { delimiter, isAbsolute, join } from 'node:path';
+
+import { isInFolder } from '@aepkit/config/folders';
+import { ignoreErrors } from '@aepkit/utils';
+
+/** Paths of the lasting copy. They are the same for all versions, and may not exist. */
+export interface LastingPaths {
+  readonly folder: string;
+  /** A copy of Node, or a link to the Node of the system. */
+  readonly node: string;
+  /** File that runs `aep` with `node`. */
+  readonly main: string;
+  /** Script that runs `main`. */
+  readonly script: string;
+}
+
+/**
+ * Where a program runs from: the `cache` of npx or a similar tool, a `clone` of the repository, an
+ * installed `package`, or the lasting `copy`.
+ */
+export type Origin = 'cache' | 'clone' | 'package' | 'copy';
+
+const CACHE = /[\\/](?:_npx|dlx(?:-\d+)?|bunx-[^\\/]+)[\\/]/;
+const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
+
+/**
+ * Returns the paths of the lasting copy. It is outside of the data folder, which may be hidden from
+ * agents that run `aep status`. No XDG variable moves it, because a project can set the variables
+ * of its agent.
+ */
+export function lastingPaths(): LastingPaths {
+  const folder = join(homedir(), '.local', 'lib', 'aepkit');
+  const isWindows = process.platform === 'win32';
+  return {
+    folder,
+    node: join(folder, isWindows ? 'node.exe' : 'node'),
+    main: join(folder, 'aep.mjs'),
+    script: join(folder, isWindows ? 'aep.cmd' : 'aep'),
+  };
+}
+
+/** Returns the origin of `bin/aep.js`. */
+export function findOrigin(main: string): Origin {
+  if (isBelow(main, lastingPaths().folder)) return 'copy';
+  if (CACHE.test(main)) return 'cache';
+  const isInWorkspace = existsSync(join(main, '../../../../pnpm-workspace.yaml'));
+  return isInWorkspace && !IN_NODE_MODULES.test(main) ? 'clone' : 'package';
+}
+
+/**
+ * Returns whether a path is outside of the folders of the system. Version managers, caches and most
+ * clones are in the home folder.
+ */
+export function isUserPath(path: string): boolean {
+  return isBelow(path, homedir()) || isBelow(path, tmpdir());
+}
+
+/** Returns whether a path belongs to a package. */
+export function isInNodeModules(path: string): boolean {
+  return IN_NODE_MODULES.test(path);
+}
+
+/**
+ * Returns the folders of a `PATH` that count in every terminal. Relative ones, and those that npm
+ * adds while it runs a script, belong to one project.
+ */
+export function searchFolders(env: NodeJS.ProcessEnv): string[] {
+  const folders = (env.PATH ?? '').split(delimiter);
+  return folders.filter((folder) => isAbsolute(folder) && !isInNodeModules(folder));
+}
+
+/** Returns a path without links, or unchanged if it does not exist. */
+export function realPath(path: string): string {
+  return ignoreErrors(() => realpathSync(path)) ?? path;
+}
+
+function isBelow(path: string, folder: string): boolean {
+  return isInFolder(path, folder) || isInFolder(path, realPath(folder));
+}

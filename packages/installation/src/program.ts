@@ -1,0 +1,109 @@
+// Copies aepkit. Each build gets a folder of its own, and `aep.mjs` names the current one. So an
+// upgrade is one step, and a collector that still runs keeps its files.
+import { hash } from 'node:crypto';
+import { constants, existsSync, readFileSync } from 'node:fs';
+import { copyFile, mkdtemp, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+import { isInFolder } from '@aepkit/config/folders';
+import { ignoreErrors } from '@aepkit/utils';
+import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
+
+import { listFiles, type PackageFile, readManifest } from './package-files.js';
+import { findOrigin, isUserPath, lastingPaths } from './places.js';
+
+/** A younger folder may be the draft of another process, in milliseconds. */
+const MIN_UNUSED_MS = 600_000;
+
+/**
+ * Makes the lasting `aep.mjs` run this program, unless it runs a later version. A package in a
+ * folder of the system stays where it is, so that its upgrades apply. Rejects with the errors of
+ * the file system.
+ *
+ * @param main `bin/aep.js` of the program
+ */
+export async function keepProgram(main: string): Promise<void> {
+  const origin = findOrigin(main);
+  const previous = readCurrent();
+  if (previous !== undefined && (origin === 'copy' || isLater(previous, main))) return;
+
+  const lasts = origin === 'copy' || (origin === 'package' && !isUserPath(main));
+  const current = lasts ? main : await copyBuild(main);
+  if (current === previous) return;
+
+  makeFolder(lastingPaths().folder);
+  const text = `import ${JSON.stringify(pathToFileURL(current).href)};\n`;
+  await replaceFile(lastingPaths().main, text, { sync: true });
+  await removeOldBuilds([current, previous ?? current]);
+}
+
+/** Returns the `bin/aep.js` that the lasting `aep.mjs` runs. Undefined if either is missing. */
+export function readCurrent(): string | undefined {
+  const text = ignoreErrors(() => readFileSync(lastingPaths().main, 'utf8'));
+  const url = /^import "(file:.*)";$/m.exec(text ?? '')?.[1];
+  const main = url === undefined ? undefined : fileURLToPath(url);
+  return main !== undefined && existsSync(main) ? main : undefined;
+}
+
+function packageFolder(main: string): string {
+  return dirname(dirname(main));
+}
+
+function isLater(main: string, other: string): boolean {
+  const version = (file: string): string => readManifest(packageFolder(file)).version;
+  return version(main).localeCompare(version(other), 'en', { numeric: true }) > 0;
+}
+
+function buildsFolder(): string {
+  return join(lastingPaths().folder, 'builds');
+}
+
+/** Copies a program, unless this build is there already. Returns `main` in the copy. */
+async function copyBuild(main: string): Promise<string> {
+  const root = packageFolder(main);
+  const { name, version } = readManifest(root);
+  const files = listFiles(root);
+  // In a clone, the version stays the same after `git pull`.
+  const state = files.map(({ target, size, mtime }) => [target, size, mtime.getTime()]);
+  const fingerprint = hash('sha256', JSON.stringify(state)).slice(0, 12);
+
+  const build = join(buildsFolder(), `${version}-${fingerprint}`);
+  if (!existsSync(build)) await writeBuild(build, files);
+  return join(build, 'node_modules', name, relative(root, main));
+}
+
+async function writeBuild(build: string, files: readonly PackageFile[]): Promise<void> {
+  makeFolder(buildsFolder());
+  const draft = await mkdtemp(`${build}.draft-`);
+  try {
+    for (const folder of new Set(files.map(({ target }) => dirname(target)))) {
+      makeFolder(join(draft, folder));
+    }
+    const copies = files.map((file) => copyInto(draft, file));
+    // After a failure, no copy may still write into the draft while it is removed.
+    await Promise.allSettled(copies);
+    await Promise.all(copies);
+    await rename(draft, build);
+  } catch (error) {
+    // Another process may have written the same build meanwhile.
+    if (!existsSync(build)) throw error;
+  } finally {
+    await rm(draft, { recursive: true, force: true });
+  }
+}
+
+/** The time stays, because a collector that is older than its files counts as outdated. */
+async function copyInto(folder: string, { source, target, mtime }: PackageFile): Promise<void> {
+  await copyFile(source, join(folder, target), constants.COPYFILE_FICLONE);
+  await utimes(join(folder, target), mtime, mtime);
+}
+
+async function removeOldBuilds(usedFiles: readonly string[]): Promise<void> {
+  for (const name of (await orMissing(readdir(buildsFolder()))) ?? []) {
+    const build = join(buildsFolder(), name);
+    if (usedFiles.some((file) => isInFolder(file, build))) continue;
+    const changedAt = (await orMissing(stat(build)))?.mtimeMs ?? 0;
+    if (Date.now() - changedAt > MIN_UNUSED_MS) await rm(build, { recursive: true, force: true });
+  }
+}

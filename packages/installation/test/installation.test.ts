@@ -1,0 +1,156 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import * as fs from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+import { type TempDir, tempDir } from '@aepkit/testkit';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+
+import { Installation, lastingPaths, nodePath } from '../src/index.js';
+import { keepNode } from '../src/node.js';
+
+let home: TempDir;
+const { execPath } = process;
+
+async function write(files: Readonly<Record<string, string | object>>): Promise<void> {
+  for (const [name, content] of Object.entries(files)) {
+    await fs.mkdir(dirname(home.file(name)), { recursive: true });
+    const text = typeof content === 'string' ? content : JSON.stringify(content);
+    await fs.writeFile(home.file(name), text, { mode: 0o755 });
+  }
+}
+
+/** Writes a program into the cache of npx. It needs two versions of one package. */
+async function cachedProgram(version: string, output = version): Promise<Installation> {
+  const modules = `.npm/_npx/${output}/node_modules`;
+  await write({
+    [`${modules}/@aepkit/cli/package.json`]: {
+      name: '@aepkit/cli',
+      version,
+      dependencies: { a: '*', b: '*' },
+      optionalDependencies: { absent: '*' },
+    },
+    [`${modules}/@aepkit/cli/bin/aep.js`]: `console.log('${output}', require('a'), require('b'), ...process.argv.slice(2))`,
+    [`${modules}/a/package.json`]: { name: 'a' },
+    [`${modules}/a/index.js`]: 'module.exports = "a1"',
+    [`${modules}/b/package.json`]: { name: 'b', dependencies: { a: '*' } },
+    [`${modules}/b/index.js`]: 'module.exports = require("a")',
+    [`${modules}/b/node_modules/a/package.json`]: { name: 'a' },
+    [`${modules}/b/node_modules/a/index.js`]: 'module.exports = "a2"',
+  });
+  return new Installation(home.file(modules, '@aepkit/cli/bin/aep.js'));
+}
+
+const run = (file: string, ...args: string[]): string =>
+  execFileSync(file, args, { encoding: 'utf8' }).trim();
+
+beforeEach(async () => {
+  home = await tempDir();
+  vi.stubEnv('HOME', home.path);
+  vi.stubEnv('PATH', '/nowhere');
+  vi.stubEnv('SHELL', '/bin/zsh');
+  vi.stubEnv('ZDOTDIR', undefined);
+  // A script stands for the Node of a version manager, since it is quicker to copy.
+  await write({ '.nvm/bin/node': `#!/bin/sh\nexec '${execPath}' "$@"` });
+  process.execPath = home.file('.nvm/bin/node');
+});
+
+afterEach(async () => {
+  process.execPath = execPath;
+  vi.unstubAllEnvs();
+  await home.remove();
+});
+
+describe.skipIf(process.platform === 'win32')('on POSIX', () => {
+  it('the lasting copy runs after the cache and the version manager are gone', async () => {
+    const installation = await cachedProgram('1.0.0');
+    await installation.keepForHooks();
+    await fs.rm(home.file('.npm'), { recursive: true });
+    await fs.rm(home.file('.nvm'), { recursive: true });
+    expect(run(lastingPaths().script, 'two words')).toBe('1.0.0 a1 a2 two words');
+    expect(nodePath()).toBe(lastingPaths().node);
+  });
+
+  it('renew writes nothing without a copy, follows upgrades, and ignores an earlier version', async () => {
+    const first = await cachedProgram('1.9.0');
+    await first.renew();
+    expect(existsSync(home.file('.local'))).toBe(false);
+
+    await first.keep();
+    await (await cachedProgram('1.10.0')).renew();
+    await first.renew();
+    expect(run(lastingPaths().script)).toBe('1.10.0 a1 a2');
+  });
+
+  it('a new build of the same version replaces the copy, and only the build before it stays', async () => {
+    const builds = home.file('.local/lib/aepkit/builds');
+    for (const output of ['a', 'bb', 'ccc']) {
+      await (await cachedProgram('1.0.0', output)).keep();
+      for (const name of await fs.readdir(builds)) await fs.utimes(`${builds}/${name}`, 0, 0);
+    }
+    expect(run(lastingPaths().script)).toBe('ccc a1 a2');
+    expect(await fs.readdir(builds)).toHaveLength(2);
+  });
+
+  it('keepNode links to a Node of the system, and to one that runs only in its own folder', async () => {
+    await keepNode({ platform: 'linux', env: {}, execPath: '/bin/sh' });
+    expect(await fs.readlink(lastingPaths().node)).toBe('/bin/sh');
+
+    await write({ 'conda/node': '#!/bin/sh\ntest -e "${0%/*}/libnode"', 'conda/libnode': '' });
+    await keepNode({ platform: 'linux', env: {}, execPath: home.file('conda/node') });
+    expect(await fs.readlink(lastingPaths().node)).toBe(home.file('conda/node'));
+  });
+
+  it('without a copy, nodePath prefers the name that Node has on the PATH, which an upgrade keeps', async () => {
+    await write({ 'wrong/node': '', 'right/other': '', 'node_modules/.bin/other': '' });
+    const PATH = ['wrong', 'node_modules/.bin', 'right'].map((name) => home.file(name)).join(':');
+    await fs.symlink(execPath, home.file('node_modules/.bin/node'));
+    expect(nodePath({ platform: 'linux', env: { PATH }, execPath })).toBe(execPath);
+    await fs.symlink(execPath, home.file('right/node'));
+    expect(nodePath({ platform: 'linux', env: { PATH }, execPath })).toBe(home.file('right/node'));
+  });
+
+  it('addCommand lets a new shell find aep, and remove gives the profile back', async () => {
+    const profile = '# caf\u00e9\nEDITOR=vi\n';
+    await write({ 'dotfiles/zshrc': profile });
+    await fs.symlink(home.file('dotfiles/zshrc'), home.file('.zshrc'));
+    const installation = await cachedProgram('1.0.0');
+    expect(await installation.commandName()).toBe('npx @aepkit/cli');
+    expect(await installation.commandStatus()).toMatchObject({
+      state: 'missing',
+      profile: { file: home.file('.zshrc') },
+    });
+
+    expect(await installation.addCommand()).toMatchObject({ state: 'added' });
+    await installation.addCommand();
+    expect(run('/bin/sh', '-c', '. ~/dotfiles/zshrc; aep status')).toBe('1.0.0 a1 a2 status');
+    expect(await installation.commandName()).toBe('aep');
+
+    expect(await installation.remove()).toBe(true);
+    expect(await fs.readFile(home.file('.zshrc'), 'utf8')).toBe(profile);
+    expect(existsSync(home.file('.local'))).toBe(false);
+  });
+
+  it('addCommand changes no profile if its folder is on the PATH', async () => {
+    vi.stubEnv('PATH', home.file('.local/bin'));
+    expect(await (await cachedProgram('1.0.0')).addCommand()).toMatchObject({ state: 'ready' });
+    expect(existsSync(home.file('.zshrc'))).toBe(false);
+  });
+
+  it.each(['.local/bin', 'bin'])('another program called aep in %s stays', async (folder) => {
+    vi.stubEnv('PATH', home.file('bin'));
+    await write({ [`${folder}/aep`]: 'mine' });
+    const installation = await cachedProgram('1.0.0');
+    await expect(installation.addCommand()).rejects.toMatchObject({ code: 'command-taken' });
+    await installation.remove();
+    expect(await fs.readFile(home.file(folder, 'aep'), 'utf8')).toBe('mine');
+  });
+
+  it('keep names the folder that it cannot write', async () => {
+    await write({ '.local/lib': 'a file' });
+    await expect((await cachedProgram('1.0.0')).keep()).rejects.toMatchObject({
+      code: 'copy-failed',
+      message: expect.stringContaining(lastingPaths().folder) as string,
+    });
+  });
+});
