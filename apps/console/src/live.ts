@@ -120,8 +120,9 @@ export function describeSession({ agent, startedAt, model, branch, sender }: Ses
  */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
-/** The page shows this many of the latest open questions. It is the most that one request gets. */
-const MAX_QUESTIONS = 200;
+const PAGE_QUESTIONS = 200;
+/** The page loads at most this many pages of open questions, the latest first. */
+const MAX_QUESTION_PAGES = 25;
 
 /** Number of the latest change that the page has applied. */
 export let appliedRevision = 0;
@@ -230,7 +231,7 @@ async function loadQuestions(): Promise<void> {
   questionLoads.started += 1;
   const number = questionLoads.started;
   const [waiting, unconfirmed, past] = await Promise.all([
-    fetchQuestions({ limit: MAX_QUESTIONS }),
+    fetchQuestions({ limit: PAGE_QUESTIONS }, MAX_QUESTION_PAGES),
     fetchQuestions({ state: 'sent' }),
     fetchQuestions({ state: 'settled', limit: 20 }),
   ]);
@@ -243,10 +244,17 @@ async function loadQuestions(): Promise<void> {
   questions.value = waiting.reverse();
 }
 
-async function fetchQuestions(input: Input<'GET /api/requests'>): Promise<Question[]> {
-  const { requests } = await api.call('GET /api/requests', input);
+async function fetchQuestions(input: Input<'GET /api/requests'>, pages = 1): Promise<Question[]> {
+  const { requests, next } = await api.call('GET /api/requests', input);
+  const isLast = pages === 1 || next === undefined;
+  const older = isLast ? [] : await fetchQuestions({ ...input, before: next }, pages - 1);
   // While the history derives a session again, its questions have neither agent nor name.
-  return requests.map((each) => ({ ...each, agent: each.agent ?? '', name: each.name ?? '' }));
+  const page = requests.map((each) => ({
+    ...each,
+    agent: each.agent ?? '',
+    name: each.name ?? '',
+  }));
+  return [...page, ...older];
 }
 
 async function checkVersion(): Promise<void> {

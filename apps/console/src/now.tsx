@@ -48,7 +48,7 @@ const FIRST_EARLIER = 8;
  */
 const FIRST_STRIPS = 24;
 const MAX_ANSWERED = 8;
-const NEWS_RELOAD_MS = 5000;
+const NEWS_RELOAD_MS = 2000;
 
 /** The chosen tab. It is outside the component, so it stays while you visit another view. */
 const filter = signal<Session['state'] | undefined>(undefined);

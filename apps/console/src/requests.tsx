@@ -22,8 +22,8 @@ import { SessionName } from './strip.js';
 const SETTLE_MS = 500;
 
 /**
- * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them
- * moves: an answered one keeps its place. It also stays until its agent confirms the answer.
+ * Questions that wait, the oldest first. While the pointer is among them, none of them moves: an
+ * answered one keeps its place. It also stays while it has the focus, or is not confirmed.
  *
  * @param sessionId only questions of this session
  * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row
@@ -72,7 +72,7 @@ export function Requests({
           key={key}
           question={question}
           isWaiting={waiting.includes(question)}
-          keepsHeight={isInUse}
+          keepsHeight={hasPointer}
         />
       ))}
     </div>

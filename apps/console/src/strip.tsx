@@ -124,6 +124,7 @@ function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode |
     return asks.tool === null ? visible(asks.text ?? '') : callLine(asks.tool, asks.text);
   }
   if (state === 'working' && doing !== null) return <RunningCall {...doing} />;
+  if (state === 'working' && turn?.outcome !== 'working') return 'Busy between turns';
   if (state === 'quiet' && inferred) return 'The end was not reported.';
   return turn === null ? '' : describeTurn(turn, state);
 }

@@ -35,6 +35,14 @@ export interface SessionActivity extends Tokens {
   /** Name that the person or the agent gave to the session. */
   label: string | null;
   model: string | null;
+  /** When the model was last reported. */
+  modelAt: number;
+  /** Start of work outside of any turn, such as a shell command of the person. 0: there is none. */
+  busyAt: number;
+  /** When such work last ended, or the session was last resumed. 0: never. */
+  readyAt: number;
+  /** If a notice has started the latest turn: its number, and the person's prompt before it. */
+  notice: { readonly turn: number; readonly prompt: string | null } | null;
   /** Session of the agent that started this one. */
   parent: string | null;
   turns: number;
@@ -96,6 +104,10 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     clockAheadMs: 0,
     label: null,
     model: null,
+    modelAt: 0,
+    busyAt: 0,
+    readyAt: 0,
+    notice: null,
     parent: null,
     turns: 0,
     calls: 0,

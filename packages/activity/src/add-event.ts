@@ -11,10 +11,17 @@ import {
   type Step,
   stringAt,
 } from './activity.js';
-import { endCall, failCall, startCall } from './calls.js';
+import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, turnBackClock } from './clock.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
-import { continueTurn, endOpenTurns, endTurn, findTurn, startTurn } from './turns.js';
+import {
+  continueTurn,
+  endOpenTurns,
+  endTurn,
+  findTurn,
+  setLatePrompt,
+  startTurn,
+} from './turns.js';
 import { addUsage } from './usage.js';
 
 /**
@@ -114,15 +121,19 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
  * prefix: `x.codex.run.usage` is `run.usage`.
  */
 const VENDOR =
-  /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|run\.answer|session\.ended|session\.branch|session\.named)$/;
+  /^x\.[^.]+\.(tool\.(?:unfinished|status)|run\.(?:usage|error|answer|prompt)|session\.(?:ended|branch|model|named|busy|idle))$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
   ['session.branch', setBranch],
   ['session.named', setName],
+  ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
+  ['session.busy', startOtherWork],
+  ['session.idle', endOtherWork],
   ['session.ended', endSession],
   ['run.started', startRun],
+  ['run.prompt', setLatePrompt],
   ['run.finished', finishRun],
   ['run.failed', (step) => endTurn(step, 'failed')],
   ['run.cancelled', (step) => endTurn(step, 'cancelled')],
@@ -134,7 +145,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['tool.failed', (step) => endCall(step, 'failed')],
   ['tool.denied', (step) => endCall(step, 'denied')],
   ['tool.unfinished', (step) => endCall(step, 'unfinished')],
-  ['tool.status', failCall],
+  ['tool.status', correctCall],
   ['attention.requested', ask],
   ['control.accepted', sendAnswer],
   ['attention.answered', endRequest],
@@ -149,6 +160,22 @@ function setBranch({ activity, data, time }: Step): void {
   activity.branchAt = time;
 }
 
+/** An import can add the model of the past after that of the present. */
+function setModel({ activity, time }: Step, model: string | null): void {
+  if (model === null || (activity.model !== null && time < activity.modelAt)) return;
+  activity.model = model;
+  activity.modelAt = time;
+}
+
+function startOtherWork({ activity, time }: Step): void {
+  activity.busyAt = time;
+}
+
+function endOtherWork({ activity, time }: Step): void {
+  activity.busyAt = 0;
+  activity.readyAt = time;
+}
+
 /** Agents name most sessions after their task. The folder stays, so that lists show the project. */
 function setName({ activity, data }: Step): void {
   const name = stringAt(data, 'name');
@@ -161,10 +188,12 @@ function endSession(step: Step): void {
   endOpenTurns(step);
   for (const request of step.activity.openRequests) settleRequest(step, request, 'dismissed');
   step.activity.endedAt = step.time;
+  step.activity.busyAt = 0;
 }
 
 function startRun(step: Step): void {
   resume(step);
+  step.activity.busyAt = 0;
   // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after
   // this turn: an import can add a turn from the past.
   step.activity.openCalls = step.activity.openCalls.filter(
@@ -197,7 +226,9 @@ function ask(step: Step): void {
 
 /** Opens an ended session again, unless the Event is from before its end. */
 function resume({ activity, time }: Step): void {
-  if (activity.endedAt !== null && time >= activity.endedAt) activity.endedAt = null;
+  if (activity.endedAt === null || time < activity.endedAt) return;
+  activity.endedAt = null;
+  activity.readyAt = time;
 }
 
 /**
@@ -226,6 +257,6 @@ function startSession(step: Step): void {
   resume(step);
   activity.folder = stringAt(data, 'cwd') ?? activity.folder;
   activity.label = stringAt(data, 'label') ?? activity.label;
-  activity.model = stringAt(data, 'gen_ai.request.model') ?? activity.model;
+  setModel(step, stringAt(data, 'gen_ai.request.model'));
   activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;
 }

@@ -65,7 +65,7 @@ export function endCall(
  */
 export function denyCall(step: Step, number: number | null): void {
   const call = step.activity.openCalls.find((open) => open.number === number);
-  if (call === undefined) return;
+  if (call === undefined || call.outcome === 'denied') return;
   call.outcome = 'denied';
   call.endedAt = step.time;
   step.changed({ kind: 'call', row: call });
@@ -89,7 +89,7 @@ function readResult({ data }: Step, call: Call): void {
 
 /**
  * Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see
- * {@link failCall}.
+ * {@link correctCall}.
  */
 function rememberUnclear({ activity: { unclearCalls }, data }: Step, call: Call): void {
   const id = stringAt(data, 'tool', 'call_id');
@@ -99,14 +99,20 @@ function rememberUnclear({ activity: { unclearCalls }, data }: Step, call: Call)
 }
 
 /**
- * Handles `x.*.tool.status`, with which a transcript reports a failure that the hooks of the agent
- * left out.
+ * Handles `x.*.tool.status`, with which a transcript reports a failure or a denial that the hooks
+ * of the agent left out.
  */
-export function failCall(step: Step): void {
+export function correctCall(step: Step): void {
+  const status = stringAt(step.data, 'status');
+  if (status === 'error') failCall(step);
+  if (status === 'denied') denyCall(step, findOpenCall(step)?.number ?? null);
+}
+
+function failCall(step: Step): void {
   const { activity, data } = step;
   const id = stringAt(data, 'tool', 'call_id');
   const found = activity.unclearCalls.find(([callId]) => callId === id);
-  if (found === undefined || stringAt(data, 'status') !== 'error') return;
+  if (found === undefined) return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
   const [_callId, number, turn] = found;
   step.changed({ kind: 'failure', row: { number } });

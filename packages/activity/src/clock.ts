@@ -5,6 +5,8 @@ import type { SessionActivity } from './activity.js';
 /** Clocks of two machines may differ by this much, in milliseconds. */
 export const MAX_CLOCK_SKEW_MS = 60_000;
 
+const TIMES = ['lastAt', 'startedAt', 'branchAt', 'modelAt', 'busyAt', 'readyAt'] as const;
+
 /**
  * Returns the time of an Event, or that of its arrival if it claims to be from the future. Both are
  * in milliseconds since 1970.
@@ -22,9 +24,7 @@ export function turnBackClock(activity: SessionActivity, arrivedAt: number): voi
   // The Event may have happened a little before its arrival, and still has to count as later.
   const limit = (time: number): number => Math.min(time, arrivedAt - MAX_CLOCK_SKEW_MS);
 
-  activity.lastAt = limit(activity.lastAt);
-  activity.startedAt = limit(activity.startedAt);
-  activity.branchAt = limit(activity.branchAt);
+  for (const name of TIMES) activity[name] = limit(activity[name]);
   if (activity.endedAt !== null) activity.endedAt = limit(activity.endedAt);
   for (const row of [...activity.recentTurns, ...activity.openCalls]) {
     row.startedAt = limit(row.startedAt);

@@ -2,13 +2,15 @@ import { findFolderName, type SessionActivity } from './activity.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Request, Tokens, Turn } from './rows.js';
+import { findOwnPrompt } from './turns.js';
 
 /** State of a session, for the person who runs the agent. */
 export interface SessionStatus {
   /**
    * - `ended`: the session has ended.
    * - `asks-you`: the agent needs your decision to continue.
-   * - `working`: a turn is open, and the session was active within the last 30 minutes.
+   * - `working`: a turn or other work is open, and the session was active within the last 30
+   *   minutes.
    * - `failed`: the latest turn failed.
    * - `quiet`: no activity for 30 minutes. Either the turn is still open, or it has ended and you
    *   have seen its result.
@@ -41,16 +43,17 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
 
   // A time far ahead comes from a clock that was wrong. It is no sign of life either.
   const isSilent = Math.abs(now - lastAt) >= QUIET_AFTER_MS;
-  const work = findOpenWork(activity);
-  if (work !== undefined) {
+  const workingSince = findStartOfWork(activity);
+  if (workingSince !== undefined) {
     return isSilent
       ? { state: 'quiet', since: lastAt, inferred: true }
-      : { state: 'working', since: work.startedAt, inferred: false };
+      : { state: 'working', since: workingSince, inferred: false };
   }
 
   const turn = recentTurns.at(-1);
-  const since = turn?.endedAt ?? lastAt;
-  if (turn?.outcome === 'failed') return { state: 'failed', since, inferred: false };
+  const endOfTurn = turn?.endedAt ?? lastAt;
+  if (turn?.outcome === 'failed') return { state: 'failed', since: endOfTurn, inferred: false };
+  const since = activity.readyAt > endOfTurn ? activity.readyAt : endOfTurn;
   // A result stays "your turn" until you have seen it, however old it is.
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
@@ -71,12 +74,12 @@ export function viewCall<Row extends Readonly<Call>>(call: Row, { state }: Sessi
   return isOver && call.outcome === 'running' ? { ...call, outcome: 'unfinished' } : call;
 }
 
-/** Returns the open turn. A running call outside of any turn is work, too. */
-function findOpenWork({ recentTurns, openCalls }: SessionActivity): Turn | Call | undefined {
-  return (
+/** Returns the start of the open turn, or else of a call or other work outside of any turn. */
+function findStartOfWork({ recentTurns, openCalls, busyAt }: SessionActivity): number | undefined {
+  const work =
     recentTurns.findLast(({ outcome }) => outcome === 'working') ??
-    openCalls.findLast(({ turn, outcome }) => turn === null && outcome === 'running')
-  );
+    openCalls.findLast(({ turn, outcome }) => turn === null && outcome === 'running');
+  return work?.startedAt ?? (busyAt > 0 ? busyAt : undefined);
 }
 
 type Identity = Pick<
@@ -100,7 +103,7 @@ type Totals = Pick<
 export interface SessionOverview extends SessionStatus, Readonly<Identity>, Readonly<Totals> {
   /** Label, else the last part of the folder, else the beginning of the id. */
   readonly name: string;
-  /** The latest turn. */
+  /** The latest turn. If a notice has started it, `prompt` is the person's prompt before. */
   readonly turn: Readonly<Turn> | null;
   /** The call that runs now. `usualMs` is how long the last call with the same input took. */
   readonly doing:
@@ -132,7 +135,10 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     name: chooseName(activity),
 
     ...status,
-    turn: turn === undefined ? null : viewTurn(turn, status),
+    turn:
+      turn === undefined
+        ? null
+        : { ...viewTurn(turn, status), prompt: findOwnPrompt(activity, turn) },
     doing: describeRunningCall(activity, status),
     asks: request === undefined ? null : { tool: request.tool, text: request.text },
     openRequests: activity.openRequests.length,

@@ -25,7 +25,7 @@ const MAX_CHARS = 4000;
  * Vendor types with text: the error of a turn that only a transcript reports, and further answers
  * and prompts of a turn. `MEMBERS` has them without the prefix.
  */
-const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|message\.submitted)$/;
+const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|run\.prompt|message\.submitted)$/;
 
 /**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
@@ -35,6 +35,7 @@ const MEMBERS: Readonly<
   Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>
 > = {
   'run.started': ['prompt', ['prompt']],
+  'run.prompt': ['prompt', ['prompt']],
   'message.submitted': ['prompt', ['text']],
   'run.finished': ['answer', ['summary']],
   'run.answer': ['answer', ['summary']],

@@ -1,6 +1,6 @@
 // Keeps track of turns. A `Step` has the Event that is being added, and the `activity` that it
 // changes: the state of its session.
-import { numberAt, type Step, stringAt } from './activity.js';
+import { numberAt, type SessionActivity, type Step, stringAt } from './activity.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 
 /**
@@ -41,6 +41,27 @@ export function startTurn(step: Step): void {
   turn.prompt = stringAt(step.data, 'prompt') ?? turn.prompt;
   turn.startEvent ??= step.event.id;
   setOutcome(step, turn, 'working');
+  if (stringAt(step.data, 'trigger') === 'agent') rememberNotice(step, turn);
+}
+
+function rememberNotice({ activity }: Step, turn: Turn): void {
+  const before = activity.recentTurns.at(-2);
+  if (turn !== activity.recentTurns.at(-1) || before === undefined) return;
+  activity.notice = { turn: turn.number, prompt: findOwnPrompt(activity, before) };
+}
+
+/** Returns the prompt of the latest turn. If that is a notice, returns the one of the person. */
+export function findOwnPrompt({ notice }: SessionActivity, turn: Readonly<Turn>): string | null {
+  return notice?.turn === turn.number ? notice.prompt : turn.prompt;
+}
+
+/** Handles `x.*.run.prompt`: the prompt of a turn that has started without it. */
+export function setLatePrompt(step: Step): void {
+  const turn = findTurn(step);
+  if (turn?.prompt !== null) return;
+  turn.prompt = stringAt(step.data, 'prompt');
+  turn.startEvent = step.event.id;
+  step.changed({ kind: 'turn', row: turn });
 }
 
 /**

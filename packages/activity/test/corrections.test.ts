@@ -25,3 +25,45 @@ it('a session shows its latest name beside its folder', () => {
   ]);
   expect(toOverview(activity, START).name).toBe('shop · Billing');
 });
+
+it('a turn gets a late prompt, and a call a late denial', () => {
+  const event = writer();
+  const tool = { name: 'Bash', call_id: 'c' };
+  const activity = buildActivity(SOURCE, 's', [
+    event('run.started', { run: 'r' }),
+    event('tool.requested', { run: 'r', data: { tool } }),
+    event('run.cancelled', { run: 'r' }),
+    event('x.a.run.prompt', { run: 'r', data: { prompt: '! ls' } }),
+    event('x.a.tool.status', { run: 'r', data: { tool, status: 'denied' } }),
+  ]);
+  expect(activity).toMatchObject({
+    recentTurns: [{ prompt: '! ls' }],
+    openCalls: [{ outcome: 'denied' }],
+  });
+});
+
+it('the overview shows the latest model, and the prompt of the person instead of a notice', () => {
+  const event = writer();
+  const notice = { trigger: 'agent', prompt: 'Notice' };
+  const activity = buildActivity(SOURCE, 's', [
+    event('run.started', { run: 'r1', at: 1, data: { prompt: 'Build' } }),
+    event('run.started', { run: 'r2', at: 2, data: notice }),
+    event('run.started', { run: 'r3', at: 3, data: notice }),
+    event('x.a.session.model', { at: 3, data: { model: 'new' } }),
+    event('x.a.session.model', { at: 1, data: { model: 'old' } }),
+  ]);
+  expect(toOverview(activity, START)).toMatchObject({ model: 'new', turn: { prompt: 'Build' } });
+});
+
+it.each([
+  [['x.a.session.busy'], 'working', 10],
+  [['x.a.session.busy', 'x.a.session.idle'], 'your-turn', 11],
+  [['session.ended', 'session.started'], 'your-turn', 11],
+])('after a turn and %j, a session is %s since second %i', (types, state, second) => {
+  const event = writer();
+  const activity = buildActivity(SOURCE, 's', [
+    event('run.cancelled', { run: 'r', at: 1 }),
+    ...types.map((type, index) => event(type, { at: 10 + index })),
+  ]);
+  expect(toOverview(activity, START)).toMatchObject({ state, since: START + second * 1000 });
+});

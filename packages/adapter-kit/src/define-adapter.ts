@@ -36,6 +36,17 @@ export interface AdapterSpec extends PayloadNames {
    */
   readonly namedRuns?: boolean;
   /**
+   * Whether the agent starts some runs without a hook call. The first tool call or end that names a
+   * new run then starts it. Default false.
+   */
+  readonly unannouncedRuns?: boolean;
+  /**
+   * Tools whose calls, once allowed, either end immediately or are among the `commands` of an
+   * observation. If a run is cancelled while such a call asks and does not run, the person has
+   * denied it. Default: none.
+   */
+  readonly watchedTools?: readonly string[];
+  /**
    * Id of the subagent that called the hook. Its turns and its end are not those of the
    * session. Default: the agent itself called it.
    */

@@ -14,6 +14,9 @@ export interface LinkOptions extends PlaceOptions {
   readonly createId: () => string;
   /** Whether a call belongs to the run that it names and to no other. */
   readonly namedRuns: boolean;
+  /** See `AdapterSpec` for this and the next. */
+  readonly unannouncedRuns: boolean;
+  readonly watchedTools: readonly string[];
 }
 
 type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;

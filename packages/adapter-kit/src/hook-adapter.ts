@@ -80,6 +80,13 @@ export interface PlaceOptions {
    * terminal, so a hook then only proposes it. Default false.
    */
   readonly isObserved?: boolean | undefined;
+  /**
+   * Whether the transcript will say which run takes a prompt that is typed during a run. The agent
+   * may add it to that run, or start the next one with it. Default false: it is added.
+   */
+  readonly readsQueue?: boolean | undefined;
+  /** The commands that ran during the hook call. Default: not known. */
+  readonly commands?: Observation['commands'];
 }
 
 /** An Event of a session that does not come from a hook. */

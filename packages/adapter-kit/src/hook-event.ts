@@ -90,6 +90,8 @@ export interface HookEvent {
  */
 export interface EndedCalls {
   readonly endedCalls: readonly string[];
+  /** Events that come before these ends. Default: none. */
+  readonly events?: readonly HookEvent[];
 }
 
 /** A {@link HookEvent} at its capture level, as JSON. */

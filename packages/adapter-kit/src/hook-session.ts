@@ -22,7 +22,17 @@ import { BoundedMap, defined, ownString } from '@aepkit/utils';
 import type { Payload, RecordedEvent } from './hook-event.js';
 import { ADDED_PROMPT } from './prompts.js';
 import type { RequestFacts } from './request-end.js';
-import { BACKGROUND, COMPACTION, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import {
+  BACKGROUND,
+  BUSY,
+  COMPACTION,
+  CONTINUED,
+  IDLE,
+  LATE_PROMPT,
+  OTHER_ANSWER,
+  PROPOSED_END,
+  UNANNOUNCED,
+} from './run-events.js';
 import { parseSentAnswer, type SentAnswer } from './sent-answers.js';
 import { NAMED } from './transcript.js';
 
@@ -78,6 +88,12 @@ export class HookSession extends SessionState {
   readonly continuedRuns: BoundedMap<string> = new BoundedMap<string>(MAX_REMEMBERED);
   /** Time of the latest Event, in milliseconds since 1970. 0 without Events. */
   lastAt = 0;
+  /** Time of the latest start of the session, or start or end of a run, in the same unit. */
+  boundaryAt = 0;
+  /** Whether the agent works outside of any run. */
+  isBusy = false;
+  /** Unannounced runs whose prompt is still to come. */
+  readonly runsWithoutPrompt: BoundedMap<true> = new BoundedMap<true>(MAX_REMEMBERED);
   /**
    * Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is
    * unknown.
@@ -125,6 +141,7 @@ export class HookSession extends SessionState {
     this.#trackLifecycle(event, time);
     this.#trackAnswer(event, time);
     this.#trackRun(event, time);
+    this.#trackWork(event, time);
     this.#trackRequest(event, time);
     this.#trackPrompt(event);
     this.#trackSentAnswer(event);
@@ -171,8 +188,13 @@ export class HookSession extends SessionState {
     return this.#asked.get(request) ?? { askedAt: this.lastAt, isHeldBack: true };
   }
 
-  #trackPrompt({ type, data }: AepEvent): void {
-    if (type === 'run.started') this.#prompt = digest(ownString(data, 'prompt') ?? '');
+  #trackPrompt({ type, run = '', subject, data }: AepEvent): void {
+    if (type === 'run.started' || type.endsWith(`.${LATE_PROMPT}`)) {
+      const prompt = ownString(data, 'prompt');
+      this.#prompt = digest(prompt ?? '');
+      if (subject === UNANNOUNCED && prompt === undefined) this.runsWithoutPrompt.set(run, true);
+      else this.runsWithoutPrompt.delete(run);
+    }
     if (type.endsWith(`.${ADDED_PROMPT}`)) this.#prompt = digest(ownString(data, 'text') ?? '');
   }
 
@@ -207,6 +229,31 @@ export class HookSession extends SessionState {
       this.finishedRun = undefined;
     }
     if (RUN_ENDS.has(type) && this.run?.id === run) this.run = undefined;
+  }
+
+  #trackWork({ type }: AepEvent, time: number): void {
+    if (type === 'session.started' || type === 'run.started' || RUN_ENDS.has(type)) {
+      this.boundaryAt = Math.max(this.boundaryAt, time);
+    }
+    if (type.endsWith(`.${BUSY}`)) this.isBusy = true;
+    if (type.endsWith(`.${IDLE}`) || type === 'run.started' || type.endsWith('session.ended')) {
+      this.isBusy = false;
+    }
+  }
+
+  /** Returns whether the agent means the open run by this name. */
+  isOpenRun(name: string): boolean {
+    return (this.continuedRuns.get(name) ?? name) === this.run?.id;
+  }
+
+  /** Returns whether no run has started, continued or ended under this name. */
+  isNewRun(name: string): boolean {
+    return name !== this.run?.id && !this.continuedRuns.has(name) && !this.hasEnded(name);
+  }
+
+  /** Returns whether any Event has named this run. */
+  hasMentioned(run: string): boolean {
+    return this.runs.has(run);
   }
 
   /**

@@ -5,7 +5,7 @@ export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
 export { isToken, MAX_PAYLOAD_DEPTH } from './hook-call.js';
 export { parsePayload } from './parse-payload.js';
-export { promptEvent } from './prompts.js';
+export { ADDED_PROMPT, addedPromptEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
 export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,
@@ -21,6 +21,7 @@ export { compactionEvent, CONTINUED, OTHER_ANSWER, stopEvent } from './run-event
 export {
   branchEvent,
   errorEvent,
+  modelEvent,
   nameEvent,
   transcriptStep,
   usageEvent,

@@ -6,6 +6,7 @@ import { captureRank, type WireEvent } from '@aepkit/envelope';
 import {
   ceilingOf,
   type OpenCall,
+  type OpenRequest,
   RUN_ENDS,
   TOOL_ENDS,
   UNFINISHED,
@@ -19,7 +20,14 @@ import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
 import { ADDED_PROMPT } from './prompts.js';
-import { BACKGROUND, CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import {
+  BACKGROUND,
+  CONTINUED,
+  LATE_PROMPT,
+  OTHER_ANSWER,
+  PROPOSED_END,
+  UNANNOUNCED,
+} from './run-events.js';
 
 /**
  * Makes the Events of a hook call: links them to what is open in the session, and closes what they
@@ -60,9 +68,10 @@ export class Linker {
 
   add(event: RecordedEvent): void {
     const { type } = event;
-    if (type.startsWith('run.') && this.#isImportedRun()) return;
+    if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
+    if (this.#revealsRun(event)) this.#inferRun();
 
-    if (type === 'run.started') this.#startRun(event);
+    if (type === 'run.started') this.#takePrompt(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
     else if (this.#isDuplicate(event)) return;
@@ -143,19 +152,56 @@ export class Linker {
     this.#writer.emitInferred('run.finished', {}, { run: run.id, cause: run.event });
   }
 
-  #startRun(event: RecordedEvent): void {
+  /** Returns whether an Event of the agent itself is the first sign of an unannounced run. */
+  #revealsRun({ type, data }: RecordedEvent): boolean {
     const { run } = this.#record;
-    // The user's prompt starts no run if it adds to the open run, was reported twice, or names a
-    // run that has ended.
-    if (run !== undefined) {
-      if (run === this.#session.run?.id) {
-        this.#addPrompt(event, run);
-        return;
-      }
-      if (this.#options.namedRuns && this.#session.hasEnded(run)) return;
-    }
-    if (this.#continueRun(event)) return;
+    const { unannouncedRuns, namedRuns } = this.#options;
+    if (!unannouncedRuns || namedRuns || run === undefined) return false;
+    // Without data, the call could be that of a subagent.
+    const isOwnCall =
+      type === 'tool.requested' && data !== undefined && data.subagent === undefined;
+    // If the session begins with the end of a run, its start is not worth making up.
+    const isEnd =
+      (type === 'run.finished' || type === 'run.failed') && this.#session.boundaryAt > 0;
+    return (isOwnCall || isEnd) && this.#session.isNewRun(run);
+  }
 
+  #inferRun(): void {
+    this.#leaveRun();
+    this.#writer.emitInferred('run.started', {}, { subject: UNANNOUNCED, run: this.#record.run });
+  }
+
+  #isLatePrompt({ subject }: RecordedEvent): boolean {
+    return subject === UNANNOUNCED && this.#session.runsWithoutPrompt.has(this.#record.run ?? '');
+  }
+
+  /** Handles a prompt. It need not start a run. */
+  #takePrompt(event: RecordedEvent): void {
+    const { run } = this.#record;
+    if (this.#isLatePrompt(event)) this.#emitPrompt(LATE_PROMPT, 'prompt', event, run);
+    else if (run !== undefined && this.#isOldPrompt(event, run)) return;
+    else if (run !== undefined && this.#session.isOpenRun(run)) this.#addPrompt(event);
+    else if (!this.#continueRun(event)) this.#startRun(event);
+  }
+
+  #isOldPrompt({ subject }: RecordedEvent, run: string): boolean {
+    if (this.#options.namedRuns) return this.#session.hasEnded(run);
+    // The transcript of a live session is read more than once, and also has its past.
+    const isPast = this.#record.time < this.#session.boundaryAt;
+    return subject === UNANNOUNCED && (isPast || !this.#session.isNewRun(run));
+  }
+
+  #startRun(event: RecordedEvent): void {
+    this.#leaveRun();
+    // If the agent has no new name for the run, use the idempotency key of the hook call. It stays
+    // the same if the call arrives again.
+    this.#writer.emit(event, {
+      run: this.#writer.namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
+    });
+  }
+
+  /** Ends what is open, because the next run starts. */
+  #leaveRun(): void {
     this.confirmEnd();
     for (const request of this.#session.requests()) {
       // The user's prompt answers a request for input. The user has left any other request without
@@ -167,17 +213,14 @@ export class Linker {
     this.#markAllUnfinished();
     // An interrupted turn has no hook for its end.
     this.#cancelRun();
-    // If the agent has no new name for the run, use the idempotency key of the hook call. It stays
-    // the same if the call arrives again.
-    this.#writer.emit(event, {
-      run: this.#writer.namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
-    });
   }
 
   /** Continues the open run if the prompt is the notice of a background task. */
   #continueRun({ data }: RecordedEvent): boolean {
     const { run } = this.#session;
     if (run === undefined || data?.trigger !== 'agent' || this.#options.namedRuns) return false;
+    // The notice has a new name, although the run has had no `Stop`. So that was interrupted.
+    if (this.#record.run !== undefined && this.#session.proposedEnd === undefined) return false;
     this.#withdrawEnd();
     this.#writer.emitInferred(
       this.#writer.vendorType(CONTINUED),
@@ -187,16 +230,22 @@ export class Linker {
     return true;
   }
 
-  /** Stores a prompt that a person has typed during a run. It is content as a whole. */
-  #addPrompt({ data, capture }: RecordedEvent, run: string): void {
-    const text = ownString(data, 'prompt');
-    if (text === undefined || data?.trigger !== 'user') return;
+  /** Stores a prompt that a person has typed during a run. */
+  #addPrompt(event: RecordedEvent): void {
+    const { data } = event;
+    if (data?.trigger !== 'user' || this.#options.readsQueue === true) return;
     // Hooks that are installed twice report each prompt twice.
-    if (this.#session.isLatestPrompt(text)) return;
+    if (this.#session.isLatestPrompt(ownString(data, 'prompt') ?? '')) return;
+    this.#emitPrompt(ADDED_PROMPT, 'text', event, this.#session.run?.id);
+  }
 
-    const type = this.#writer.vendorType(ADDED_PROMPT);
-    if (captureRank(ceilingOf(this.#record, type)) < captureRank(capture)) return;
-    this.#writer.emit({ type, capture, data: { text } }, { run });
+  /** Makes a vendor Event that has the prompt of a `run.started`. It is content as a whole. */
+  #emitPrompt(name: string, member: string, { data, capture }: Payload, run?: string): void {
+    const text = ownString(data, 'prompt');
+    const type = this.#writer.vendorType(name);
+    const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
+    if (text === undefined || !isAllowed) return;
+    this.#writer.emit({ type, capture, data: { [member]: text } }, { run });
   }
 
   #endRun(event: RecordedEvent): void {
@@ -206,6 +255,8 @@ export class Linker {
       this.#addLateAnswer(event);
       return;
     }
+    // Esc has ended work outside of any run, such as a shell command of the person.
+    if (event.type === 'run.cancelled' && !this.#session.hasMentioned(run)) return;
     if (open?.id === run && this.#proposeEnd(event, run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || open.id === run) this.#closeWithRun(event);
@@ -262,11 +313,22 @@ export class Linker {
     for (const request of this.#session.requests()) {
       const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
       if (!endsCalls && !isWithoutCall) continue;
+      if (end.type !== 'run.cancelled') this.requests.closeAsNotRun(request);
+      else if (this.#isRefused(request)) this.requests.settle(request, answerTo(request, 'deny'));
       // The person may have interrupted a call that they had allowed in the terminal.
-      if (end.type === 'run.cancelled') this.requests.dismiss(request);
-      else this.requests.closeAsNotRun(request);
+      else this.requests.dismiss(request);
     }
     if (endsCalls) this.#markAllUnfinished();
+  }
+
+  /** Returns whether a person has cancelled a run by refusing this request in the terminal. */
+  #isRefused(request: OpenRequest): boolean {
+    const { commands, watchedTools } = this.#options;
+    const { id, subject = '' } = request.memory;
+    const { callId, isHeldBack } = this.#session.describeRequest(request);
+    if (commands === undefined || callId === undefined || isHeldBack) return false;
+    if (!watchedTools.includes(subject) || this.#session.sentAnswers.has(id)) return false;
+    return commands.every(({ value }) => value !== callId);
   }
 
   /**
@@ -310,7 +372,9 @@ export class Linker {
       if (isDeclined) this.requests.dismiss(request, 'dismissed', call?.run);
       else this.requests.settle(request, answerTo(request, option), { run: call?.run });
     }
-    if (call === undefined || call.unfinished) return;
+    if (call === undefined) return;
+    if (option === 'deny' && request === undefined) this.#markDenied(call);
+    if (call.unfinished) return;
     if (option === 'deny') {
       this.#markUnfinished(call);
       return;
@@ -328,6 +392,13 @@ export class Linker {
   #markUnfinished(call: OpenCall): void {
     const { data, ...link } = unfinishedCall(call);
     this.#writer.emitInferred(this.#writer.vendorType(UNFINISHED), data, link);
+  }
+
+  /** Without a request, no answer can say that a person has denied a call. */
+  #markDenied({ id, name, callId, run }: OpenCall): void {
+    const data = { tool: defined({ name, call_id: callId }), status: 'denied' };
+    const type = this.#writer.vendorType('tool.status');
+    this.#writer.emitInferred(type, data, { subject: name, run, cause: id });
   }
 
   #cancelRun(): void {

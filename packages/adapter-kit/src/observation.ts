@@ -12,7 +12,7 @@ export interface Observation {
   readonly state: 'busy' | 'waiting' | 'idle' | 'gone' | 'unknown';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** Commands that run now. Each `value` is the id of a tool call. */
+  /** Commands that run now. Each `value` is the id of a tool call. Undefined: not known. */
   readonly commands?: readonly RunningCommand[] | undefined;
   /** Name that the person or the agent has given to the session. */
   readonly name?: string | undefined;
@@ -46,10 +46,10 @@ export interface Sources {
    */
   readFile(path: string): string | undefined;
   /**
-   * Returns the children of the agent's process that have an environment variable. The list is
-   * empty unless a request is open, and on systems other than Linux.
+   * Returns the children of the agent's process that have an environment variable. Returns
+   * undefined unless a request is open, and on systems other than Linux.
    */
-  findCommands(variable: string): readonly RunningCommand[];
+  findCommands(variable: string): readonly RunningCommand[] | undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 // Agents report more than the words of a person as a prompt. This file tells the two apart.
 import type { HookEvent } from './hook-event.js';
+import { UNANNOUNCED } from './run-events.js';
 
 /** End of the type `x.{agent}.message.submitted`: a prompt that was typed during a turn. */
 export const ADDED_PROMPT = 'message.submitted';
@@ -21,6 +22,17 @@ export function promptEvent(text: string | undefined): HookEvent {
   }
   const prompt = text === undefined ? undefined : removeEditorContext(text);
   return { type: 'run.started', data: { trigger: 'user', prompt } };
+}
+
+/** Returns the start of a turn that only the transcript shows, because no hook reports it. */
+export function unannouncedPromptEvent(text: string): HookEvent {
+  return { ...promptEvent(text), subject: UNANNOUNCED };
+}
+
+/** Returns the Event for a prompt that the agent has taken in the middle of a turn. */
+export function addedPromptEvent(agent: string, text: string): HookEvent {
+  const data = { text: removeEditorContext(text) };
+  return { type: `x.${agent}.${ADDED_PROMPT}`, data, isContent: true };
 }
 
 /** Returns the start of a turn that the notice of a background task has caused. */

@@ -97,7 +97,7 @@ function mapCall(
   // An unknown hook becomes an empty Event of the default type.
   if (!Object.hasOwn(hooks, call.hook)) return { events: [{}] };
   const mapped = hooks[call.hook]?.(call) ?? [];
-  return 'endedCalls' in mapped ? { ...mapped, events: [] } : { events: [mapped].flat() };
+  return 'endedCalls' in mapped ? { events: [], ...mapped } : { events: [mapped].flat() };
 }
 
 /**

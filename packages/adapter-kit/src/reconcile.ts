@@ -9,6 +9,7 @@ import type { HookSession, OpenRun, ProposedEnd } from './hook-session.js';
 import { Linker } from './link-events.js';
 import type { Observation } from './observation.js';
 import { findRequestEnd } from './request-end.js';
+import { BUSY, IDLE } from './run-events.js';
 import { nameEvent } from './transcript.js';
 
 /**
@@ -47,6 +48,7 @@ export function reconcile(
     ...(name === undefined ? [] : link(nameEvent(options.lowering.agent, name), now, options)),
     ...closeRequests(observation, options),
     ...endRun(observation, options),
+    ...followOtherWork(observation, options),
   ];
 }
 
@@ -101,6 +103,21 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
   const linker = createLinker(now, options);
   linker.confirmEnd();
   return linker.events;
+}
+
+/** Reports work outside of any run. A run may follow, but until then nothing is known of one. */
+function followOtherWork(
+  observation: Observation,
+  options: ReconcileOptions,
+): readonly WireEvent[] {
+  const { state, since } = observation;
+  const { session, now, lowering } = options;
+  if (session.run !== undefined || !hasSettled(observation, now)) return [];
+
+  const isBusy = state === 'busy' && (session.isBusy || since > session.boundaryAt);
+  if (isBusy === session.isBusy) return [];
+  const type = `x.${lowering.agent}.${isBusy ? BUSY : IDLE}` as const;
+  return link({ type, data: {}, outsideRun: true }, Math.max(since, session.lastAt), options);
 }
 
 interface Stopped {

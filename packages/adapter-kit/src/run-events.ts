@@ -19,6 +19,14 @@ export const OTHER_ANSWER = 'run.answer';
 export const CONTINUED = 'run.continued';
 /** Subject of the `run.started` of a compaction that a person has asked for. */
 export const COMPACTION = 'compaction';
+/** Subject of the `run.started` of a run that the agent has started without a hook call. */
+export const UNANNOUNCED = 'unannounced';
+/** The prompt of an {@link UNANNOUNCED} run, if a hook call of the run came before its text. */
+export const LATE_PROMPT = 'run.prompt';
+/** The agent works outside of any run, as on a shell command that a person has typed. */
+export const BUSY = 'session.busy';
+/** The work of {@link BUSY} has ended, and has not led to a run. */
+export const IDLE = 'session.idle';
 
 /** Maps `Stop`, in the form that Claude Code has introduced. */
 export function stopEvent(call: HookCall): HookEvent {

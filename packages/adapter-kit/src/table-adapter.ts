@@ -43,11 +43,24 @@ import type { Observation } from './observation.js';
 import { createReply, findTerminalPrompt } from './questions.js';
 import { type CallReader, readCall } from './read-call.js';
 import { reconcile } from './reconcile.js';
-import { CONTINUED, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { BUSY, CONTINUED, IDLE, LATE_PROMPT, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
 import { NAMED } from './transcript.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;
 const DEFAULT_MAX_SESSIONS = 1000;
+
+/** Ends of the vendor types that a session needs to restore its state. */
+const VENDOR_STATE_TYPES = [
+  UNFINISHED,
+  PROPOSED_END,
+  OTHER_ANSWER,
+  CONTINUED,
+  LATE_PROMPT,
+  BUSY,
+  IDLE,
+  NAMED,
+  'session.ended',
+];
 
 /** The {@link HookAdapter} of a table of hooks. */
 export class TableAdapter implements HookAdapter {
@@ -81,9 +94,7 @@ export class TableAdapter implements HookAdapter {
       'control.accepted',
       'session.started',
       'session.ended',
-      ...[UNFINISHED, PROPOSED_END, OTHER_ANSWER, CONTINUED, NAMED, 'session.ended'].map(
-        (type) => `x.${agent}.${type}`,
-      ),
+      ...VENDOR_STATE_TYPES.map((type) => `x.${agent}.${type}`),
     ];
     this.#host = options.host;
     this.#reader = { spec, lowering, now: options.now ?? Date.now };
@@ -120,9 +131,9 @@ export class TableAdapter implements HookAdapter {
     return parseRecord(record, this.#reader.lowering);
   }
 
-  place(record: HookRecord, { isObserved }: PlaceOptions = {}): readonly WireEvent[] {
+  place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
     return this.#update(record.session, (session) =>
-      linkEvents(record, { ...this.#linkOptions(session), isObserved }),
+      linkEvents(record, { ...options, ...this.#linkOptions(session) }),
     );
   }
 
@@ -231,7 +242,9 @@ export class TableAdapter implements HookAdapter {
   }
 
   #linkOptions(session: HookSession): LinkOptions {
-    return { session, createId: this.#createId, namedRuns: this.#namedRuns };
+    const { unannouncedRuns = false, watchedTools = [] } = this.#reader.spec;
+    const namedRuns = this.#namedRuns;
+    return { session, createId: this.#createId, namedRuns, unannouncedRuns, watchedTools };
   }
 
   #update(

@@ -50,6 +50,16 @@ export interface TranscriptFormat {
    */
   readonly missedHooks?: readonly string[];
   /**
+   * Whether the hook for a prompt is called when the prompt is queued, so that only the transcript
+   * says which turn it becomes part of. Default false.
+   */
+  readonly showsQueue?: boolean;
+  /**
+   * For agents that end a session when a person rewinds it, and continue it in a new file: returns
+   * where such files are.
+   */
+  readonly rewoundFiles?: (session: string) => SubagentFiles;
+  /**
    * For transcripts that may not name their working folder: a file that contains its path, relative
    * to the folder of the transcript.
    */
@@ -79,12 +89,19 @@ export interface TranscriptReader {
    */
   end(): readonly TranscriptStep[];
   /**
+   * Returns the start of a turn that no hook reports, while `read` still holds it back to see what
+   * follows. It changes nothing in the reader.
+   */
+  peek?(): readonly TranscriptStep[];
+  /**
    * Returns where the transcripts of the subagents are, as far as the lines have said. Undefined:
    * there are none.
    */
   subagents?(): SubagentFiles | undefined;
   /** The latest turn, if the agent marks the start and the end of each one. */
   readonly turn?: TranscriptTurn | undefined;
+  /** Whether the file has a single turn, after which the session continues in the file before. */
+  readonly isDetour?: boolean;
   /** Version of the agent that wrote the latest line, if it says so. */
   readonly version: string | undefined;
 }
@@ -213,6 +230,12 @@ export function branchEvent(agent: string, branch: string): HookEvent {
     data: { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) },
     isContent: true,
   };
+}
+
+/** Returns the Event for the model that a session uses from now on: `x.{agent}.session.model`. */
+export function modelEvent(agent: string, model: string): HookEvent {
+  const data = { model: model.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() };
+  return { type: `x.${agent}.session.model`, data, outsideRun: true };
 }
 
 /** End of the type `x.{agent}.session.named`. */

@@ -9,8 +9,10 @@ import {
   defineAdapter,
   type Observation,
   permissionRequest,
+  type PlaceOptions,
   type ReadOptions,
   stopEvent,
+  unannouncedPromptEvent,
   UNKNOWN,
 } from '../src/index.js';
 
@@ -23,6 +25,8 @@ const definition = defineAdapter({
     PermissionRequest: (call) => permissionRequest(commonTool(call)),
     PreCompact: compactionEvent,
   },
+  unannouncedRuns: true,
+  watchedTools: ['Bash'],
   questions: { PermissionRequest: { terminal: 'afterwards', reply: () => '' } },
 });
 
@@ -44,11 +48,13 @@ function startTurn(options: Partial<AdapterOptions> = {}) {
   const session = {
     stored,
     isObserved: true,
+    commands: undefined as PlaceOptions['commands'],
     hook(second: number, name: string, members: object = {}, read: ReadOptions = {}) {
       now = START + second * 1000;
       const payload = { session_id: 's', hook_event_name: name, turn_id: 't1', ...members };
       const record = adapter.parse(JSON.parse(JSON.stringify(adapter.read(payload, read))));
-      return store(adapter.place(record, { isObserved: session.isObserved }));
+      const { isObserved, commands } = session;
+      return store(adapter.place(record, { isObserved, commands }));
     },
     look(second: number, state: Observation['state'], since: number, more: object = {}) {
       now = START + second * 1000;
@@ -235,3 +241,57 @@ it('only a compaction that a person asks for is a turn', () => {
   expect(session.hook(14, 'PreCompact', manual)).toEqual(['run.started']);
   expect(session.hook(15, 'PostCompact', manual)).toEqual(['session.compacted', 'run.finished']);
 });
+
+describe('a run without a hook call for its start', () => {
+  const NEXT = { turn_id: 't2' };
+  const FROM_TRANSCRIPT = { events: [unannouncedPromptEvent('! ls')] };
+
+  it('starts with its first call, and gets its prompt later, once', async () => {
+    const session = startTurn();
+    session.hook(11, 'Stop');
+    expect(session.hook(13, 'PreToolUse', { ...CALL, ...NEXT })).toEqual([
+      'run.finished',
+      'run.started',
+      'tool.requested',
+    ]);
+    await session.restart();
+    expect(session.hook(12, 'Line', NEXT, FROM_TRANSCRIPT)).toEqual(['run.prompt']);
+    await session.restart();
+    expect(session.hook(12, 'Line', NEXT, FROM_TRANSCRIPT)).toEqual([]);
+    expect(session.look(15, 'idle', 14)).toEqual(['tool.unfinished', 'run.cancelled']);
+  });
+
+  it('is not started by a subagent, or by a line from the past', () => {
+    const session = startTurn();
+    const ofSubagent = { ...CALL, ...NEXT, agent_id: 'a' };
+    expect(session.hook(11, 'PreToolUse', ofSubagent)).toEqual(['tool.requested']);
+    expect(session.hook(9, 'Line', { turn_id: 't0' }, FROM_TRANSCRIPT)).toEqual([]);
+  });
+});
+
+it('work outside of a run counts if it began after the last run, and has lasted', async () => {
+  const session = startTurn();
+  session.hook(11, 'Interrupt');
+  expect(session.look(13, 'busy', 10)).toEqual([]);
+  expect(session.look(14.1, 'busy', 14)).toEqual([]);
+  expect(session.look(15, 'busy', 14)).toEqual(['session.busy']);
+  await session.restart();
+  expect(session.look(16, 'busy', 14)).toEqual([]);
+  expect(session.hook(17, 'Interrupt', { turn_id: 'shell' })).toEqual([]);
+  expect(session.look(18, 'idle', 17)).toEqual(['session.idle']);
+});
+
+it.each([
+  ['does not run', [], { option: 'deny' }],
+  ['runs', [{ value: 'c1', startedAt: START }], undefined],
+  ['cannot be seen', undefined, undefined],
+])(
+  'a cancelled request is denied only if its command does not run: it %s',
+  (_, commands, answer) => {
+    const session = startAsking();
+    session.commands = commands;
+    session.hook(13, 'Interrupt');
+    const answered = session.stored.find(({ type }) => type === 'attention.answered');
+    expect(answered?.data?.answer).toEqual(answer);
+  },
+);

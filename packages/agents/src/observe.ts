@@ -7,7 +7,7 @@ import { type Observation, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { agentFolder } from './installed-agent.js';
-import type { Agent } from './list.js';
+import { type Agent, AGENTS } from './list.js';
 import { findCommands } from './process.js';
 
 const MAX_FILE_BYTES = 262_144;
@@ -52,12 +52,19 @@ export function createObserver({ observe, hookSettings }: Agent): Observer {
       turn,
       readFile: (name) => ignoreErrors(() => readFile(name)),
       findCommands: (variable) =>
-        isAsking && pid !== undefined ? findCommands(pid, variable) : [],
+        isAsking && pid !== undefined ? findCommands(pid, variable) : undefined,
     };
     const observation = ignoreErrors(() => observe(sources)) ?? UNKNOWN;
     // The clock was set back, or the time has another unit.
     return observation.since > Date.now() ? UNKNOWN : observation;
   };
+}
+
+/** Returns the name of a session, if its agent keeps that outside of the transcript. */
+export async function readSessionName(agent: string, session: string): Promise<string | undefined> {
+  const found = await AGENTS.get(agent)?.();
+  if (found === undefined) return undefined;
+  return createObserver(found)({ session, pid: undefined, turn: undefined, isAsking: false }).name;
 }
 
 function readEnd(path: string, { size }: Stats): string {

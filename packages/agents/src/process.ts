@@ -1,7 +1,7 @@
 // Finds the process of an agent, and tells whether it still runs. Linux has `/proc` for that, and
 // macOS has `ps`. On Windows, no process is found.
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { basename } from 'node:path';
 
@@ -97,8 +97,12 @@ export function isFromEarlierBoot(name: string): boolean {
   return boot !== '' && ownBoot !== '' && boot !== ownBoot;
 }
 
-/** Returns the children of a process that have an environment variable. It needs Linux. */
-export function findCommands(pid: number, variable: string): readonly RunningCommand[] {
+/**
+ * Returns the children of a process that have an environment variable. Undefined if the system does
+ * not list children, as only Linux does.
+ */
+export function findCommands(pid: number, variable: string): readonly RunningCommand[] | undefined {
+  if (!existsSync(`/proc/${pid}/task/${pid}/children`)) return undefined;
   const threads = ignoreErrors(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   const children = threads.flatMap(
     (thread) => readText(`/proc/${pid}/task/${thread}/children`).match(/\d+/g) ?? [],

@@ -26,6 +26,7 @@ export async function readFacts(aep, id) {
     name: session.name,
     folder: session.folder,
     branch: session.branch,
+    model: session.model,
     toolMs: session.toolMs,
     waitedMs: session.waitedMs,
     title: session.turn?.prompt ?? null,

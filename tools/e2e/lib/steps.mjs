@@ -16,8 +16,6 @@ export const DEAD = {
   turns: [oneOf('cancelled', 'failed', 'unfinished')],
 };
 
-/** Outcomes of a call that was refused in the terminal. */
-export const NOT_RUN = oneOf('denied', 'unfinished');
 /** A state that does not call for the person. It may be a new one, such as "background". */
 export const NOT_FOR_THE_PERSON = /^(?!your-turn|asks-you|failed|ended|quiet|no)/;
 /** The title of a session, without the markup that the agent writes to itself. */

@@ -34,7 +34,8 @@ export const scenarios = [
       await t.terminal.waitFor(t.agent.screen.ready);
       await t.say('Count the returns', [{ text: 'There are three.' }]);
       await t.idle('There are three.');
-      await t.agree('the new session', { ...FINISHED, prompts: ['Count the returns'] });
+      const prompts = ['Count the returns'];
+      await t.agree('the new session', { ...FINISHED, prompts, model: /^(?:claude|gpt)-/ });
       await t.agree('the old session', { state: 'ended', turns: ['finished'] }, first);
     },
   },

@@ -11,7 +11,7 @@ export const scenarios = [
       await steps.startAsking(t);
       await t.no();
       await t.idle(t.agent.screen.interrupted);
-      await t.agree('after "No"', { ...CANCELLED, calls: [steps.NOT_RUN] });
+      await t.agree('after "No"', { ...CANCELLED, calls: ['denied'] });
     },
   },
   {

@@ -8,6 +8,7 @@ import {
   defineAdapter,
   describeQuestions,
   describeSchema,
+  type EndedCalls,
   firstString,
   formAnswers,
   type HookCall,
@@ -16,6 +17,7 @@ import {
   type HookSettings,
   objects,
   ownString,
+  permissionAnswer,
   permissionOutput,
   permissionRequest,
   questionAnswers,
@@ -35,14 +37,12 @@ export const AGENT = 'claude-code';
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
   partly: {
-    turns:
-      'A prompt that you queue during a turn counts as part of that turn. ' +
-      'After a shell command that you run with !, the state can be wrong until your next prompt.',
+    tokens: 'Claude Code records no tokens for a compaction, or for /btw.',
   },
   missing: {},
   signals: {
-    status: 'Esc, answers in the terminal, the real end of a turn',
-    transcript: 'tokens, the name, Esc during a call',
+    status: 'Esc, answers in the terminal, the real end of a turn, commands that you run with !',
+    transcript: 'tokens, the name, the model, queued prompts, "No", Esc during a call',
   },
 };
 
@@ -181,11 +181,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       },
     }),
     // If a person denies a call in the terminal, only this hook shows that the call has ended.
-    PostToolBatch: (call) => ({
-      endedCalls: objects(call.value('tool_calls')).flatMap(
-        (item) => ownString(item, 'tool_use_id') ?? [],
-      ),
-    }),
+    PostToolBatch: endBatch,
     PermissionRequest: permission,
     PermissionDenied: (call) => ({
       type: 'tool.denied',
@@ -213,6 +209,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     }),
   },
   run: (call) => call.token('prompt_id'),
+  // After a queued prompt, and after a shell command of the person.
+  unannouncedRuns: true,
   subagent: (call) => call.identifier('agent_id'),
   // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
   // aepkit, or after that.
@@ -250,6 +248,24 @@ function replyToPermission(call: HookCall, decision: Decision): string | undefin
   const input = call.object('tool_input');
   const updatedInput = { ...input, answers: questionReplies(input, values) };
   return hookOutput(call, { decision: { behavior, updatedInput } });
+}
+
+/** Claude Code tells the model, or that of a subagent, this about a call that was refused. */
+const REFUSAL = /^(?:The user doesn't want to proceed|Permission for this tool use was denied)/;
+/** A record has room for 100 Events. Further calls end as unfinished. */
+const MAX_DENIALS = 100;
+
+function endBatch(call: HookCall): EndedCalls {
+  const items = objects(call.value('tool_calls'));
+  const denials = items.flatMap((item) => {
+    const name = firstString(item, 'tool_name');
+    const isRefused = REFUSAL.test(ownString(item, 'tool_response') ?? '');
+    if (name === undefined || !isRefused) return [];
+    const tool = { name, call: firstString(item, 'tool_use_id'), input: item.tool_input ?? null };
+    return permissionAnswer(tool, 'deny');
+  });
+  const endedCalls = items.flatMap((item) => ownString(item, 'tool_use_id') ?? []);
+  return { events: denials.slice(0, MAX_DENIALS), endedCalls };
 }
 
 /** A command in the background does not count: it may be a server that never ends. */
@@ -293,7 +309,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
   PowerShell: SHELL,
   Edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
   Write: { type: 'write', path: 'file_path', text: 'content' },
-  ExitPlanMode: { type: 'plan', text: 'plan' },
+  ExitPlanMode: { type: 'plan', text: 'plan', minor: ['planFilePath'] },
 };
 
 /**

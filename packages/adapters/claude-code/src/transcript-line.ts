@@ -14,6 +14,15 @@ export function isTitle({ type }: JsonObject): boolean {
   return type === 'custom-title' || type === 'ai-title';
 }
 
+/** Returns whether a line has the result of a call that the person has refused before it ran. */
+export function isRefusal(line: JsonObject): boolean {
+  if (line.toolDenialKind !== 'user-rejected') return false;
+  // The lines of a subagent have only the decision.
+  return (
+    line.toolDenialBeforeRun === true || own(line.permissionDecision, 'source') === 'user_reject'
+  );
+}
+
 /** Returns the subagent that wrote a line. Older versions do not name it. */
 export function findSubagentId(line: JsonObject): string | undefined {
   return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'subagent') : undefined;
@@ -37,16 +46,23 @@ export function readTokens(message: JsonObject): ResponseTokens {
   };
 }
 
-/** A prompt or a slash command. */
+/** A prompt or a command of a person. */
 export interface UserInput {
-  readonly kind: 'prompt' | 'command';
+  /**
+   * - `prompt`: a hook reports it.
+   * - `queued`: a prompt that has waited for the end of a turn. No hook reports its own turn.
+   * - `command`: a slash command or a shell command, which may need no model.
+   * - `shell`: a shell command that the model answers. No hook reports that turn.
+   */
+  readonly kind: 'prompt' | 'queued' | 'command' | 'shell';
   readonly prompt: string;
 }
 
 /**
  * Meaning of a line of the user. `output` comes from a command that the agent ran without a model.
+ * `input` is the output of a shell command that goes to the model.
  */
-type UserLine = UserInput | 'interrupted' | 'output' | 'nothing';
+type UserLine = UserInput | 'interrupted' | 'output' | 'input' | 'nothing';
 
 /** Flags of user lines that the agent has written itself. */
 const GENERATED_FLAGS = [
@@ -62,19 +78,36 @@ export function parseUserLine(line: JsonObject): UserLine {
 
   const content = own(line.message, 'content');
   const text = messageText(content);
+  const kind = line.promptSource === 'queued' ? 'queued' : 'prompt';
   // A prompt can have no text, for example if it is only an image.
   if (text === undefined) {
-    return content === '' || objects(content).length > 0
-      ? { kind: 'prompt', prompt: '' }
-      : 'nothing';
+    return content === '' || objects(content).length > 0 ? { kind, prompt: '' } : 'nothing';
   }
   if (text.startsWith('[Request interrupted by user')) return 'interrupted';
-  if (/^\s*<(?:local-command-|bash-|user-memory-)/.test(text)) return 'output';
+  if (text.startsWith('<bash-stdout>') && line.turnOrigin !== undefined) return 'input';
+  const command = parseCommand(text);
+  if (command !== undefined) return { kind: 'command', prompt: command };
+  return /^\s*<(?:local-command-|bash-|user-memory-)/.test(text)
+    ? 'output'
+    : { kind, prompt: text };
+}
+
+/** Returns a slash command or a shell command as the person has typed it. */
+function parseCommand(text: string): string | undefined {
+  const script = /^<bash-input>([^]*)<\/bash-input>/.exec(text)?.[1];
+  if (script !== undefined) return `! ${script.trim()}`;
 
   const name = /<command-name>([^<]*)<\/command-name>/.exec(text)?.[1];
-  if (name === undefined || !text.trimStart().startsWith('<command-')) {
-    return { kind: 'prompt', prompt: text };
-  }
+  if (name === undefined || !text.trimStart().startsWith('<command-')) return undefined;
   const args = /<command-args>([^]*)<\/command-args>/.exec(text)?.[1] ?? '';
-  return { kind: 'command', prompt: `${name} ${args}`.trim() };
+  return `${name} ${args}`.trim();
+}
+
+/** Returns the prompt of a line that adds the words of a person to a running turn. */
+export function findAddedPrompt({ attachment, isSidechain }: JsonObject): string | undefined {
+  if (isSidechain === true || own(attachment, 'type') !== 'queued_command') return undefined;
+  // Notices of background tasks and messages of other agents come the same way.
+  const isTyped = (own(own(attachment, 'origin'), 'kind') ?? 'human') === 'human';
+  const isPrompt = (own(attachment, 'commandMode') ?? 'prompt') === 'prompt';
+  return isTyped && isPrompt ? messageText(own(attachment, 'prompt')) : undefined;
 }

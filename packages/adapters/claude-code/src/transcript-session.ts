@@ -1,13 +1,17 @@
 import {
+  addedPromptEvent,
   branchEvent,
   firstString,
   messageText,
+  modelEvent,
   nameEvent,
   objects,
   ownString,
+  permissionAnswer,
   type StepParts,
   type TranscriptStep,
   transcriptStep,
+  unannouncedPromptEvent,
   usageEvent,
   withExit,
 } from '@aepkit/adapter-kit';
@@ -15,13 +19,22 @@ import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
-import { findSubagentId, parseUserLine, readTokens, type UserInput } from './transcript-line.js';
+import {
+  findAddedPrompt,
+  findSubagentId,
+  isRefusal,
+  parseUserLine,
+  readTokens,
+  type UserInput,
+} from './transcript-line.js';
 
 /**
  * Maximum number of calls without a result, and of answers without an end, that a session
  * remembers.
  */
 const MAX_OPEN = 1000;
+/** Queued prompts that start a turn together are written within this many milliseconds. */
+const BATCH_MS = 250;
 
 interface Prompt extends UserInput {
   readonly uuid: string;
@@ -29,6 +42,8 @@ interface Prompt extends UserInput {
   readonly run: string;
   readonly cwd: string | undefined;
   readonly branch: string | undefined;
+  /** Whether it came before the end of the previous turn, as a queued one does after Esc. */
+  readonly isEarly: boolean;
 }
 
 /** The line in which the result of a tool call stands. */
@@ -39,6 +54,10 @@ interface ResultContext {
   readonly time: number;
 }
 
+function isUnannounced({ kind }: Prompt): boolean {
+  return kind === 'queued' || kind === 'shell';
+}
+
 /**
  * Turns the transcript lines of one Claude Code session into the hook calls that would have
  * reported them. `isSidechain` marks a line of a subagent.
@@ -47,6 +66,7 @@ export class TranscriptSession {
   readonly #session: string;
   #isStarted = false;
   #branch: string | undefined;
+  #model: string | undefined;
   /** Id of the latest turn. */
   #run: string | undefined;
   /** Whether the turn has no end yet. */
@@ -97,6 +117,7 @@ export class TranscriptSession {
   #readLine(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     const { type, uuid, message } = line;
     if (type === 'system') return this.#readSystem(line, time);
+    if (type === 'attachment') return this.#readAttachment(line, time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
     if (type === 'assistant') return this.#readResponse(line, message, time);
     if (type !== 'user') return undefined;
@@ -136,6 +157,19 @@ export class TranscriptSession {
     return [...this.#startTurn(), ...this.#endTurn()];
   }
 
+  /** Returns the start of a turn that waits for its first answer, if no hook reports it. */
+  peek(): readonly TranscriptStep[] {
+    const prompt = this.#prompt;
+    return prompt !== undefined && isUnannounced(prompt) ? [this.#reportPrompt(prompt)] : [];
+  }
+
+  #readAttachment(line: JsonObject, time: number): readonly TranscriptStep[] {
+    const text = findAddedPrompt(line);
+    if (text === undefined || this.#isCopy || this.#run === undefined) return [];
+    const event = addedPromptEvent(AGENT, text);
+    return [this.#step('AddedPrompt', { id: `prompt ${ownString(line, 'uuid')}`, time, event })];
+  }
+
   #readSystem(line: JsonObject, time: number): readonly TranscriptStep[] {
     const { subtype } = line;
     if (subtype === 'turn_duration' || subtype === 'stop_hook_summary') return this.#endTurn();
@@ -145,7 +179,14 @@ export class TranscriptSession {
   }
 
   #interrupt(time: number): readonly TranscriptStep[] {
-    const steps = [...this.#startTurn(), ...this.#countResponses()];
+    const prompt = this.#prompt;
+    // Esc takes the next prompt from the queue before it writes the line of the interruption.
+    if (prompt?.isEarly === true && this.#isTurnOpen) return this.#cancelTurn(prompt.time);
+    return [...this.#startTurn(), ...this.#cancelTurn(time)];
+  }
+
+  #cancelTurn(time: number): readonly TranscriptStep[] {
+    const steps = this.#countResponses();
     if (!this.#isTurnOpen) return steps;
     this.#isTurnOpen = false;
     const event = { type: 'run.cancelled', data: { by: 'user' } } as const;
@@ -155,19 +196,29 @@ export class TranscriptSession {
   #readUser(line: JsonObject, uuid: string, time: number): readonly TranscriptStep[] {
     const user = parseUserLine(line);
     if (user === 'nothing') return [];
-    if (user === 'output') {
-      if (this.#prompt?.kind === 'command') this.#prompt = undefined;
+    if (user === 'interrupted') return this.#interrupt(time);
+    const waiting = this.#prompt;
+    if (user === 'output' || user === 'input') {
+      if (waiting?.kind !== 'command') return [];
+      this.#prompt = user === 'input' ? { ...waiting, kind: 'shell' } : undefined;
       return [];
     }
-    if (user === 'interrupted') return this.#interrupt(time);
 
-    const steps = this.end();
+    const run = firstString(line, 'promptId') ?? uuid;
+    // Prompts that have waited together are one turn, which hooks name after the last one.
+    if (user.kind === 'queued' && waiting?.kind === 'queued' && time - waiting.time < BATCH_MS) {
+      this.#prompt = { ...waiting, run, prompt: `${waiting.prompt}\n${user.prompt}` };
+      return [];
+    }
+
+    const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
     this.#isCopy = false;
     this.#prompt = {
       ...user,
       uuid,
       time,
-      run: firstString(line, 'promptId') ?? uuid,
+      run,
+      isEarly: user.kind === 'queued' && this.#isTurnOpen,
       cwd: firstString(line, 'cwd'),
       branch: firstString(line, 'gitBranch'),
     };
@@ -195,10 +246,23 @@ export class TranscriptSession {
     this.#run = run;
     this.#isTurnOpen = true;
     this.#lastMessage = undefined;
+    return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt)];
+  }
 
-    const members = { prompt: prompt.prompt, cwd };
-    steps.push(this.#step('UserPromptSubmit', { id: `prompt ${prompt.uuid}`, time, members }));
-    return [...steps, ...this.#changeBranch(prompt)];
+  #reportPrompt(input: Prompt): TranscriptStep {
+    const { uuid, time, run, prompt, cwd } = input;
+    const parts = { id: `prompt ${uuid}`, time, members: { prompt_id: run, prompt, cwd } };
+    if (!isUnannounced(input)) return this.#step('UserPromptSubmit', parts);
+    return this.#step('UnannouncedPrompt', { ...parts, event: unannouncedPromptEvent(prompt) });
+  }
+
+  /** No hook reports `/model`, or the model after `/clear`. */
+  #changeModel(message: JsonObject, time: number): readonly TranscriptStep[] {
+    const model = firstString(message, 'model');
+    if (model === undefined || model === this.#model || !this.#isStarted) return [];
+    this.#model = model;
+    const id = `model ${this.#session} ${time}`;
+    return [this.#step('Model', { id, time, event: modelEvent(AGENT, model) })];
   }
 
   /** Reports the Git branch if it has changed. Outside of a repository, the agent writes `HEAD`. */
@@ -241,6 +305,7 @@ export class TranscriptSession {
 
     const steps = [
       ...this.#startTurn({ model: firstString(message, 'model') }),
+      ...this.#changeModel(message, time),
       ...this.#countResponses(message.id),
       ...this.#readTokens(message, time),
       ...this.#useTools(blocks, line, time),
@@ -337,7 +402,12 @@ export class TranscriptSession {
         members: { ...members, agent_id: findSubagentId(line) },
       }),
     ];
-    // If a person denies a call, hooks only report that it has ended. So do we.
+    if (isRefusal(line)) {
+      const event = permissionAnswer({ name, call: id, input: null }, 'deny');
+      const members = { agent_id: findSubagentId(line) };
+      return [this.#step('PermissionReply', { id: `result ${id}`, time, members, event })];
+    }
+    // Esc during a call gives the same result as a denial. Hooks only report that it has ended.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
       return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     }

@@ -44,6 +44,9 @@ const IGNORED = new Set([
   'worktree-state',
 ]);
 
+/** Only an `attachment` with this text is read. */
+const ADDED_PROMPT_MARK = '"type":"queued_command"';
+
 /** Finds the `type` of a line without parsing it, if only short, plain members come before it. */
 const KIND =
   /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
@@ -60,7 +63,8 @@ export const transcript: TranscriptFormat = {
   folders: ['projects'],
   // `{project}/{session}.jsonl`, and the files below `{project}/{session}/subagents/`.
   files: /^[^/]+\/(?:[^/]+\/subagents\/(?:.+\/)?)?[^/]+\.jsonl$/,
-  missedHooks: ['Interrupt'],
+  missedHooks: ['Interrupt', 'PermissionReply', 'UnannouncedPrompt'],
+  showsQueue: true,
   createReader: () => new Reader(),
 };
 
@@ -70,10 +74,12 @@ class Reader implements TranscriptReader {
 
   /** Returns the hook calls that a line stands for, or undefined if its form is unknown. */
   read(text: string): readonly TranscriptStep[] | undefined {
-    if (IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
+    const isWanted = text.includes(ADDED_PROMPT_MARK);
+    if (!isWanted && IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
     const line = ignoreErrors(() => parsePayload(text));
     // `KIND` misses a `type` that follows a long or nested member.
-    if (IGNORED.has(ownString(line, 'type') ?? '')) return [];
+    const type = ownString(line, 'type') ?? '';
+    if (IGNORED.has(type) && !(isWanted && type === 'attachment')) return [];
     const id = firstString(line, 'sessionId');
     const time = ownTime(line);
     if (!isObject(line) || id === undefined) return undefined;
@@ -94,6 +100,10 @@ class Reader implements TranscriptReader {
   subagents(): SubagentFiles | undefined {
     const folder = [...this.#sessions.keys()].at(-1);
     return folder === undefined ? undefined : { folder };
+  }
+
+  peek(): readonly TranscriptStep[] {
+    return [...this.#sessions.values()].flatMap((session) => session.peek());
   }
 
   end(): readonly TranscriptStep[] {

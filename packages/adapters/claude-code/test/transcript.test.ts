@@ -121,3 +121,44 @@ it.each([
     );
   expect(said).toEqual(['session.started', ...expected]);
 });
+
+const user = (content: string, more: object = {}) => ({
+  type: 'user',
+  message: { content },
+  ...more,
+});
+const queued = (content: string) => user(content, { promptSource: 'queued' });
+const ANSWER = {
+  type: 'assistant',
+  requestId: 'r',
+  message: { content: [{ type: 'text', text: 'Done.' }], stop_reason: 'end_turn' },
+};
+const SHELL = user('<bash-input>ls</bash-input>');
+
+it.each([
+  [
+    'a shell command is a turn only if the model answers it',
+    [SHELL, user('<bash-stdout>'), SHELL, user('<bash-stdout>', { turnOrigin: 'human' }), ANSWER],
+    ['! ls', 'run.finished'],
+  ],
+  [
+    'prompts from the queue share a turn',
+    [user('A'), ANSWER, queued('B'), queued('C'), ANSWER],
+    ['A', 'run.finished', 'B\nC', 'run.finished'],
+  ],
+  [
+    'Esc cancels the turn before a prompt from the queue',
+    [user('A'), queued('B'), user('[Request interrupted by user]'), ANSWER],
+    ['A', 'run.cancelled', 'B', 'run.finished'],
+  ],
+])('the reader sees that %s', (_name, lines, expected) => {
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'full', namedRuns: true });
+  const reader = transcript.createReader();
+  const runs = lines
+    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
+    .flatMap((line) => reader.read(JSON.stringify(line)) ?? [])
+    .flatMap(({ time, payload, events }) => hooks.handle(payload, { time, events }))
+    .filter(({ event }) => event.type.startsWith('run.'))
+    .map(({ event }) => ownString(event.data, 'prompt') ?? event.type);
+  expect(runs).toEqual(expected);
+});

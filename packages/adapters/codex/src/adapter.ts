@@ -27,14 +27,16 @@ export const AGENT = 'codex';
 export const coverage: Coverage = {
   recordedVersion: '0.171.0',
   partly: {
-    turns: 'After /quit, the shared server of Codex keeps the session open for about a minute.',
+    turns:
+      'A session appears with its first prompt. ' +
+      'Codex keeps it open for about a minute after /new or /fork, and with its shared server after /quit.',
     outcomes: 'Only the transcript shows that a command has failed.',
     answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
   },
   missing: {},
   signals: {
-    transcript: 'tokens, errors, the real end of a turn',
-    commands: 'that you have allowed a command in the terminal',
+    transcript: 'tokens, errors, the model, the real end of a turn, commands that you run with !',
+    commands: 'that you have allowed or denied a command in the terminal',
   },
 };
 
@@ -165,6 +167,8 @@ export const adapter: AdapterDefinition = defineAdapter({
   run: (call) => call.token(subagent(call) === undefined ? 'turn_id' : 'root_turn_id'),
   // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
+  // "No" in the terminal calls only `Interrupt`. A command that was allowed outlives Esc.
+  watchedTools: ['Bash', 'apply_patch'],
   subagent,
   // `afterwards`: the terminal asks only if the hook ends without an answer.
   questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },

@@ -1,8 +1,10 @@
 // Turns the lines of a transcript into steps: the hook calls that would have reported the same.
 import {
+  addedPromptEvent,
   branchEvent,
   errorEvent,
   type HookEvent,
+  modelEvent,
   objects,
   OTHER_ANSWER,
   own,
@@ -74,11 +76,13 @@ export const transcript: TranscriptFormat = {
   // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
   // No hook reports that a call was denied either.
   missedHooks: ['Stop', 'Interrupt', 'PermissionReply'],
+  rewoundFiles: (session) => ({ folder: '../../..', ids: [`${session}_`] }),
   createReader: () => new Reader(),
 };
 
 class Reader implements TranscriptReader {
   version: string | undefined;
+  isDetour = false;
   #turn: TranscriptTurn | undefined;
   /** Whether `codex exec` has started the session. */
   #isOneShot = false;
@@ -175,7 +179,10 @@ class Reader implements TranscriptReader {
       return [];
     }
     this.#session = ownString(meta, 'session_id') ?? id;
-    this.#subagent = this.#session === id ? undefined : id;
+    // `/review` runs in a subagent, but hooks report its turn as one of the session, with this
+    // file.
+    this.isDetour = own(own(meta, 'source'), 'subagent') === 'review';
+    this.#subagent = this.#session === id || this.isDetour ? undefined : id;
     this.#cwd = ownString(meta, 'cwd');
     this.#branch = ownString(own(meta, 'git'), 'branch');
     this.#startedAt = time;
@@ -205,8 +212,9 @@ class Reader implements TranscriptReader {
     // A line of the type `event_msg` has the type that matters in its payload.
     switch (type === 'event_msg' ? ownString(payload, 'type') : type) {
       case 'turn_context':
-        this.#model = ownString(payload, 'model') ?? this.#model;
-        return [];
+        return this.#changeModel(ownString(payload, 'model'), time);
+      case 'thread_settings_applied':
+        return this.#changeModel(ownString(own(payload, 'thread_settings'), 'model'), time);
       case 'response_item':
         return this.#readToolItem(payload, time);
       case 'token_usage_record':
@@ -239,6 +247,15 @@ class Reader implements TranscriptReader {
     }
   }
 
+  /** The start of a session has the first model. No hook reports `/model`. */
+  #changeModel(model: string | undefined, time: number): readonly TranscriptStep[] {
+    if (model === undefined || model === this.#model) return [];
+    this.#model = model;
+    if (this.#prompts === 0) return [];
+    const id = `model ${this.#session} ${time}`;
+    return [this.#step('Model', { id, time, event: modelEvent(AGENT, model) })];
+  }
+
   #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const type = ownString(item, 'type');
     const text = objects(own(item, 'content'))
@@ -267,7 +284,9 @@ class Reader implements TranscriptReader {
   #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
     if (this.#subagent !== undefined) return [];
-    if (this.#isTurnOpen && this.#isNamed) return this.#keepAnswer();
+    if (this.#isTurnOpen && this.#isNamed) {
+      return [...this.#keepAnswer(), ...this.#addPrompt(prompt, time)];
+    }
     const steps = [...this.end()];
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
@@ -301,6 +320,12 @@ class Reader implements TranscriptReader {
       );
     }
     return steps;
+  }
+
+  #addPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
+    if (prompt === undefined || prompt === '') return [];
+    const id = `prompt ${String(this.#run)} ${time}`;
+    return [this.#step('AddedPrompt', { id, time, event: addedPromptEvent(AGENT, prompt) })];
   }
 
   /** If a prompt waits when the model has answered, the turn continues without `Stop`. */

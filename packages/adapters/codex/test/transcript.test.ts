@@ -192,6 +192,6 @@ it.each([
   );
   expect(
     steps.map(({ payload, events }) => events?.[0]?.data?.summary ?? payload.hook_event_name),
-  ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'It ate.', ...end]);
+  ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'AddedPrompt', 'It ate.', ...end]);
   expect(reader.turn).toEqual({ isOpen: false, since: 5 });
 });

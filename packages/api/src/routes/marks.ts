@@ -16,7 +16,7 @@ export const SEEN = Type.Object({
 });
 /**
  * Turns that ended, and waits that began, since a person last looked at the page (`seenAt`).
- * `finished` includes the `failed` turns.
+ * `finished` includes the `failed` turns, but not those that were cancelled or have no end.
  */
 export type Seen = Data<typeof SEEN>;
 

@@ -30,7 +30,10 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
       limit: MAX_ROWS,
       columns: ['endedAt', 'outcome'],
     });
-    const ended = turns.filter(({ endedAt }) => endedAt !== null && endedAt > seenAt);
+    const ended = turns.filter(
+      ({ endedAt, outcome }) =>
+        (endedAt ?? 0) > seenAt && (outcome === 'finished' || outcome === 'failed'),
+    );
     const failed = ended.filter(({ outcome }) => outcome === 'failed');
 
     const requests = await history.rows('requests', {

@@ -95,7 +95,7 @@ export class HookServer {
         return (await this.#largeCalls.read(call, caller)).record;
       },
       onRejected: (agent) => this.#countRejected(agent),
-      canConfirm: (record) => this.#reconciler.canConfirm(record),
+      consultSources: (record) => this.#reconciler.consultSources(record),
       onStored: (record, { principal }) => {
         this.#lastCalls.add(record.agent);
         // Files and processes are read with the rights of the owner, so nobody else may name them.

@@ -1,5 +1,11 @@
 import { OWNER, type Principal, senderOf, UNKNOWN } from '@aepkit/access';
-import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/adapter-kit';
+import {
+  AdapterError,
+  type HookAdapter,
+  type HookRecord,
+  mayBeSilent,
+  type PlaceOptions,
+} from '@aepkit/adapter-kit';
 import { isProbe } from '@aepkit/agents/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -60,8 +66,8 @@ export interface HookIngestParts {
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
-  /** Returns whether the end of a run in a call waits for its confirmation. Default: never. */
-  readonly canConfirm?: (record: HookRecord) => boolean;
+  /** Returns what other sources know about a call, or will report. Default: nothing. */
+  readonly consultSources?: (record: HookRecord) => PlaceOptions;
   /** Checks a large record in a thread. Default: all records are checked in this thread. */
   readonly parseLarge?: (agent: string, json: string, caller: Principal) => Promise<HookRecord>;
   /** Called for each call that was stored. */
@@ -85,7 +91,7 @@ export function createHookIngest({
   adapters,
   history,
   hub,
-  canConfirm,
+  consultSources,
   parseLarge,
   onStored,
   onProbe,
@@ -223,7 +229,7 @@ export function createHookIngest({
     const { session } = first.record;
     try {
       const create = (): WireEvent[] =>
-        calls.flatMap(({ record }) => adapter.place(record, { isObserved: canConfirm?.(record) }));
+        calls.flatMap(({ record }) => adapter.place(record, consultSources?.(record)));
       const events = await store(adapter, create, { session, from });
       for (const { record } of calls) {
         if (record.key !== undefined) knownCalls.set(withSession(record.key, session), true);

@@ -71,7 +71,7 @@ async function follow(agent = 'claude-code') {
       adapters,
       history,
       hub: { ingest },
-      canConfirm: (record) => reconciler.canConfirm(record),
+      consultSources: (record) => reconciler.consultSources(record),
       onStored: (record) => reconciler.hookCalled(record),
     });
     const reconciler: Reconciler = new Reconciler({
@@ -254,6 +254,40 @@ describe.skipIf(process.platform !== 'linux')('the reconciler, with /proc of Lin
     await history.delete([summary!.sessionId]);
     await live.look();
     await process.kill();
+    expect(await live.look()).toEqual([]);
+  });
+
+  it('stores a prompt from the queue once, with the turn that takes it', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    let lines = 0;
+    const append = (members: object): void => {
+      lines += 1;
+      const timestamp = new Date(BEFORE + lines);
+      const common = { sessionId: live.session, uuid: `${live.session}-${lines}`, timestamp };
+      appendFileSync(live.transcript, `${JSON.stringify({ ...common, ...members })}\n`);
+    };
+    const type = (prompt: string) =>
+      live.hook(process.name, 'UserPromptSubmit', { prompt, prompt_id: 'p1' });
+    const absorb = (prompt: string) =>
+      append({ type: 'attachment', attachment: { type: 'queued_command', prompt } });
+
+    await type('Build');
+    // The transcript is not found yet, so the hook call counts.
+    expect(await type('Quickly')).toHaveLength(1);
+    append({ type: 'user', promptId: 'p1', message: { content: 'Build' } });
+    append({ type: 'assistant', requestId: 'r', message: { content: [] } });
+    absorb('Quickly');
+    expect(await live.look()).toEqual([]);
+
+    expect([...(await type('Quietly')), ...(await type('Test'))]).toEqual([]);
+    absorb('Quietly');
+    append({ type: 'user', promptId: 'p2', promptSource: 'queued', message: { content: 'Test' } });
+    expect(await live.look()).toEqual([
+      'x.claude-code.message.submitted',
+      'run.cancelled',
+      'run.started',
+    ]);
+    await live.restart(() => undefined);
     expect(await live.look()).toEqual([]);
   });
 

@@ -80,12 +80,24 @@ it.each([
   }, agent);
 });
 
+it('an import gives a session of Codex the name from its index', async () => {
+  await withMachine(async ({ runImport, history, past }) => {
+    const session = 'c0000000-0000-7000-8000-00000000000c';
+    const line = JSON.stringify({ id: session, thread_name: 'Red shoes' });
+    writeFileSync(join(past, '../session_index.jsonl'), `${line}\n`);
+    await runImport();
+    const [summary] = await history.sessions({ session });
+    expect(summary?.activity?.label).toBe('shop · Red shoes');
+  }, CODEX);
+});
+
 it.each([
   // With the tokens and the call of a subagent, for which the hooks of this test were silent.
   [
     CODEX,
     '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl',
     [
+      'message.submitted',
       'run.error',
       'run.usage',
       'run.usage',
@@ -179,6 +191,7 @@ it('an import adds only the calls that hooks have missed, and the tokens', async
         (run) => `x.claude-code.run.usage run-${run} undefined`,
       ),
       'x.claude-code.session.branch run-a1 undefined',
+      'x.claude-code.session.model undefined undefined',
     ]);
   });
 });

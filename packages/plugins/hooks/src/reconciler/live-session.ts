@@ -9,6 +9,8 @@ import type { SavedSession } from './saved-sessions.js';
 
 /** Agents write some lines after their hook call, within this many milliseconds. */
 const LATE_LINES_MS = 3000;
+/** An agent that rewinds a session has its new file this long after the end, in milliseconds. */
+const REWIND_MS = 1000;
 /** No program that runs the hook for the start of a session lives this long, in milliseconds. */
 const MAX_HOOK_MS = 10_000;
 
@@ -38,11 +40,14 @@ export class LiveSession {
   /** This and the other times are in milliseconds since 1970. */
   #calledAt = Date.now();
   #seenAliveAt = 0;
+  #seenBusyAt = 0;
   #unknownSince: number | undefined;
   /** When the process counts as the agent, if it still runs then. */
   #trustedAt = Infinity;
   #endedAt: number | undefined;
   #isReplaced = false;
+  /** The end after which a rewind was last looked for. That search is costly. */
+  #checkedEnd: number | undefined;
 
   /** @param readUntil see {@link LiveTranscript} */
   constructor(saved: SavedSession, { observer, format }: AgentSources, readUntil: number) {
@@ -62,9 +67,9 @@ export class LiveSession {
     return this.saved.process !== undefined || this.transcript?.isOpen === true;
   }
 
-  /** Whether the agent may still write lines for its latest hook call. */
+  /** Whether the agent may still write lines for its latest hook call, or for other work. */
   get expectsLines(): boolean {
-    return Date.now() - this.#calledAt < LATE_LINES_MS;
+    return Date.now() - Math.max(this.#calledAt, this.#seenBusyAt) < LATE_LINES_MS;
   }
 
   /** Whether there is nothing more to learn before the next hook call. */
@@ -94,6 +99,26 @@ export class LiveSession {
     this.#endedAt ??= Date.now();
   }
 
+  /** Follows an ended session again if its agent has only rewound it. Returns whether it has. */
+  async resumeIfRewound(): Promise<boolean> {
+    const { saved } = this;
+    const endedAt = this.#endedAt;
+    if (endedAt === undefined || endedAt === this.#checkedEnd) return false;
+    if (Date.now() - endedAt < REWIND_MS) return false;
+    this.#checkedEnd = endedAt;
+    if (this.#isReplaced || saved.process === undefined || isRunning(saved.process) !== true) {
+      return false;
+    }
+
+    const path = await this.transcript?.findRewound(saved.session, endedAt - REWIND_MS);
+    // A hook call may have resumed the session in the meantime.
+    if (path === undefined || this.#endedAt !== endedAt) return false;
+    saved.transcript = path;
+    this.#endedAt = undefined;
+    this.#calledAt = Date.now();
+    return true;
+  }
+
   /** Notes that the process has left this session for a new one. */
   replace(): void {
     this.#isReplaced = true;
@@ -112,6 +137,7 @@ export class LiveSession {
 
     const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
     const observation = this.#observer({ session, pid, turn: this.transcript?.turn, isAsking });
+    if (observation.state === 'busy') this.#seenBusyAt = Date.now();
     if (observation.state !== 'unknown') {
       this.#unknownSince = undefined;
       this.signals.add('status');

@@ -30,6 +30,8 @@ export class LiveTranscript {
   readonly #readUntil: number;
   readonly #subagents = new BoundedMap<Cursor>(MAX_SUBAGENTS);
   #main: Cursor | undefined;
+  /** The main file before the present one, to return to after a detour. */
+  #previous: Cursor | undefined;
   /** The path from which `#main` was found. */
   #namedPath: string | undefined;
   #searchedAt = 0;
@@ -51,6 +53,11 @@ export class LiveTranscript {
     return this.#main !== undefined;
   }
 
+  /** Whether the file was found, and says which turn takes a queued prompt. */
+  get showsQueue(): boolean {
+    return this.isOpen && this.#format.showsQueue === true;
+  }
+
   /** The latest turn, if the agent marks turns. */
   get turn(): TranscriptTurn | undefined {
     return this.#main?.reader.turn;
@@ -67,8 +74,18 @@ export class LiveTranscript {
     const named = path === undefined ? undefined : await transcriptAt(this.#agent, path);
     const file = named ?? (await followedTranscript(this.#agent, session));
     if (file === undefined) return;
+    if (this.#main?.reader.isDetour !== true) this.#previous = this.#main;
     this.#main = new Cursor(this.#format, file.path);
     this.#namedPath = path;
+  }
+
+  /** Returns the file in which the agent has continued the session after a rewind, since a time. */
+  async findRewound(session: string, since: number): Promise<string | undefined> {
+    const place = this.#format.rewoundFiles?.(session);
+    const path = this.#main?.path;
+    if (place === undefined || path === undefined) return undefined;
+    const files = await findSubagentTranscripts({ agent: this.#agent, path }, place);
+    return files.find((file) => file.path !== path && file.modifiedAt >= since)?.path;
   }
 
   /** Yields the steps of all new lines. Rejects with the error of the file system. */
@@ -80,8 +97,10 @@ export class LiveTranscript {
       for await (const steps of main.readSteps(file)) {
         yield { steps, missedCalls: steps.filter((step) => this.#isMissedCall(step)) };
       }
+      yield { steps: [], missedCalls: main.reader.peek?.() ?? [] };
       this.#hasGrown = true;
     }
+    if (main.reader.isDetour === true && !isWorking) this.#main = this.#previous ?? main;
 
     if (!this.#hasGrown) return;
     if (isWorking && performance.now() - this.#searchedAt < SUBAGENTS_MS) return;

@@ -5,6 +5,7 @@ import {
   findRequestEnd,
   type HookAdapter,
   type HookRecord,
+  type PlaceOptions,
   type Signal,
 } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
@@ -19,13 +20,15 @@ import { reopenIfAnswerIsLost } from '../held-requests.js';
 import { FROM_TRANSCRIPTS, type TranscriptParts } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
-import { storeBranch, storeMissedCalls, storeUnreported } from './store-steps.js';
+import { storeBranch, storeMissedCalls, storeResume, storeUnreported } from './store-steps.js';
 
 /** Time between two looks at a session, in milliseconds. */
 const LOOK_MS = 500;
 /** Maximum number of sessions that are followed. The one with the oldest hook call gives way. */
 const MAX_SESSIONS = 256;
 const MAX_PATH_LENGTH = 4096;
+/** A hook call that is younger than this, in milliseconds, is about the present. */
+const FRESH_CALL_MS = 2000;
 
 /** Parts of a {@link Reconciler}. */
 export interface ReconcilerParts extends TranscriptParts {
@@ -125,11 +128,18 @@ export class Reconciler {
     return isStart(record) || this.#sessions.get(toKey(record))?.saved.isAgentProcess !== true;
   }
 
-  /** Returns whether a hook call ends a run, and a source will confirm that end. */
-  canConfirm(record: HookRecord): boolean {
-    if (!record.events.some(({ type }) => type === 'run.finished')) return false;
+  /** Returns what the sources of a session add to a hook call that is about to be stored. */
+  consultSources(record: HookRecord): PlaceOptions {
     const live = this.#sessions.get(toKey(record));
-    return live !== undefined && !live.hasEnded && live.observe().state !== 'unknown';
+    if (live === undefined || live.hasEnded) return {};
+    const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
+    // The commands of now say nothing about a call that has waited in a spool.
+    const isFresh = Date.now() - record.time < FRESH_CALL_MS;
+    return {
+      isObserved: has('run.finished') && live.observe().state !== 'unknown',
+      readsQueue: live.transcript?.showsQueue,
+      commands: has('run.cancelled') && isFresh ? live.observe(true).commands : undefined,
+    };
   }
 
   /** Looks at the agent now. Returns false only if it certainly takes no answer to a request. */
@@ -212,6 +222,9 @@ export class Reconciler {
   async #readTranscript(live: LiveSession): Promise<void> {
     const { saved, transcript } = live;
     if (transcript === undefined) return;
+    if ((await live.resumeIfRewound()) && (await this.#isStored(live))) {
+      await storeResume(this.#parts, saved);
+    }
     const isWorking = this.#isWorking(live);
     if (isWorking || live.expectsLines) await transcript.open(saved.session, saved.transcript);
     if (transcript.isOpen) live.signals.add('transcript');

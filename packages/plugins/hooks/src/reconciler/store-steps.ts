@@ -1,12 +1,19 @@
 // Stores what the files of a live session say, and its hooks do not.
-import { branchEvent, type HookAdapter, type TranscriptStep } from '@aepkit/adapter-kit';
+import {
+  ADDED_PROMPT,
+  branchEvent,
+  type HookAdapter,
+  type TranscriptStep,
+} from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 
 import { FROM_TRANSCRIPTS, toEvents, type TranscriptParts } from '../transcripts/import-file.js';
+import { isImported } from '../transcripts/stored-session.js';
 import type { SavedSession } from './saved-sessions.js';
 
-/** Types that no hook reports: tokens, earlier answers, failures, the branch and the name. */
-const UNREPORTED = /\.(?:run\.(?:usage|answer|error)|tool\.status|session\.(?:branch|named))$/;
+/** Ends of the types that no hook reports, or not for every agent. */
+const UNREPORTED =
+  /\.(?:run\.(?:usage|answer|error)|tool\.status|message\.submitted|session\.(?:branch|model|named))$/;
 
 /**
  * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
@@ -32,6 +39,7 @@ export async function storeUnreported(
     const isPast = timeMs(event.time) < known.firstTime && !event.type.endsWith('.session.named');
     if (event.session !== session || isPast) continue;
     if (await parts.history.has(undefined, event.id)) continue;
+    if (await isReportedPrompt(parts.history, event)) continue;
     fresh.push(run === undefined ? await assignRunByTime(parts.history, event) : event);
   }
   if (fresh.length === 0) return;
@@ -39,7 +47,19 @@ export async function storeUnreported(
   await parts.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
 }
 
-/** Stores steps in place of hook calls that the agent has not made, if they are of the open run. */
+/** Returns whether an Event is a prompt during a turn that a hook call has reported as well. */
+async function isReportedPrompt(
+  history: TranscriptParts['history'],
+  { session, type, data }: AepEvent,
+): Promise<boolean> {
+  if (!type.endsWith(`.${ADDED_PROMPT}`)) return false;
+  for await (const { event } of history.events({ session, types: [type] })) {
+    if (!isImported(event) && event.data?.text === data?.text) return true;
+  }
+  return false;
+}
+
+/** Stores steps in place of hook calls that the agent has not made, unless they are outdated. */
 export async function storeMissedCalls(
   parts: TranscriptParts,
   live: SavedSession,
@@ -48,12 +68,11 @@ export async function storeMissedCalls(
   if (steps.length === 0) return;
   const { agent, session, levels } = live;
   const handle = (adapter: HookAdapter, step: TranscriptStep): readonly WireEvent[] => {
+    if (isOutdated(step, live.run, adapter.runStartedAt(session))) return [];
     const { payload, time, events } = step;
-    const isLater = time > (adapter.runStartedAt(session) ?? Infinity);
-    // Agents name the member with the run differently, so any member counts.
-    const isSameRun = live.run === undefined || Object.values(payload).includes(live.run);
-    if (!isLater || !isSameRun) return [];
-    return adapter.handle({ ...payload, session_id: session }, { ...levels, time, events });
+    const made = adapter.handle({ ...payload, session_id: session }, { ...levels, time, events });
+    live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
+    return made;
   };
 
   await parts.flushSpools();
@@ -62,6 +81,31 @@ export async function storeMissedCalls(
     (adapter) => steps.flatMap((step) => handle(adapter, step)),
     FROM_TRANSCRIPTS,
   );
+}
+
+/**
+ * @param run the latest run, as the agent names it
+ * @param startedAt start of the open run, if there is one
+ */
+function isOutdated(step: TranscriptStep, run: string | undefined, startedAt = Infinity): boolean {
+  const type = step.events?.[0]?.type;
+  // The adapter knows which runs have started already.
+  if (type === 'run.started') return false;
+  if (run === undefined) return step.time <= startedAt;
+  // Agents name the member with the run differently, so any member counts.
+  if (!Object.values(step.payload).includes(run)) return true;
+  // The line of a denial can come after the end of its run.
+  return type !== 'attention.answered' && step.time <= startedAt;
+}
+
+/** Stores that a session continues, although its agent has reported its end. */
+export async function storeResume(
+  parts: TranscriptParts,
+  { agent, session, levels }: SavedSession,
+): Promise<void> {
+  const payload = { session_id: session, hook_event_name: 'SessionStart' };
+  const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, levels);
+  await parts.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
 }
 
 /** Stores the Git branch of a session, unless the history has it. */

@@ -6,8 +6,10 @@ import {
   type Ceilings,
   deriveIdempotencyKey,
   type HookAdapter,
+  nameEvent,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
+import { readSessionName } from '@aepkit/agents/observe';
 import {
   readCwd,
   type Transcript,
@@ -122,7 +124,8 @@ export async function importFile(
 
       const steps = reader.read(line);
       if (steps?.some(startsOtherProject) === true) return 'done';
-      const events = steps === undefined ? undefined : toEvents(adapter, steps);
+      const events =
+        steps === undefined ? undefined : toEvents(adapter, await addName(file.agent, steps));
       if (events === undefined) countUnknown(totals, file.agent, reader.version);
       else await writer.add(events);
     }
@@ -133,6 +136,18 @@ export async function importFile(
   const last = isQuiet(file) ? reader.end() : [];
   if (!last.some(startsOtherProject)) await writer.add(toEvents(adapter, last) ?? []);
   return await writer.flush();
+}
+
+/** Adds the name to the start of a session, if the agent keeps names outside of transcripts. */
+async function addName(
+  agent: string,
+  steps: readonly TranscriptStep[],
+): Promise<readonly TranscriptStep[]> {
+  const start = steps.find(({ payload }) => payload.hook_event_name === 'SessionStart');
+  const session = ownString(start?.payload, 'session_id');
+  const name = session === undefined ? undefined : await readSessionName(agent, session);
+  if (start === undefined || name === undefined) return steps;
+  return [...steps, { ...start, id: `name ${session} ${name}`, events: [nameEvent(agent, name)] }];
 }
 
 /** Returns whether the agent no longer writes a transcript. */

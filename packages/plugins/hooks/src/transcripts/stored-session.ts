@@ -1,4 +1,4 @@
-import { CONTINUED, isIdempotencyKey, OTHER_ANSWER } from '@aepkit/adapter-kit';
+import { ADDED_PROMPT, CONTINUED, isIdempotencyKey, OTHER_ANSWER } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
@@ -23,7 +23,12 @@ const TYPES = [
   'tool.failed',
   'tool.denied',
 ];
-const VENDOR_TYPES = ['tool.unfinished', 'run.usage', CONTINUED];
+const VENDOR_TYPES = ['tool.unfinished', 'run.usage', 'session.named', ADDED_PROMPT, CONTINUED];
+
+/** Returns whether an Event was made from a line of a transcript. */
+export function isImported({ id }: AepEvent): boolean {
+  return IMPORTED.test(id);
+}
 
 /**
  * Compares the Events of a transcript with those that the history has of the session. A session,
@@ -109,7 +114,7 @@ export class StoredSession {
     for await (const stored of this.#history.events(query)) {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
-      if (!IMPORTED.test(stored.event.id)) this.#add(stored.event);
+      if (!isImported(stored.event)) this.#add(stored.event);
     }
   }
 
@@ -161,7 +166,7 @@ export class StoredSession {
   }
 
   #isLeftOut(event: AepEvent): boolean {
-    const { id, type, run } = event;
+    const { id, type, run, data } = event;
     // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
     // even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
@@ -174,7 +179,7 @@ export class StoredSession {
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
     // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
     // no result, the transcript's own result shows it.
-    if (type.endsWith('.tool.status')) return reported === undefined;
+    if (type.endsWith('.tool.status') && data?.status !== 'denied') return reported === undefined;
     if (reported !== undefined) {
       this.#same.set(id, reported);
       return true;
@@ -224,6 +229,8 @@ function toMeaning({ type, run = '', time, data }: AepEvent): string | undefined
   // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;
   if (type.endsWith('.run.usage')) return `usage ${run}`;
+  if (type.endsWith('.session.named')) return `name ${ownString(data, 'name')}`;
+  if (type.endsWith(`.${ADDED_PROMPT}`)) return `prompt ${run} ${ownString(data, 'text')}`;
   if (type === 'run.started') return `start ${run}`;
   if (type.startsWith('run.') || type.endsWith(`.${OTHER_ANSWER}`)) return `end ${run}`;
   const call = ownString(data?.tool, 'call_id');

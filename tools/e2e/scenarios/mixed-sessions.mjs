@@ -1,0 +1,90 @@
+import { gate } from '../lib/model.mjs';
+import * as steps from '../lib/steps.mjs';
+import { IDLE, WORKING } from '../lib/steps.mjs';
+
+/** Runs a shell command with `!`. `script` is what the model then does, if the agent asks it. */
+async function runInShell(t, command, script) {
+  await t.terminal.press('!');
+  await t.terminal.waitFor(/shell mode/i);
+  await t.say(command, script);
+}
+
+/** Types a prompt during a turn. */
+async function queue(t, prompt, script) {
+  await t.say(prompt, script);
+  await t.terminal.waitFor(t.agent.screen.queued);
+}
+
+/** Sessions with more than prompts and answers. */
+export const scenarios = [
+  {
+    name: 'shell-and-queue',
+    agents: ['claude'],
+    expects: 'Turns after ! and from the queue are turns of their own, with their own ends.',
+    async run(t) {
+      const afterShell = gate();
+      const calls = [t.agent.run('sh build.sh')];
+      await runInShell(t, 'sh deploy.sh', [{ hold: afterShell, calls }]);
+      await t.started('deploy.sh');
+      await t.agree('during the shell command', { ...WORKING, turns: [] });
+      t.finish('deploy.sh');
+      await steps.reached(afterShell);
+      await t.agree('while the model thinks', { ...WORKING, title: '! sh deploy.sh' });
+      afterShell.open();
+      await t.started('build.sh');
+
+      const afterEscape = gate();
+      await queue(t, 'Count the orders', [{ hold: afterEscape, text: 'There are twelve.' }]);
+      await t.terminal.press('Escape');
+      await steps.reached(afterEscape);
+      await t.agree('after Esc', { ...WORKING, doing: null, turns: ['cancelled', 'working'] });
+      await queue(t, 'Feed the zebra', [{ text: 'It is fed.' }]);
+      afterEscape.open();
+      await t.idle('It is fed.');
+      await t.agree('at the end', {
+        ...IDLE,
+        turns: ['cancelled', 'finished', 'finished'],
+        prompts: ['! sh deploy.sh', 'Count the orders', 'Feed the zebra'],
+        answer: 'It is fed.',
+      });
+      await t.finds('zebra');
+      t.expectNow('finished turns', await t.aep.call('GET /api/seen'), { finished: 2 });
+    },
+  },
+  {
+    name: 'rewind-review-shell',
+    agents: ['codex'],
+    expects: 'A rewind ends no session, /review ends, and a command after ! is work but no turn.',
+    async run(t) {
+      await steps.firstTurn(t);
+      await t.say('Count the returns', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      const turns = ['finished', 'finished'];
+      await t.agree('before the rewind', { ...IDLE, turns });
+      await t.terminal.pressUntil('Escape', () => t.terminal.has(/esc again/i));
+      await t.terminal.pressUntil('Escape', () => t.terminal.has(/rewind/i));
+      await t.terminal.press('Enter');
+      await t.terminal.waitFor('Conversation reverted');
+      await t.terminal.press('C-u');
+      await t.agree('after the rewind', { ...IDLE, turns });
+
+      turns.push('finished');
+      const answer = 'The cart is fine.';
+      t.model.script('the cart', [{ text: answer }]);
+      await t.say('/review the cart');
+      await t.idle(answer);
+      await t.agree('after /review', {
+        ...IDLE,
+        turns,
+        answer,
+        outputTokens: 300,
+      });
+
+      await runInShell(t, 'sh deploy.sh');
+      await t.started('deploy.sh');
+      await t.agree('during the shell command', WORKING);
+      await t.escape();
+      await t.agree('after Esc', { ...IDLE, turns });
+    },
+  },
+];
