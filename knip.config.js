@@ -58,6 +58,10 @@ export default {
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({ ignoreDependencies: ['@pydantic/genai-prices', 'pg', 'string-width'] }),
     'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    // Optional peers, each for one entry.
+    'packages/emitter': workspace({
+      ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],
+    }),
     // The program in the README imports it.
     'packages/plugins/api': workspace({ ignoreDependencies: ['typebox'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.

@@ -75,18 +75,12 @@ importers:
       '@aepkit/attr-match':
         specifier: workspace:^
         version: link:../../packages/attr-match
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../../packages/binding-http
       '@aepkit/binding-jsonl':
         specifier: workspace:^
         version: link:../../packages/binding-jsonl
-      '@aepkit/binding-sse':
+      '@aepkit/client':
         specifier: workspace:^
-        version: link:../../packages/binding-sse
-      '@aepkit/binding-ws':
-        specifier: workspace:^
-        version: link:../../packages/binding-ws
+        version: link:../../packages/client
       '@aepkit/collector':
         specifier: workspace:^
         version: link:../collector
@@ -96,9 +90,6 @@ importers:
       '@aepkit/conformance':
         specifier: workspace:^
         version: link:../../conformance
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../../packages/control
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../../packages/emitter
@@ -266,9 +257,9 @@ importers:
       '@aepkit/adapter-kit':
         specifier: workspace:*
         version: link:../../packages/adapter-kit
-      '@aepkit/control':
+      '@aepkit/client':
         specifier: workspace:*
-        version: link:../../packages/control
+        version: link:../../packages/client
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
@@ -369,6 +360,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -384,9 +378,6 @@ importers:
       '@aepkit/attr-match':
         specifier: workspace:^
         version: link:../packages/attr-match
-      '@aepkit/binding-sse':
-        specifier: workspace:^
-        version: link:../packages/binding-sse
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../packages/envelope
@@ -735,6 +726,9 @@ importers:
         specifier: 4.13.19
         version: 4.13.19
     devDependencies:
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../client
       '@aepkit/replay-buffer':
         specifier: workspace:*
         version: link:../replay-buffer
@@ -744,9 +738,6 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -790,19 +781,16 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../plugin
-      '@aepkit/resume':
-        specifier: workspace:^
-        version: link:../resume
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
-      eventsource-parser:
-        specifier: 4.1.3
-        version: 4.1.3
       hono:
         specifier: 4.13.19
         version: 4.13.19
     devDependencies:
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../client
       '@aepkit/replay-buffer':
         specifier: workspace:*
         version: link:../replay-buffer
@@ -812,9 +800,6 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -833,9 +818,6 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../plugin
-      '@aepkit/resume':
-        specifier: workspace:^
-        version: link:../resume
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -843,6 +825,9 @@ importers:
         specifier: 8.23.0
         version: 8.23.0
     devDependencies:
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../client
       '@aepkit/control':
         specifier: workspace:*
         version: link:../control
@@ -861,6 +846,31 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
+  packages/client:
+    dependencies:
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -889,16 +899,19 @@ importers:
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../hub
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../taxonomy
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../client
       '@aepkit/replay-buffer':
         specifier: workspace:^
         version: link:../replay-buffer
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -908,27 +921,15 @@ importers:
 
   packages/emitter:
     dependencies:
-      '@aepkit/binding-http':
+      '@aepkit/client':
         specifier: workspace:^
-        version: link:../binding-http
-      '@aepkit/binding-jsonl':
-        specifier: workspace:^
-        version: link:../binding-jsonl
-      '@aepkit/binding-ws':
-        specifier: workspace:^
-        version: link:../binding-ws
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../control
+        version: link:../client
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
       '@aepkit/redaction':
         specifier: workspace:^
         version: link:../redaction
-      '@aepkit/spool':
-        specifier: workspace:^
-        version: link:../spool
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../taxonomy
@@ -939,12 +940,24 @@ importers:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../access
+      '@aepkit/binding-jsonl':
+        specifier: workspace:*
+        version: link:../binding-jsonl
+      '@aepkit/binding-ws':
+        specifier: workspace:*
+        version: link:../binding-ws
+      '@aepkit/control':
+        specifier: workspace:*
+        version: link:../control
       '@aepkit/hub':
         specifier: workspace:*
         version: link:../hub
       '@aepkit/replay-buffer':
         specifier: workspace:*
         version: link:../replay-buffer
+      '@aepkit/spool':
+        specifier: workspace:*
+        version: link:../spool
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -1018,22 +1031,22 @@ importers:
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
-      canonicalize:
-        specifier: 5.1.0
-        version: 5.1.0
-      ulid:
-        specifier: 3.0.2
-        version: 3.0.2
     devDependencies:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
+      canonicalize:
+        specifier: 5.1.0
+        version: 5.1.0
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+      ulid:
+        specifier: 3.0.2
+        version: 3.0.2
 
   packages/history:
     dependencies:
@@ -1315,12 +1328,12 @@ importers:
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../binding-http
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../client
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../config
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../../control
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../endpoint
@@ -1382,12 +1395,12 @@ importers:
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../binding-http
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../client
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../config
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../../control
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../endpoint
@@ -1443,6 +1456,9 @@ importers:
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:*
         version: link:../../adapters/gemini-cli
+      '@aepkit/control':
+        specifier: workspace:*
+        version: link:../../control
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
@@ -1537,15 +1553,12 @@ importers:
       '@aepkit/api':
         specifier: workspace:^
         version: link:../../api
-      '@aepkit/binding-ws':
+      '@aepkit/client':
         specifier: workspace:^
-        version: link:../../binding-ws
+        version: link:../../client
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../config
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../../control
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../endpoint
@@ -1589,15 +1602,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../../access
-      '@aepkit/binding-http':
+      '@aepkit/client':
         specifier: workspace:^
-        version: link:../../binding-http
-      '@aepkit/binding-sse':
-        specifier: workspace:^
-        version: link:../../binding-sse
-      '@aepkit/binding-ws':
-        specifier: workspace:^
-        version: link:../../binding-ws
+        version: link:../../client
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../config
@@ -1665,25 +1672,6 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/resume:
-    dependencies:
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

@@ -1,5 +1,4 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
-import { formatEventId, parseEventId } from '@aepkit/binding-sse/server';
 import {
   checkExtensions,
   comparePositions,
@@ -9,6 +8,7 @@ import {
   parseJson,
   positionOf,
 } from '@aepkit/envelope';
+import { formatEventId, parseEventId } from '@aepkit/envelope/wire';
 import {
   checkEmission,
   gate,

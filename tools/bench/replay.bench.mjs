@@ -11,7 +11,7 @@ import { Access } from '@aepkit/access';
 import { sseBinding, sseEncoder } from '@aepkit/binding-sse/server';
 import { parseEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
-import { Hub, memoryLog } from '@aepkit/hub';
+import { createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
@@ -51,7 +51,7 @@ async function bare() {
 }
 
 async function endpoint(log, end) {
-  const hub = new Hub({ id: 'bench', log });
+  const hub = createHub({ id: 'bench', log });
   for (let at = 0; at < STORED; at += 100) await hub.ingest(events.slice(at, at + 100), from);
   // Measures a reader who may see everything. Reducing Events for a reader without a token halves
   // the speed.

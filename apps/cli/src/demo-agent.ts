@@ -1,4 +1,4 @@
-import type { SocketStatus } from '@aepkit/binding-ws/client';
+import type { SocketStatus } from '@aepkit/client';
 import { type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
 import { createId } from '@aepkit/envelope';
@@ -7,7 +7,7 @@ import { defined } from '@aepkit/utils';
 
 import { interruptSignal } from './command.js';
 import { checkOpen } from './control/control-link.js';
-import { type EndpointFlags, findEndpoint, toRoute } from './endpoint.js';
+import { type EndpointFlags, findEndpoint } from './endpoint.js';
 import { say } from './terminal.js';
 
 const AGENT = 'aep-demo';
@@ -141,7 +141,8 @@ export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> 
   };
 
   const transport = webSocketTransport({
-    ...toRoute(endpoint, 'socket'),
+    url: endpoint.url,
+    token: endpoint.token,
     onStatus: status.resolve,
   });
   // The questions are invented, so they need no protection.

@@ -4,10 +4,10 @@
 import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { nodeFetch } from '@aepkit/api/node';
-import type { HttpEmitError } from '@aepkit/binding-http/client';
+import type { ClientError } from '@aepkit/client/http';
 import { isLoopback } from '@aepkit/spool/place';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { defined, ignoreErrors, ownString } from '@aepkit/utils';
+import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
@@ -136,11 +136,6 @@ function parseTokenLine(line: string): string | undefined {
   return mayControl && !token.includes(':') ? token : undefined;
 }
 
-/** Returns URL and token of a route, as the clients of the bindings take them. */
-export function toRoute({ url, token }: Endpoint, path: string) {
-  return defined({ url: new URL(path, url), token });
-}
-
 const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
   [/wrong.version.number/i, 'it does not use TLS. Try http:// instead'],
   [
@@ -183,7 +178,7 @@ export function closedError(
 /** Returns why Events could not be sent. */
 export function sendErrorText(
   { url }: Endpoint,
-  { code, status, message, cause }: HttpEmitError,
+  { code, status, message, cause }: ClientError,
 ): string {
   return code === 'network' && status === undefined
     ? notReached(url, describeCause(cause))

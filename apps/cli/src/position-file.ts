@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { isLogPositions, type LogPositionStore } from '@aepkit/binding-jsonl/logs';
-import type { PositionStore, SavedPosition } from '@aepkit/binding-sse/client';
+import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/folders';
 import { ignoreErrors, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { createSender, type Sender } from '@aepkit/control';
+import { connect, type SocketClient } from '@aepkit/client';
+import { createSender, type Sender } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
@@ -39,18 +39,13 @@ interface Desk extends AsyncDisposable {
 async function deskOf(data: string, url: string): Promise<Desk> {
   const owner = await proveOwner(ownerTokenFile(data));
   if (owner === undefined) throw new Error('no owner token');
-  const client = connectSocket({
-    url: `${url.replace('http', 'ws')}/socket`,
-    token: owner.token,
-    role: 'both',
-    identity: { agent: 'desk' },
-  });
+  const client = connect(url, { token: owner.token, role: 'both', identity: { agent: 'desk' } });
   const sender = createSender({ source: 'aep://test/agent/desk', agent: 'desk' });
   const events: AepEvent[] = [];
   const waiting = new Set<() => void>();
   const subscription = client.subscribe({ from: 'all' });
   const over = (async () => {
-    for await (const item of subscription) {
+    for await (const item of subscription.items()) {
       if (item.type !== 'event') continue;
       sender.observe(item.event.event);
       events.push(item.event.event);
@@ -299,11 +294,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     const { desk, hook, collector } = shared;
     const held = hook('claude-code', asks('auth'));
     const request = await requestOf(desk, 'auth');
-    const stranger = connectSocket({
-      url: `${collector.url.replace('http', 'ws')}/socket`,
-      role: 'both',
-      identity: { agent: 'stranger' },
-    });
+    const stranger = connect(collector.url, { role: 'both', identity: { agent: 'stranger' } });
     const { wire } = desk.sender.respond(request, { option: 'allow' });
     expect(await stranger.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
     await stranger.close();

@@ -1,5 +1,5 @@
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket } from '@aepkit/binding-ws/client';
+import { connect } from '@aepkit/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -21,12 +21,9 @@ async function readAll(url: string, token?: string): Promise<string[]> {
     token === undefined ? {} : { authorization: `Bearer ${token}` };
   const text = async (path: string): Promise<string> =>
     (await fetch(`${url}${path}`, { headers })).text();
-  const client = connectSocket({
-    url: `${url.replace('http', 'ws')}/socket`,
-    ...(token === undefined ? {} : { token }),
-  });
+  const client = connect(url, { ...(token === undefined ? {} : { token }) });
   const received: string[] = [];
-  for await (const item of client.subscribe({ from: 'all' })) {
+  for await (const item of client.subscribe({ from: 'all' }).items()) {
     if (item.type !== 'event') continue;
     received.push(item.event.json);
     break;

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket } from '@aepkit/binding-ws/client';
+import { connect } from '@aepkit/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -26,8 +26,7 @@ describe('a collector without configured tokens', () => {
     const url = `${collector.url.replace('http', 'ws')}/socket`;
     const capabilities = { control: { accepts: ['control.cancel'] } };
     const handed: string[] = [];
-    const target = connectSocket({
-      url,
+    const target = connect(url, {
       token: owner?.token ?? '',
       role: 'both',
       identity: { agent: 'a1' },
@@ -46,11 +45,11 @@ describe('a collector without configured tokens', () => {
         data: { reason: 'x' },
       });
     const refused: string[] = [];
-    const stranger = connectSocket({ url, onRejected: ({ code }) => void refused.push(code) });
+    const stranger = connect(url, { onRejected: ({ code }) => void refused.push(code) });
     await stranger.command(command('c1'));
     await stranger.subscribe().opened;
     expect(refused).toEqual(['unauthorized']);
-    const mine = connectSocket({ url, token: owner?.token ?? '' });
+    const mine = connect(url, { token: owner?.token ?? '' });
     await mine.command(command('c2'));
     await target.send(buildSession(1, { session: 'run', first: 1 }));
     expect(handed).toEqual(['c2']);
@@ -107,7 +106,7 @@ it('discovery and the WebSocket announce the same support for commands [B-050, B
   };
   expect(discovered.endpoints).toMatchObject({ socket: '/socket' });
   expect(discovered.capabilities).toMatchObject({ control: { accepts: [] }, roster: {} });
-  const client = connectSocket({ url: `${collector.url.replace('http', 'ws')}/socket` });
+  const client = connect(collector.url);
   await client.subscribe().opened;
   expect(client.endpoint?.capabilities).toEqual(discovered.capabilities);
   await client.close();

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
 
-import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { createInbox } from '@aepkit/control';
+import { connect as connectClient, type SocketClient } from '@aepkit/client';
+import { createInbox } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
@@ -19,7 +19,7 @@ export function cancel(session: string, overrides: object = {}): WireEvent {
 }
 
 export function connectSender(url: string, token: string): SocketClient {
-  const client = connectSocket({ url: `${url}/socket`, token, role: 'consumer' });
+  const client = connectClient(url, { token, role: 'consumer' });
   onTestFinished(() => client.close());
   return client;
 }
@@ -43,8 +43,7 @@ export function testAgent(session: string, token: string) {
       received.push(command);
       inbox.receive(command);
     };
-    const client = (current = connectSocket({
-      url: `${url}/socket`,
+    const client = (current = connectClient(url, {
       token,
       role: 'emitter',
       identity: { agent: 'a1' },

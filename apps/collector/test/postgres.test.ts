@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 
-import { SseConsumer } from '@aepkit/binding-sse/client';
-import type { SocketClient } from '@aepkit/binding-ws/client';
+import type { SocketClient } from '@aepkit/client';
+import { connect } from '@aepkit/client/http';
 import { parseEvent } from '@aepkit/envelope';
 import { buildWire, launch, selfSigned, type TempDir, tempDir, watchLog } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -80,18 +80,10 @@ function consume(session: string): {
   const seen: unknown[] = [];
   const roam = (url: string, init: RequestInit) =>
     fetch(url.replace(replica(0).url, replica(urls.push(url) - 1).url), init);
-  const consumer = new SseConsumer({
-    url: `${replica(0).url}/stream`,
-    token: TOKEN,
-    from: 'all',
-    filter: JSON.stringify({ session }),
-    fetch: roam,
-  });
-  void Array.fromAsync(
-    consumer,
-    (item) => item.type === 'event' && seen.push(item.event.event.seq),
-  );
-  onTestFinished(() => consumer.close());
+  const client = connect(replica(0).url, { token: TOKEN, fetch: roam });
+  const subscription = client.subscribe({ from: 'all', filter: { session } });
+  void Array.fromAsync(subscription, ({ seq }) => seen.push(seq));
+  onTestFinished(() => client.close());
   return { seen, urls };
 }
 

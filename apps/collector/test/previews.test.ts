@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket } from '@aepkit/binding-ws/client';
-import { createSender } from '@aepkit/control';
+import { connect } from '@aepkit/client';
+import { createSender } from '@aepkit/client/control';
 import type { JsonObject } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { openData } from '@aepkit/storage/maintenance';
@@ -118,10 +118,10 @@ async function ask(tool: string, input: object, headers: object = {}) {
     async command(answer: JsonObject, collector = laptop): Promise<unknown> {
       const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk' });
       const token = await ownerToken(collector);
-      const client = connectSocket({ url: `${collector.url}/socket`, token, role: 'consumer' });
+      const client = connect(collector.url, { token, role: 'consumer' });
       const subscription = client.subscribe({ filter: { session } });
       void (async () => {
-        for await (const item of subscription) {
+        for await (const item of subscription.items()) {
           if (item.type === 'event') sender.observe(item.event.event);
         }
       })();

@@ -6,7 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
-import { discover } from '@aepkit/binding-http/client';
+import { discover } from '@aepkit/client/http';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { launch, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';

@@ -11,8 +11,8 @@ import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/owner
 import { addToken, createToken } from '@aepkit/access/token-store';
 import { ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
-import { connectSocket } from '@aepkit/binding-ws/client';
-import { createSender } from '@aepkit/control';
+import { connect } from '@aepkit/client';
+import { createSender } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, vi } from 'vitest';
@@ -93,7 +93,7 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
   const question = data.map((text) => JSON.parse(text) as AepEvent).find(({ id }) => id === event);
   const sender = createSender({ source: 'aep://test/attacker', agent: 'attacker' });
   const { wire } = sender.respond(question!, allow.decision);
-  const socket = connectSocket({ url: `${url.replace('http', 'ws')}/socket`, token: fileToken });
+  const socket = connect(url, { token: fileToken });
   expect(await socket.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
   await socket.close();
   sender.close();

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 
 import { ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
-import { RESPOND } from '@aepkit/control';
+import { RESPOND } from '@aepkit/client/control';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 

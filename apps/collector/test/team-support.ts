@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 
 import { createClient } from '@aepkit/api/client';
-import { connectSocket } from '@aepkit/binding-ws/client';
-import { RESPOND } from '@aepkit/control';
+import { connect } from '@aepkit/client';
+import { RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
@@ -92,8 +92,7 @@ export async function startTeam(values: Partial<CollectorValues> = {}) {
 
     /** Connects an agent that accepts answers, until the test ends. */
     connectAgent(name: Member, onCommand: (command: AepEvent) => void) {
-      const socket = connectSocket({
-        url: `${url}/socket`,
+      const socket = connect(url, {
         token: tokenOf(name),
         role: 'emitter',
         identity: { agent: 'codex', instance: name },

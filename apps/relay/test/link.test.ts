@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { connectSocket } from '@aepkit/binding-ws/client';
+import { connect } from '@aepkit/client';
 import { UPSTREAMS } from '@aepkit/plugin-upstream';
 import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -141,30 +141,25 @@ describe('relay with an upstream', () => {
     const handed: string[] = [];
     const below: string[] = [];
     // A client claims the same session at both relays. The command arrives at the upper one.
-    const above = connectSocket({
+    const above = connect(top.url, {
       ...target,
-      url: `${top.url.replace('http', 'ws')}/socket`,
       token: TOKEN,
       onCommand: ({ event }) => void handed.push(event.id),
     });
     await above.send(buildSession(1));
     await lines.until((all) => all.length === 1);
     expect(relay.stats().admitted).toBe(1);
-    const rosterBelow = connectSocket({
-      url: `${relay.url.replace('http', 'ws')}/socket`,
-      token: TOKEN,
-    });
+    const rosterBelow = connect(relay.url, { token: TOKEN });
     await rosterBelow.subscribe().opened;
     expect(await rosterBelow.roster()).toEqual([]);
-    const claiming = connectSocket({
+    const claiming = connect(relay.url, {
       ...target,
-      url: `${relay.url.replace('http', 'ws')}/socket`,
       token: TOKEN,
       onCommand: ({ event }) => void below.push(event.id),
     });
     await claiming.send(buildSession(1, { first: 1 }));
     expect((await rosterBelow.roster()).map(({ session }) => session)).toEqual(['s1']);
-    const sender = connectSocket({ url: `${top.url.replace('http', 'ws')}/socket`, token: TOKEN });
+    const sender = connect(top.url, { token: TOKEN });
     const command = buildWire({
       type: 'control.cancel',
       seq: undefined,

@@ -1,7 +1,7 @@
 import { mkdir, readdir, stat } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket } from '@aepkit/binding-ws/client';
+import { connect } from '@aepkit/client';
 import { runEndpoint } from '@aepkit/endpoint';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -26,18 +26,14 @@ describe('relay', () => {
     const relay = await startRelay({ port: 0 });
     const events = buildSession(4);
     expect(await post(relay.url, events.slice(0, 2))).toBe(202);
-    const emitter = connectSocket({
-      url: socketOf(relay.url),
-      role: 'emitter',
-      identity: { agent: 'a1' },
-    });
+    const emitter = connect(socketOf(relay.url), { role: 'emitter', identity: { agent: 'a1' } });
     await emitter.send(events.slice(2));
     expect(
       await (await stream(relay.url, { from: 'all' })).until((all) => all.length === 4),
     ).toEqual(events.map(({ json }) => json));
-    const consumer = connectSocket({ url: socketOf(relay.url) });
+    const consumer = connect(socketOf(relay.url));
     const got: string[] = [];
-    for await (const item of consumer.subscribe({ from: 'all' })) {
+    for await (const item of consumer.subscribe({ from: 'all' }).items()) {
       if (item.type === 'event' && got.push(item.event.json) === 4) break;
     }
     expect(got).toEqual(events.map(({ json }) => json));
@@ -76,8 +72,7 @@ describe('relay', () => {
     };
     expect(capabilities).not.toHaveProperty('control');
     const handed: string[] = [];
-    const target = connectSocket({
-      url: socketOf(relay.url),
+    const target = connect(socketOf(relay.url), {
       role: 'both',
       identity: { agent: 'a1' },
       capabilities: { control: { accepts: ['control.cancel'] } },
@@ -85,8 +80,7 @@ describe('relay', () => {
     });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({
-      url: socketOf(relay.url),
+    const sender = connect(socketOf(relay.url), {
       onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
     });
     await sender.command(cancel('c1'));
@@ -108,8 +102,7 @@ describe('relay', () => {
     };
     expect(capabilities).toMatchObject({ control: { accepts: [] }, roster: {} });
     const handed: string[] = [];
-    const target = connectSocket({
-      url: socketOf(relay.url),
+    const target = connect(socketOf(relay.url), {
       token,
       role: 'both',
       identity: { agent: 'a1', instance: 'i1' },
@@ -118,8 +111,7 @@ describe('relay', () => {
     });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({
-      url: socketOf(relay.url),
+    const sender = connect(socketOf(relay.url), {
       token,
       onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
     });
@@ -149,8 +141,7 @@ describe('relay', () => {
     const { token = '' } = (await proveOwner(dir.file('owner'))) ?? {};
     const handed: string[] = [];
     const target = (name: string) =>
-      connectSocket({
-        url: socketOf(relay.url),
+      connect(socketOf(relay.url), {
         token,
         role: 'both',
         identity: { agent: 'a1', instance: name },
@@ -161,8 +152,7 @@ describe('relay', () => {
     await one.send(buildSession(1));
     await two.send(buildSession(1, { first: 1 }));
     const refused: string[] = [];
-    const sender = connectSocket({
-      url: socketOf(relay.url),
+    const sender = connect(socketOf(relay.url), {
       token,
       onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
     });
@@ -214,8 +204,7 @@ describe('relay program', () => {
     const lines = await stream(relay.url, { from: 'all' });
     await lines.until((all) => all.length === 3);
     const closed = Promise.withResolvers<string | undefined>();
-    const client = connectSocket({
-      url: socketOf(relay.url),
+    const client = connect(socketOf(relay.url), {
       onStatus: (status) => {
         if (status.type === 'closed') closed.resolve(status.detail);
       },

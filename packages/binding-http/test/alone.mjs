@@ -1,8 +1,7 @@
 // Runs in a project that has only this package installed: see tools/packaging/README.md.
 import { once } from 'node:events';
 
-import { Hub, memoryLog } from '@aepkit/hub';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { createHub } from '@aepkit/hub';
 
 const event = (seq) => ({
   aep: '0.1',
@@ -15,13 +14,18 @@ const event = (seq) => ({
   seq,
 });
 
-export const expected = { accepted: 2, requests: 1 };
+export const expected = { accepted: 1 };
 
-export async function run({ programs: [{ listen }, { report }] }) {
-  const hub = new Hub({ id: 'here', log: memoryLog(new ReplayBuffer({})) });
+export async function run({ programs: [{ listen }] }) {
+  const hub = createHub();
   const server = listen(hub, 0);
   await once(server, 'listening');
-  const receipt = await report(`http://127.0.0.1:${server.address().port}`, [event(0), event(1)]);
+  const response = await fetch(`http://127.0.0.1:${server.address().port}/events`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+    body: JSON.stringify(event(0)),
+  });
+  const receipt = await response.json();
   server.closeAllConnections();
   server.close();
   await hub.close();

@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import { connect, discover } from '@aepkit/client/http';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
 
-import { discover, HttpEmitter } from '../src/client.js';
 import { type Endpoint, endpoint, failing, TOKEN, WITH_TOKEN } from './support.js';
 
 /** A proxy that drops a number of responses after the Events were stored. */
@@ -56,7 +56,7 @@ describe('client and server', () => {
       socket: `${at.url.replace('http', 'ws')}/socket`,
     });
     expect(capabilities).toMatchObject({ replay: { buffer: 100 } });
-    const emitter = new HttpEmitter({ url: endpoints.events!, token: TOKEN, maxBatchEvents: 7 });
+    const emitter = connect(endpoints.events!, { token: TOKEN, maxBatchEvents: 7 });
     const events = buildSession(50, { data: { text: 'zwölf 漢字 👍 \u2028' } });
     expect(await emitter.send(events)).toEqual({ accepted: 50, requests: 8 });
     expect(await emitter.send(events[0]!)).toEqual({ accepted: 1, requests: 1 });
@@ -66,7 +66,7 @@ describe('client and server', () => {
   it('client and server lose no Event if responses are lost, and store duplicates once [B-030, B-031]', async () => {
     await using at = await endpoint();
     await using proxy = await lossyProxy(at, 2);
-    const emitter = new HttpEmitter({ url: proxy.url, minBackoffMs: 1 });
+    const emitter = connect(proxy.url, { minBackoffMs: 1 });
     const events = buildSession(3);
     expect(await emitter.send(events)).toEqual({ accepted: 3, requests: 3 });
     const texts = events.map(({ json }) => json);
@@ -82,8 +82,7 @@ describe('client and server', () => {
     using _timers = vi
       .spyOn(systemTimers, 'setTimeout')
       .mockImplementation((run, ms) => setTimeout(run, ms > 2_000 ? ms : 1));
-    const emitter = new HttpEmitter({
-      url: `${at.url}/events`,
+    const emitter = connect(at.url, {
       minBackoffMs: 1,
       maxBatchEvents: 2,
       onRetry: ({ status }) => {
@@ -107,11 +106,11 @@ describe('client and server', () => {
       binding: { maxEventBytes: 1_000, maxLines: 4 },
     });
     const url = `${at.url}/events`;
-    const emitter = new HttpEmitter({ url, token: TOKEN });
+    const emitter = connect(url, { token: TOKEN });
     const small = buildWire();
     const large = buildWire({ data: { text: 'x'.repeat(1_000) } });
     const command = buildWire({ type: 'control.pause', seq: undefined });
-    await expect(new HttpEmitter({ url }).send(small)).rejects.toMatchObject({
+    await expect(connect(url).send(small)).rejects.toMatchObject({
       code: 'unauthorized',
       status: 401,
     });
@@ -131,9 +130,10 @@ describe('client and server', () => {
       index: 2,
       accepted: 2,
     });
-    await expect(
-      new HttpEmitter({ url: `${at.url}/nowhere`, token: TOKEN }).send(small),
-    ).rejects.toMatchObject({ code: 'rejected', status: 404 });
+    await expect(connect(`${at.url}/nowhere`, { token: TOKEN }).send(small)).rejects.toMatchObject({
+      code: 'not-found',
+      status: 404,
+    });
     // There are more lines than allowed, so the batch is split until it fits.
     expect(await emitter.send(buildSession(10))).toEqual({ accepted: 10, requests: 7 });
   });
@@ -142,9 +142,7 @@ describe('client and server', () => {
     const at = await endpoint();
     await at[Symbol.asyncDispose]();
     await expect(
-      new HttpEmitter({ url: `${at.url}/events`, maxAttempts: 2, minBackoffMs: 1 }).send(
-        buildWire(),
-      ),
+      connect(at.url, { maxAttempts: 2, minBackoffMs: 1 }).send(buildWire()),
     ).rejects.toMatchObject({ code: 'network', attempts: 2 });
     await expect(discover(`${at.url}/events`)).rejects.toMatchObject({ code: 'network' });
   });

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, singleToken } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { type EventLog, Hub, type HubOptions, memoryLog } from '@aepkit/hub';
+import { createHub, type EventLog, type Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { RouteError } from '@aepkit/utils/http';
 import { serve } from '@hono/node-server';
@@ -47,7 +47,7 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
   log.onCommit(({ events }) => {
     for (const event of events) kept.push(event.json);
   });
-  const hub = new Hub({ id: 'test', log, ...options.hub });
+  const hub = createHub({ id: 'test', log, ...options.hub });
   const rejections: HttpRejection[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();

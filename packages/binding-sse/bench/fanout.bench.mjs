@@ -10,7 +10,7 @@ import { connect } from 'node:net';
 
 import { Access } from '@aepkit/access';
 import { wireEvent } from '@aepkit/envelope';
-import { Hub, memoryLog } from '@aepkit/hub';
+import { createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
@@ -125,7 +125,7 @@ if (process.argv[2] === READER) {
   };
 
   const ours = async () => {
-    const hub = new Hub({
+    const hub = createHub({
       log: memoryLog(new ReplayBuffer({ perSession: 10_000 })),
       id: 'bench',
       maxQueueBytes: 64 * 1024 * 1024,

@@ -33,7 +33,7 @@ export const ssePlugin: Plugin<typeof settings> = {
     const binding = sseBinding({
       hub: host.hub,
       access: host.access,
-      heartbeatMs: values['heartbeat-ms'],
+      pingIntervalMs: values['heartbeat-ms'],
       onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
     });
     host.mount('/', binding);

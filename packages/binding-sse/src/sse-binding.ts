@@ -36,7 +36,7 @@ const LIMITS = {
    * Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or
    * `Infinity` for none. Default: 15 s.
    */
-  heartbeatMs: 15_000,
+  pingIntervalMs: 15_000,
   /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
   maxQueryChars: 65_536,
 };
@@ -81,8 +81,8 @@ const PREFLIGHT_HEADERS = {
  */
 export function sseBinding(options: SseBindingOptions): Hono {
   const resolved = { ...options, ...resolveLimits(options, LIMITS) };
-  if (resolved.heartbeatMs !== Infinity) {
-    checkInteger('heartbeatMs', resolved.heartbeatMs, 1, 30_000);
+  if (resolved.pingIntervalMs !== Infinity) {
+    checkInteger('pingIntervalMs', resolved.pingIntervalMs, 1, 30_000);
   }
   const app = new Hono();
   app.all('/stream', (c) => {
@@ -149,7 +149,7 @@ function openStream(
     parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
   const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
   const sink = new SseSink(
-    options.heartbeatMs,
+    options.pingIntervalMs,
     outgoing?.headersSent === false ? outgoing : undefined,
   );
   const connection = connect(options, sink, principal);

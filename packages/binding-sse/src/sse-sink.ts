@@ -1,8 +1,8 @@
 import { headOf, type WireEvent } from '@aepkit/envelope';
+import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from '@aepkit/envelope/wire';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 import { after, backgroundTimers } from '@aepkit/utils';
 
-import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';
 import { type NodeResponse, ResponseWriter } from './response-writer.js';
 
 /** Time for the last bytes of a stream that ends. Then it is destroyed. */
@@ -17,7 +17,7 @@ const REPLAY_GRACE_MS = 30_000;
  * Connects the hub with the response of one stream. The hub must not write to it before `start`.
  */
 export class SseSink implements Sink {
-  readonly #heartbeatMs: number;
+  readonly #pingIntervalMs: number;
   readonly #writer: ResponseWriter;
   #idleSince = 0;
   #cancelTimer: (() => void) | undefined;
@@ -27,8 +27,8 @@ export class SseSink implements Sink {
    * @param outgoing the response of Node, for direct writes. Without it, all bytes go through the
    *   body that `start` returns
    */
-  constructor(heartbeatMs: number, outgoing?: NodeResponse) {
-    this.#heartbeatMs = heartbeatMs;
+  constructor(pingIntervalMs: number, outgoing?: NodeResponse) {
+    this.#pingIntervalMs = pingIntervalMs;
     const onClose = (): void => {
       this.#cancelTimer?.();
       this.#onClose?.();
@@ -82,13 +82,13 @@ export class SseSink implements Sink {
 
   #heartbeat(): void {
     const now = performance.now();
-    if (now - this.#idleSince >= this.#heartbeatMs) {
+    if (now - this.#idleSince >= this.#pingIntervalMs) {
       this.#idleSince = now;
       // Pings to a client that does not read must not pile up above the limit.
       if (!this.#writer.isFull) this.#writer.write(comment('ping'));
     }
     if (!this.#writer.isOpen) return;
-    const dueInMs = Math.max(1, this.#idleSince + this.#heartbeatMs - now);
+    const dueInMs = Math.max(1, this.#idleSince + this.#pingIntervalMs - now);
     this.#cancelTimer = after(backgroundTimers, dueInMs, () => this.#heartbeat());
   }
 

@@ -1,27 +1,21 @@
 // Runs in a project that has only this package installed: see tools/packaging/README.md.
 import { once } from 'node:events';
 
-import { parseEvent } from '@aepkit/envelope';
-
 process.env.PORT = '0';
 
-const line = (seq, severity) =>
-  `{"aep":"0.1","id":"e${seq}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":${seq},"severity":"${severity}"}`;
-const lines = [line(0, 'warning'), line(1, 'info'), line(2, 'notice')];
+const json =
+  '{"aep":"0.1","id":"e0","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0}';
 
-export const expected = [lines[0], lines[2]];
+export const expected = [`data: ${json}`];
 
-export async function run({ programs: [{ hub, server }, { follow }] }) {
+export async function run({ programs: [{ hub, server }] }) {
   if (!server.listening) await once(server, 'listening');
   const principal = { name: 'test', scopes: new Set(['emit']), authenticated: false };
-  await hub.ingest(
-    lines.map((text) => parseEvent(text)),
-    { principal, via: 'post' },
-  );
-  const shown = [];
-  await follow(`http://127.0.0.1:${server.address().port}/stream`, (text) => void shown.push(text));
+  await hub.ingest([{ json, event: JSON.parse(json) }], { principal, via: 'post' });
+  const response = await fetch(`http://127.0.0.1:${server.address().port}/stream?from=all&live=0`);
+  const lines = (await response.text()).split('\n');
   await hub.close();
   server.closeAllConnections();
   server.close();
-  return shown;
+  return lines.filter((line) => line.startsWith('data:'));
 }

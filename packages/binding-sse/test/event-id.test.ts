@@ -1,8 +1,6 @@
+import { formatEventId, MAX_EVENT_ID_BYTES, parseEventId } from '@aepkit/envelope/wire';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-
-import { MAX_EVENT_ID_BYTES } from '../src/format.js';
-import { formatEventId, parseEventId } from '../src/server.js';
 
 const at = (session: string) => ({ session, epoch: 0, seq: 1 });
 

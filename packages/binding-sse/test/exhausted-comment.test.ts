@@ -1,7 +1,6 @@
+import { formatExhausted, parseExhausted } from '@aepkit/envelope/wire';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-
-import { formatExhausted, parseExhausted } from '../src/format.js';
 
 describe('formatExhausted', () => {
   it('formatExhausted writes session, epoch and seq [B-045]', () => {

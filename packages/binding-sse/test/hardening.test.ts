@@ -1,31 +1,37 @@
 import { once } from 'node:events';
 
+import {
+  type Client,
+  connect,
+  type HttpClientOptions,
+  type HttpSubscribeOptions,
+  type SseItem,
+} from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
+import { parseEventId } from '@aepkit/envelope/wire';
 import { buildSession, buildWire, cuttingProxy } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
-import { parseEventId } from '../src/server.js';
 import { body, closeAll, datas, endpoint, messages } from './support.js';
 
-const consumers = new Set<SseConsumer>();
+const consumers = new Set<Client>();
 afterEach(async () => {
-  for (const consumer of consumers) consumer.close();
+  for (const consumer of consumers) await consumer.close();
   consumers.clear();
   await closeAll();
 });
 
 /** Runs a consumer until `enough` is true, and returns all items. */
 async function collect(
-  options: SseConsumerOptions,
+  { url, ...options }: HttpClientOptions & HttpSubscribeOptions & { readonly url: string },
   enough: (items: readonly SseItem[]) => boolean,
   seen: (item: SseItem) => unknown = () => undefined,
 ): Promise<SseItem[]> {
   const items: SseItem[] = [];
-  const consumer = new SseConsumer({ minBackoffMs: 1, maxBackoffMs: 5, ...options });
+  const consumer = connect(url, { minBackoffMs: 1, maxBackoffMs: 5, ...options });
   consumers.add(consumer);
-  for await (const item of consumer) {
+  for await (const item of consumer.subscribe(options).items()) {
     items.push(item);
     await seen(item);
     if (enough(items)) break;

@@ -92,11 +92,13 @@ async function serveBody(
   response.end();
 }
 
-function setUp(options: { readonly tellsCallbacks?: boolean; readonly heartbeatMs?: number } = {}) {
+function setUp(
+  options: { readonly tellsCallbacks?: boolean; readonly pingIntervalMs?: number } = {},
+) {
   const clock = fakeClock();
   const response = fakeResponse(options);
   let disconnects = 0;
-  const sink = new SseSink(options.heartbeatMs ?? 15_000, response);
+  const sink = new SseSink(options.pingIntervalMs ?? 15_000, response);
   const begin = (...comments: string[]): void => {
     const body = sink.start(comments, () => {
       disconnects += 1;
@@ -297,7 +299,7 @@ describe('SseSink', () => {
     });
 
     it('SseSink sends no pings if they are turned off', async () => {
-      const { clock, start } = setUp({ heartbeatMs: Infinity });
+      const { clock, start } = setUp({ pingIntervalMs: Infinity });
       await start();
       expect(clock.pending()).toBe(0);
       await clock.advance(1);

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
+import { createHub, type Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { type RawClient, rawClient } from '@aepkit/testkit';
 import { serve } from '@hono/node-server';
@@ -38,7 +38,7 @@ const open = new Set<() => Promise<void>>();
 
 /** A hub with a memory log and the binding, without a server. */
 export function makeApp(options: EndpointOptions = {}): { app: Hono; hub: Hub } {
-  const hub = new Hub({
+  const hub = createHub({
     log: memoryLog(new ReplayBuffer({ ...options.buffer })),
     id: 'test',
     ...options.hub,

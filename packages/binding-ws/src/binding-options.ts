@@ -13,10 +13,10 @@ export type WsRejection = RejectedRequest<WsRejectionError>;
 /** Limits of the binding, with defaults. */
 const LIMITS = {
   /** Time between two pings, in milliseconds (AEP-0003 §3.5). Default: 30 s. */
-  pingMs: 30_000,
+  pingIntervalMs: 30_000,
   /**
-   * Maximum silence of a client in milliseconds. Must be longer than `pingMs` (AEP-0003 §3.5).
-   * Default: 90 s.
+   * Maximum silence of a client in milliseconds. Must be longer than `pingIntervalMs` (AEP-0003
+   * §3.5). Default: 90 s.
    */
   idleTimeoutMs: 90_000,
   /**
@@ -102,9 +102,9 @@ export function resolveBindingOptions(options: WebSocketBindingOptions): Resolve
   if (options.maxMessageBytes === undefined) {
     limits.maxMessageBytes = Math.max(limits.maxMessageBytes, limits.maxEventBytes);
   }
-  if (limits.idleTimeoutMs <= limits.pingMs && limits.idleTimeoutMs !== Infinity) {
+  if (limits.idleTimeoutMs <= limits.pingIntervalMs && limits.idleTimeoutMs !== Infinity) {
     throw new RangeError(
-      'idleTimeoutMs must be longer than pingMs, because healthy connections would end between two pings',
+      'idleTimeoutMs must be longer than pingIntervalMs, because healthy connections would end between two pings',
     );
   }
   if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');

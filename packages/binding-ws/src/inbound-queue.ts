@@ -1,10 +1,14 @@
 import { isCommand, type WireEvent } from '@aepkit/envelope';
+import {
+  type DecodedMessage,
+  decodeMessage,
+  type Frame,
+  type PingFrame,
+} from '@aepkit/envelope/wire';
 import { HubError, type Ingress } from '@aepkit/hub';
 import { after, backgroundTimers, Fifo } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
-import { type DecodedMessage, decodeMessage } from './decode-message.js';
-import type { Frame, PingFrame } from './frame.js';
 import { toErrorFrame } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 

@@ -19,9 +19,9 @@ interface LivenessHost {
 }
 
 /**
- * Detects dead peers: sends a ping every `pingMs`, and ends the connection after `idleTimeoutMs`
- * without any data (AEP-0003 §3.5). Each `ping` frame is combined with a ping of the WebSocket
- * protocol, which clients answer automatically.
+ * Detects dead peers: sends a ping every `pingIntervalMs`, and ends the connection after
+ * `idleTimeoutMs` without any data (AEP-0003 §3.5). Each `ping` frame is combined with a ping of
+ * the WebSocket protocol, which clients answer automatically.
  */
 export class Liveness {
   readonly #host: LivenessHost;
@@ -39,7 +39,7 @@ export class Liveness {
   constructor(host: LivenessHost) {
     this.#host = host;
     this.#aliveAt = performance.now();
-    this.#pingAt = this.#aliveAt + host.options.pingMs;
+    this.#pingAt = this.#aliveAt + host.options.pingIntervalMs;
     this.#scheduleCheck();
   }
 
@@ -78,7 +78,7 @@ export class Liveness {
 
   #check(): void {
     const { wire, options } = this.#host;
-    const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
+    const { idleTimeoutMs, messageTimeoutMs, pingIntervalMs, maxBufferedBytes } = options;
     // We stopped reading from this peer, so its silence proves nothing. But the silence counts if
     // we stopped because the peer does not read. Such a pause lasts until the unsent bytes fall to
     // half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
@@ -99,7 +99,7 @@ export class Liveness {
     // If this process was blocked, data may have arrived but not been read. So check twice.
     this.#isSuspected = isIdle || isLate;
     if (!this.#isSuspected && performance.now() >= this.#pingAt) {
-      this.#pingAt = performance.now() + pingMs;
+      this.#pingAt = performance.now() + pingIntervalMs;
       this.#ping();
     }
     this.#scheduleCheck();

@@ -1,19 +1,21 @@
 import type { Principal } from '@aepkit/access';
 import type { ExactJsonObject, WireEvent } from '@aepkit/envelope';
-import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepkit/hub';
-import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
-
-import type { ResolvedBindingOptions } from './binding-options.js';
-import { type DecodedMessage, decodeMessage, type InvalidMessage } from './decode-message.js';
 import {
   CLOSE_CODES,
   type CloseCode,
+  type DecodedMessage,
+  decodeMessage,
   encodeFrame,
   type ErrorFrame,
   type Frame,
   type HelloFrame,
+  type InvalidMessage,
   type SubscribeFrame,
-} from './frame.js';
+} from '@aepkit/envelope/wire';
+import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepkit/hub';
+import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
+
+import type { ResolvedBindingOptions } from './binding-options.js';
 import { type InboundMessage, InboundQueue } from './inbound-queue.js';
 import { Liveness } from './liveness.js';
 import {

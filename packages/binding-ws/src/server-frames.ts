@@ -1,6 +1,13 @@
 // Encodes the messages of the endpoint, and chooses their error codes and close codes.
 import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import {
+  CLOSE_CODES,
+  type CloseCode,
+  encodeFrame,
+  exactJson,
+  type InvalidMessageCode,
+} from '@aepkit/envelope/wire';
+import {
   type CloseReason,
   type DeliveredPosition,
   HubError,
@@ -8,9 +15,6 @@ import {
   type RosterEntry,
 } from '@aepkit/hub';
 import { utf8Length } from '@aepkit/utils';
-
-import type { InvalidMessageCode } from './decode-message.js';
-import { CLOSE_CODES, type CloseCode, encodeFrame, exactJson } from './frame.js';
 
 /** First byte of a text frame without mask, as sent by servers (RFC 6455 §5.2). */
 const FIN_TEXT = 0x81;

@@ -1,4 +1,4 @@
-export { CLOSE_CODES } from './frame.js';
+export { CLOSE_CODES } from '@aepkit/envelope/wire';
 export { wsEncoder } from './server-frames.js';
 export { attachWebSocket, webSocketBinding } from './web-socket-binding.js';
 
@@ -8,7 +8,7 @@ export type {
   WsRejection,
   WsRejectionError,
 } from './binding-options.js';
-export type { InvalidMessageCode } from './decode-message.js';
-export type { CloseCode } from './frame.js';
+export type { InvalidMessageCode } from '@aepkit/envelope/wire';
+export type { CloseCode } from '@aepkit/envelope/wire';
 export type { EndReason, WsErrorCode } from './server-frames.js';
 export type { WebSocketBinding } from './web-socket-binding.js';

@@ -2,9 +2,8 @@
 // `WireEvent`, which is an Event with its text.
 import type { Duplex } from 'node:stream';
 
+import type { CloseCode } from '@aepkit/envelope/wire';
 import type { WebSocket } from 'ws';
-
-import type { CloseCode } from './frame.js';
 
 /**
  * A message: UTF-8 text, or a binary message without its content. `leaving`: the peer has started

@@ -8,7 +8,7 @@ import { machine } from './server-support.js';
 const given = { hub: {}, access: {} } as unknown as WebSocketBindingOptions;
 
 const names = [
-  'pingMs',
+  'pingIntervalMs',
   'idleTimeoutMs',
   'closeGraceMs',
   'maxMessageBytes',
@@ -17,7 +17,7 @@ const names = [
 
 describe('options of the binding', () => {
   it.each(names)('%s must be a positive integer or Infinity', (name) => {
-    const off = name === 'pingMs' ? { idleTimeoutMs: Infinity } : {};
+    const off = name === 'pingIntervalMs' ? { idleTimeoutMs: Infinity } : {};
     expect(resolveBindingOptions({ ...given, ...off, [name]: Infinity })[name]).toBe(Infinity);
     for (const value of [0, -1, NaN, -Infinity, '5' as never]) {
       expect(() => resolveBindingOptions({ ...given, [name]: value })).toThrow(RangeError);
@@ -32,7 +32,9 @@ describe('options of the binding', () => {
   });
 
   it('contradictory options are rejected', () => {
-    expect(() => resolveBindingOptions({ ...given, pingMs: 90_000 })).toThrow(/idleTimeoutMs/);
+    expect(() => resolveBindingOptions({ ...given, pingIntervalMs: 90_000 })).toThrow(
+      /idleTimeoutMs/,
+    );
     expect(() => resolveBindingOptions({ ...given, identity: { agent: '' } })).toThrow(TypeError);
   });
 

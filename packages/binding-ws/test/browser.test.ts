@@ -1,9 +1,8 @@
+import { connect } from '@aepkit/client';
 import { buildWire, launchNode, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, openBlankPage } from '@aepkit/testkit/browser';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-
-import { connectSocket } from '../src/client-node.js';
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
@@ -13,12 +12,12 @@ const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
  * first half.
  */
 const PAGE = `
-  import { connectSocket } from '@aepkit/binding-ws/client';
+  import { connect } from '@aepkit/client';
   export async function main({ url, token, half, all, marker }) {
-    const client = connectSocket({ url, token, role: 'both', identity: { agent: 'page' }, minBackoffMs: 700, maxBackoffMs: 1_000 });
+    const client = connect(url, { token, role: 'both', identity: { agent: 'page' }, minBackoffMs: 700, maxBackoffMs: 1_000 });
     const ids = [];
     const others = [];
-    for await (const item of client.subscribe({ filter: { agent: 'a1' }, from: 'all' })) {
+    for await (const item of client.subscribe({ filter: { agent: 'a1' }, from: 'all' }).items()) {
       if (item.type === 'event') ids.push(item.event.event.id);
       else if (item.type !== 'closed') others.push(item.type === 'open' ? item.resume : item);
       if (item.type === 'event' && ids.length === half) await client.send([marker]);
@@ -32,7 +31,7 @@ const PAGE = `
 async function bundle(): Promise<string> {
   const { outputFiles, metafile } = await build({
     stdin: { contents: PAGE, resolveDir: import.meta.dirname },
-    alias: { '@aepkit/binding-ws/client': new URL('../src/client.ts', import.meta.url).pathname },
+    alias: { '@aepkit/client': new URL('../../client/src/index.ts', import.meta.url).pathname },
     bundle: true,
     format: 'esm',
     platform: 'browser',
@@ -67,15 +66,14 @@ describe('client entry', () => {
       };
       let { server, port } = await start(0);
       const url = `ws://127.0.0.1:${String(port)}/socket`;
-      const emitter = connectSocket({
-        url,
+      const emitter = connect(url, {
         token: TOKEN,
         role: 'emitter',
         identity: { agent: 'a1' },
         minBackoffMs: 20,
         maxBackoffMs: 50,
       });
-      const watcher = connectSocket({ url, token: TOKEN });
+      const watcher = connect(url, { token: TOKEN });
       const events = (first: number, count: number) =>
         Array.from({ length: count }, (_, index) =>
           buildWire({ seq: first + index, id: `e-${String(first + index)}`, severity: 'notice' }),
@@ -94,7 +92,7 @@ describe('client entry', () => {
       const result = page.run(await bundle(), context);
       try {
         await emitter.send(events(0, 30));
-        for await (const item of halfway) if (item.type === 'event') break;
+        for await (const item of halfway.items()) if (item.type === 'event') break;
         await server.stop('SIGKILL');
         ({ server, port } = await start(port));
         await emitter.send(events(30, 30));

@@ -1,8 +1,8 @@
 import { parseEvent, parseJson, wireEvent } from '@aepkit/envelope';
+import { exactJson } from '@aepkit/envelope/wire';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { exactJson } from '../src/frame.js';
 import { selectVersion, textFrame, wsEncoder } from '../src/server-frames.js';
 import { textsOf } from './server-support.js';
 

@@ -109,7 +109,7 @@ describe('peer that does not read', () => {
 describe('peer that has disappeared', () => {
   it('server detects a silent peer although its socket is open [B-064]', async () => {
     const server = await endpoint({
-      ws: { pingMs: 20, idleTimeoutMs: 60, closeGraceMs: 20 },
+      ws: { pingIntervalMs: 20, idleTimeoutMs: 60, closeGraceMs: 20 },
       hub: { commands: createRouter() },
     });
     const raw = await server.raw();
@@ -254,7 +254,7 @@ describe('a message in parts', () => {
 
   it('server closes a connection if a message takes too long', async () => {
     const server = await endpoint({
-      ws: { messageTimeoutMs: 100, pingMs: 10, idleTimeoutMs: 5_000, closeGraceMs: 20 },
+      ws: { messageTimeoutMs: 100, pingIntervalMs: 10, idleTimeoutMs: 5_000, closeGraceMs: 20 },
     });
     const raw = await server.raw();
     raw.write(hello);

@@ -7,7 +7,7 @@ it('server rarely checks a paused connection with an overdue message, and ends i
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const options = {
-    pingMs: 60_000,
+    pingIntervalMs: 60_000,
     idleTimeoutMs: 60_000,
     messageTimeoutMs: 1000,
     maxBufferedBytes: 100,

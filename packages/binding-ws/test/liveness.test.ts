@@ -95,7 +95,7 @@ describe('liveness', () => {
   it('liveness checks can be turned off', async () => {
     const peer = await opened({
       binding: {
-        pingMs: Infinity,
+        pingIntervalMs: Infinity,
         idleTimeoutMs: Infinity,
         messageTimeoutMs: Infinity,
         probeTimeoutMs: Infinity,

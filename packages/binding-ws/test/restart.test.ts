@@ -1,9 +1,10 @@
+import { connect, type SocketClient, type SocketItem } from '@aepkit/client';
 import { buildWire, cuttingProxy, type Launched, launchNode, tempDir, tick } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import type { SocketClient, SocketItem } from '../src/client.js';
-import * as browser from '../src/client.js';
-import * as node from '../src/client-node.js';
+/** Connects as in a browser: with the WebSocket of the platform, and the token in the URL. */
+const connectAsPage: typeof connect = (url, options) =>
+  connect(url, { ...options, webSocket: WebSocket as never, tokenIn: 'query' });
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
@@ -59,7 +60,7 @@ function reader(client: SocketClient, options: Parameters<SocketClient['subscrib
   let look = (): void => undefined;
   const subscription = client.subscribe(options);
   const done = (async () => {
-    for await (const item of subscription) {
+    for await (const item of subscription.items()) {
       if (item.type === 'event') ids.push(item.event.event.id);
       else others.push(item);
       look();
@@ -79,9 +80,9 @@ const expected = (session: string, count: number): string[] =>
   Array.from({ length: count }, (_, seq) => `${session}-${String(seq)}`);
 
 describe.each([
-  ['ws, token in the header', node.connectSocket],
-  ['the WebSocket of the platform, token in the query', browser.connectSocket],
-])('with %s', (_, connectSocket) => {
+  ['ws, token in the header', connect],
+  ['the WebSocket of the platform, token in the query', connectAsPage],
+])('with %s', (_, open) => {
   it(
     'client receives each Event once and in order while server and consumers are killed',
     { timeout: 60_000 },
@@ -89,8 +90,8 @@ describe.each([
       const folder = await tempDir();
       let { server, port } = await start(folder.path);
       const url = `ws://127.0.0.1:${String(port)}/socket`;
-      const emitter = connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
-      const consumer = connectSocket({ ...fast, url });
+      const emitter = open(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
+      const consumer = open(url, fast);
       const sessions = ['s1', 's2', 's3'];
       const all = reader(consumer, { from: 'all' });
       const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
@@ -140,12 +141,7 @@ describe('connection that is cut repeatedly', () => {
 
   it('consumer resumes after a restart with its stored positions', async () => {
     const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = node.connectSocket({
-      ...fast,
-      url,
-      role: 'emitter',
-      identity: { agent: 'a1' },
-    });
+    const emitter = connect(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
     await emitter.send(
       Array.from({ length: 500 }, (_, seq) =>
         buildWire({ session: 'p', source: 'x:p', id: `p-${String(seq)}`, seq, severity: 'notice' }),
@@ -162,13 +158,15 @@ describe('connection that is cut repeatedly', () => {
     };
     const ids: string[] = [];
     while (ids.length < 500) {
-      const consumer = node.connectSocket({ ...fast, url });
+      const consumer = connect(url, fast);
       const before = ids.length;
-      for await (const item of consumer.subscribe({
-        filter: { session: ['p'] },
-        from: 'all',
-        positions: store,
-      })) {
+      for await (const item of consumer
+        .subscribe({
+          filter: { session: ['p'] },
+          from: 'all',
+          positions: store,
+        })
+        .items()) {
         if (item.type === 'event') ids.push(item.event.event.id);
         if (ids.length === before + 120 || ids.length === 500) break;
       }
@@ -185,14 +183,9 @@ describe('connection that is cut repeatedly', () => {
     { timeout: 30_000 },
     async () => {
       const url = `ws://127.0.0.1:${String(port)}/socket`;
-      const emitter = node.connectSocket({
-        ...fast,
-        url,
-        role: 'emitter',
-        identity: { agent: 'a1' },
-      });
-      const consumer = node.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
-      const native = browser.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
+      const emitter = connect(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
+      const consumer = connect(url, { ...fast, maxReceivedBytes: 50_000 });
+      const native = connectAsPage(url, { ...fast, maxReceivedBytes: 50_000 });
       const asleep = [
         consumer.subscribe({ filter: { session: ['q'] } }),
         native.subscribe({ filter: { session: ['q'] } }),
@@ -217,7 +210,7 @@ describe('connection that is cut repeatedly', () => {
       for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
       for (const subscription of asleep) {
         const ids: string[] = [];
-        for await (const item of subscription) {
+        for await (const item of subscription.items()) {
           if (item.type === 'event') ids.push(item.event.event.id);
           if (item.type === 'gap') expect(item).toBeUndefined();
           if (ids.length === 1_000) break;
@@ -231,14 +224,13 @@ describe('connection that is cut repeatedly', () => {
   it('client sends and resumes correctly over a proxy that cuts connections', async () => {
     const proxy = await cuttingProxy(port, '"seq":', 17);
     const url = `ws://127.0.0.1:${String(proxy.port)}/socket`;
-    const emitter = node.connectSocket({
+    const emitter = connect(url, {
       ...fast,
-      url,
       role: 'emitter',
       identity: { agent: 'a1' },
       maxUnconfirmedBytes: 5_000,
     });
-    const consumer = browser.connectSocket({ ...fast, url });
+    const consumer = connectAsPage(url, fast);
     const read = reader(consumer, { filter: { session: ['r'] }, from: 'all' });
     const sending = Promise.all(
       Array.from({ length: 100 }, (_, seq) =>
@@ -263,12 +255,9 @@ describe('connection that is cut repeatedly', () => {
 
   it('client with a wrong token is rejected immediately, and never shows the token', async () => {
     const wrong = 'not-the-token-0123456789';
-    const client = node.connectSocket({
-      url: `ws://127.0.0.1:${String(port)}/socket`,
-      token: wrong,
-    });
+    const client = connect(`ws://127.0.0.1:${String(port)}/socket`, { token: wrong });
     const items: SocketItem[] = [];
-    for await (const item of client.subscribe()) items.push(item);
+    for await (const item of client.subscribe().items()) items.push(item);
     expect(items).toMatchObject([{ type: 'rejected', code: 'unauthorized', status: 401 }]);
     expect(JSON.stringify(items)).not.toContain(wrong);
     await client.close();

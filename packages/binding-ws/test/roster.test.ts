@@ -1,10 +1,10 @@
+import { connect } from '@aepkit/client';
 import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
 import type { Commands, Hub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-import { connectSocket } from '../src/client-node.js';
 import { rosterText } from '../src/server-frames.js';
 import {
   BOTH,
@@ -182,7 +182,7 @@ describe('the roster', () => {
       hub: { commands: Object.assign(createRouter(), { roster: () => claims }) },
     });
     onTestFinished(() => open.close());
-    await using client = connectSocket({ url: open.url });
+    await using client = connect(open.url);
     expect(await client.roster()).toHaveLength(claims.length);
   });
 

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 
 import { Access } from '@aepkit/access';
 import { openHistory } from '@aepkit/history';
-import { Hub } from '@aepkit/hub';
+import { createHub } from '@aepkit/hub';
 
 import { attachWebSocket, webSocketBinding } from '../dist/server.js';
 
 const [folder, port, origins = ''] = process.argv.slice(2);
 const history = await openHistory({ path: join(folder, 'log.db'), buffer: 10_000 });
-const hub = new Hub({ log: history, id: `endpoint-${process.pid}` });
+const hub = createHub({ log: history, id: `endpoint-${process.pid}` });
 const tokens = [
   {
     name: 'all',

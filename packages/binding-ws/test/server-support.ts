@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { Hub, type HubOptions, memoryLog, type PeerConnection } from '@aepkit/hub';
+import { createHub, type Hub, type HubOptions, memoryLog, type PeerConnection } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { type RawClient, rawClient, tick, upgradeRequest } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
@@ -166,7 +166,7 @@ export interface Machine {
 }
 
 export function newHub(options: Pick<MachineOptions, 'hubOptions' | 'buffer'> = {}): Hub {
-  return new Hub({
+  return createHub({
     log: memoryLog(new ReplayBuffer({ ...options.buffer })),
     id: 'test',
     ...options.hubOptions,

@@ -8,10 +8,9 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
+import { parseAccepts } from '@aepkit/envelope/wire';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
-
-import { parseAccepts } from './capabilities.js';
 
 /**
  * Maximum number of sessions that one connection claims. The router remembers as many ended
@@ -95,7 +94,7 @@ interface Peer {
 }
 
 /**
- * Creates the command side of an endpoint, for `new Hub({ commands })`. Opens no connection and
+ * Creates the command side of an endpoint, for `createHub({ commands })`. Opens no connection and
  * starts no timer.
  *
  * A connection claims a session with its first Event that has a `seq`. The claim ends with the
@@ -106,7 +105,7 @@ interface Peer {
  * const router = createRouter({
  *   allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny'),
  * });
- * const hub = new Hub({ log, id: 'relay-1', commands: router });
+ * const hub = createHub({ log, id: 'relay-1', commands: router });
  */
 export function createRouter(options: RouterOptions = {}): Router {
   return new Router(options);

@@ -1,15 +1,9 @@
+import { checkAnswer, createInbox, createSender } from '@aepkit/client/control';
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { MAX_COMMANDS } from '../src/correlation.js';
-import {
-  checkAnswer,
-  createCorrelation,
-  createInbox,
-  createRouter,
-  createSender,
-} from '../src/index.js';
+import { createRouter } from '../src/index.js';
 import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
 import { commandOf, CORE, peer, requestOf } from './support.js';
 
@@ -122,28 +116,6 @@ describe('memory', () => {
     expect(router.roster().map(({ session }) => session)).toEqual(long.slice(1));
     router.seen(target, buildWire({ session: 'old' }));
     expect(router.roster().map(({ session }) => session)).toEqual([long[2], 'old']);
-  });
-
-  it('correlation forgets the oldest commands beyond its limit', () => {
-    const correlation = createCorrelation();
-    const count = MAX_COMMANDS + 5;
-    for (let i = 0; i < count; i++) {
-      correlation.push(commandOf({ id: `c${String(i)}` }).event);
-      correlation.push(
-        buildEvent({
-          type: 'control.accepted',
-          id: `k${String(i)}`,
-          cause: `c${String(i)}`,
-          data: undefined,
-        }),
-      );
-    }
-    const found = Array.from({ length: count }, (_, i) =>
-      correlation.push(
-        buildEvent({ type: 'progress.status', cause: `k${String(i)}`, data: undefined }),
-      ),
-    );
-    expect(found.map((link) => link !== undefined)).toEqual(found.map((_, i) => i >= 5));
   });
 });
 

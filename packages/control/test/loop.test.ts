@@ -1,9 +1,3 @@
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { type Connection, Hub, type PeerConnection, type Sink } from '@aepkit/hub';
-import { StreamValidator } from '@aepkit/taxonomy';
-import { buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
-
 import {
   type AckDraft,
   checkAnswer,
@@ -12,14 +6,20 @@ import {
   type Decision,
   type Inbox,
   type Sender,
-} from '../src/index.js';
+} from '@aepkit/client/control';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { type Connection, createHub, type PeerConnection, type Sink } from '@aepkit/hub';
+import { StreamValidator } from '@aepkit/taxonomy';
+import { buildWire } from '@aepkit/testkit';
+import { describe, expect, it } from 'vitest';
+
 import { commandOf, CORE, EVERYBODY, NOBODY, requestOf } from './support.js';
 import { placeAt, topology } from './topology.js';
 
 /** An endpoint with a router, as an app connects them. */
 async function startRelay() {
   const { replicas, settle } = await topology.start({});
-  const place = placeAt(replicas.map((replica) => new Hub({ ...replica, id: 'relay' })));
+  const place = placeAt(replicas.map((replica) => createHub({ ...replica, id: 'relay' })));
   let count = 0;
 
   const connect = (peer: Partial<PeerConnection>, seen: WireEvent[] = []) => {

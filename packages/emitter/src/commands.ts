@@ -6,7 +6,7 @@ import {
   type Decision,
   type Inbox,
   type Rejection,
-} from '@aepkit/control';
+} from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import type { RequestMemory } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';

@@ -1,5 +1,5 @@
 // Public types for sessions, commands and emissions. An emission is the second argument of `emit`.
-import type { EffectiveAnswer, Rejection } from '@aepkit/control';
+import type { EffectiveAnswer, Rejection } from '@aepkit/client/control';
 import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';

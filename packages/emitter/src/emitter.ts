@@ -1,4 +1,4 @@
-import type { Inbox } from '@aepkit/control';
+import type { Inbox } from '@aepkit/client/control';
 import { type AepEvent, createId, epochOf, type WireEvent } from '@aepkit/envelope';
 import type { AgentType } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkDuration } from '@aepkit/utils';

@@ -1,4 +1,4 @@
-import { HttpEmitError, HttpEmitter, type HttpEmitterOptions } from '@aepkit/binding-http/client';
+import { ClientError, connect, type HttpClientOptions } from '@aepkit/client/http';
 
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
@@ -8,28 +8,37 @@ import type { Transport } from './transport.js';
  * the transport.
  */
 export type HttpTransportOptions = Pick<
-  HttpEmitterOptions,
-  'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs'
->;
+  HttpClientOptions,
+  | 'token'
+  | 'headers'
+  | 'endpoints'
+  | 'fetch'
+  | 'maxBatchEvents'
+  | 'maxBatchBytes'
+  | 'requestTimeoutMs'
+> & {
+  /** Base URL of the endpoint, such as `http://127.0.0.1:8787`. */
+  readonly url: string | URL;
+};
 
 /**
  * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one
  * Event, only that Event is lost. After other errors, such as a wrong token or path, the Events
  * wait, and the transport tries again. `issue` in the outcome of `flush` and `close` names the
- * error (`unauthorized`, `forbidden`, `rejected`, `network`).
+ * error (`unauthorized`, `forbidden`, `not-found`, `network`).
  *
  * Throws RangeError or TypeError for invalid options.
  *
  * @example
- * const transport = httpTransport({ url: 'http://127.0.0.1:8787/events', token });
+ * const transport = httpTransport({ url: 'http://127.0.0.1:8787', token });
  */
-export function httpTransport(options: HttpTransportOptions): Transport {
+export function httpTransport({ url, ...options }: HttpTransportOptions): Transport {
   // The emitter that uses this transport limits the queue and retries.
-  const client = new HttpEmitter({ ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
+  const client = connect(url, { ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
   return {
     async send(batch, { signal }) {
       await client.send(batch, { signal }).catch((error: unknown) => {
-        if (!(error instanceof HttpEmitError)) throw error;
+        if (!(error instanceof ClientError)) throw error;
         const { message, accepted, index, retryAfterMs } = error;
         throw new TransportError(message, {
           retryable: !isAboutEvent(error),
@@ -44,7 +53,7 @@ export function httpTransport(options: HttpTransportOptions): Transport {
 }
 
 /** Returns whether the response rejects an Event, not the request. */
-function isAboutEvent({ code, reason, index }: HttpEmitError): boolean {
+function isAboutEvent({ code, reason, index }: ClientError): boolean {
   // A 400 without a `reason` may come from a proxy, which has not checked the Event.
   if (code === 'invalid-event') return reason !== undefined;
   // A POST never accepts commands, and an index names an Event that this token may not send. Any

@@ -42,11 +42,11 @@ const TIMES = {
    */
   batchDelayMs: 20,
   /** First delay before a retry, in milliseconds. It doubles each time. Default 200. */
-  retryBaseMs: 200,
+  minBackoffMs: 200,
   /**
    * Longest delay before a retry, in milliseconds. A transport may ask for more. Default 30,000.
    */
-  retryMaxMs: 30_000,
+  maxBackoffMs: 30_000,
 };
 
 /** Options of `createEmitter`. */

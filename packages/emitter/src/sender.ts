@@ -260,7 +260,7 @@ export class Sender {
   }
 
   async #handleError(error: unknown, batchLength: number): Promise<void> {
-    const { maxAttempts, retryBaseMs: minMs, retryMaxMs, onError } = this.#settings;
+    const { maxAttempts, minBackoffMs: minMs, maxBackoffMs, onError } = this.#settings;
     const { retryable, accepted, index, retryAfterMs = 0 } = transportErrorInfo(error, batchLength);
     if (accepted > 0) this.#accept(accepted);
     const events = batchLength - accepted;
@@ -268,7 +268,7 @@ export class Sender {
 
     const attempt = this.#attempts + 1;
     const willRetry = retryable && attempt < maxAttempts;
-    const maxMs = this.#flushes > 0 ? Math.min(retryMaxMs, FLUSH_PAUSE_MS) : retryMaxMs;
+    const maxMs = this.#flushes > 0 ? Math.min(maxBackoffMs, FLUSH_PAUSE_MS) : maxBackoffMs;
     const delayMs = willRetry
       ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs }))
       : 0;

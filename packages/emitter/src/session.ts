@@ -1,4 +1,4 @@
-import type { AckDraft } from '@aepkit/control';
+import type { AckDraft } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
 import {

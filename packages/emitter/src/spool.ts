@@ -30,9 +30,9 @@ const TIMES = {
    */
   directTimeoutMs: 2_000,
   /** First delay before a retry, in milliseconds. It doubles each time. Default 500. */
-  retryBaseMs: 500,
+  minBackoffMs: 500,
   /** Longest delay before a retry, in milliseconds. Default 30,000. */
-  retryMaxMs: 30_000,
+  maxBackoffMs: 30_000,
 };
 
 /**
@@ -272,7 +272,7 @@ class SpoolTransport implements Required<Transport> {
   }
 
   #drainLater(): void {
-    const { retryBaseMs: minMs, retryMaxMs: maxMs } = this.#options;
+    const { minBackoffMs: minMs, maxBackoffMs: maxMs } = this.#options;
     const delayMs = backoffMs(this.#failures, { minMs, maxMs });
     this.#failures += 1;
     this.#cancelRetry?.();

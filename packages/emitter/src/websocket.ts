@@ -1,10 +1,10 @@
 import {
-  connectSocket,
+  ClientError,
+  connect,
   type SocketClient,
-  SocketClientError,
   type SocketClientOptions,
   type SocketStatus,
-} from '@aepkit/binding-ws/client';
+} from '@aepkit/client';
 import type { WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, defined, withDeadline, within } from '@aepkit/utils';
 
@@ -26,6 +26,7 @@ type ReservedOption =
   | 'identity'
   | 'capabilities'
   | 'onCommand'
+  | 'signal'
   | 'maxSeen'
   | 'maxSessions'
   | 'maxReceivedBytes'
@@ -33,6 +34,8 @@ type ReservedOption =
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
+  /** Base URL of the endpoint, such as `http://127.0.0.1:8787`. */
+  readonly url: string | URL;
   /** Id of this process of the agent. Default: a new id for each transport. */
   readonly instance?: string;
   /** Identity document (AEP-0003 §8.3). */
@@ -56,12 +59,12 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  * Throws RangeError or TypeError for invalid options.
  *
  * @example
- * const transport = webSocketTransport({ url: 'ws://127.0.0.1:8787/socket', token });
+ * const transport = webSocketTransport({ url: 'http://127.0.0.1:8787', token });
  * const accepts = ['control.cancel'];
  * const emitter = createEmitter({ agent: 'my-agent', transport, accepts, onCommand });
  */
 export function webSocketTransport(options: WebSocketTransportOptions): Transport {
-  const { instance, card, emits, onStatus, ...socket } = options;
+  const { url, instance, card, emits, onStatus, ...socket } = options;
   const { confirmTimeoutMs } = resolveTimes(options, { confirmTimeoutMs: 30_000 });
   const attached = Promise.withResolvers<SocketClient>();
   let client: SocketClient | undefined;
@@ -111,7 +114,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
       const identity = defined({ agent, instance, card });
       const hasCapabilities = emits !== undefined || control !== undefined;
       const capabilities = hasCapabilities ? defined({ emits, control }) : undefined;
-      client = connectSocket({
+      client = connect(url, {
         ...socket,
         ...defined({ identity, capabilities, onCommand }),
         ...FIXED_OPTIONS,
@@ -135,7 +138,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
               code: 'timeout',
             });
           }
-          throw error instanceof SocketClientError ? transportError(error, lastStatus) : error;
+          throw error instanceof ClientError ? transportError(error, lastStatus) : error;
         });
       });
       updateClaims(batch);
@@ -145,10 +148,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   };
 }
 
-function transportError(
-  error: SocketClientError,
-  lastStatus: SocketStatus | undefined,
-): TransportError {
+function transportError(error: ClientError, lastStatus: SocketStatus | undefined): TransportError {
   const { code, reason, index, message } = error;
   // If there is an `index` but no `reason`, the client itself has rejected that Event, and has not
   // sent the batch.
@@ -173,5 +173,6 @@ function transportError(
 function toHttpCode(status: number): string {
   if (status === 401) return 'unauthorized';
   if (status === 403) return 'forbidden';
+  if (status === 404 || status === 405) return 'not-found';
   return status >= 400 && status < 500 ? 'rejected' : 'network';
 }

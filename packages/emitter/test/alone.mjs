@@ -7,7 +7,7 @@ const server = createServer((request, response) =>
   request.resume().on('end', () => response.writeHead(202).end()),
 ).listen(0, '127.0.0.1');
 await once(server, 'listening');
-process.env.AEP_URL = `http://127.0.0.1:${server.address().port}/events`;
+process.env.AEP_URL = `http://127.0.0.1:${server.address().port}`;
 
 export const expected = [[{ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 }]];
 

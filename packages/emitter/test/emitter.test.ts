@@ -255,7 +255,7 @@ describe('options', () => {
     [{ maxBatchBytes: Number.NaN }, RangeError],
     [{ batchDelayMs: Infinity }, RangeError],
     [{ batchDelayMs: 2 ** 31 }, RangeError],
-    [{ retryBaseMs: -1 }, RangeError],
+    [{ minBackoffMs: -1 }, RangeError],
     [{ maxAttempts: 0 }, RangeError],
     [{ ceiling: 'everything' }, RangeError],
     [{ ceilings: { attentoin: 'none' } }, RangeError],

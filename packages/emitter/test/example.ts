@@ -1,7 +1,7 @@
 import { httpTransport } from '../src/http.js';
 import { createEmitter } from '../src/index.js';
 
-const transport = httpTransport({ url: process.env.AEP_URL ?? 'http://127.0.0.1:8787/events' });
+const transport = httpTransport({ url: process.env.AEP_URL ?? 'http://127.0.0.1:8787' });
 const emitter = createEmitter({ agent: 'my-agent', transport });
 const session = await emitter.session();
 session.emit('tool.requested', {

@@ -35,8 +35,8 @@ async function against(
   });
   const { emitter } = collect({
     transport,
-    retryBaseMs: 1,
-    retryMaxMs: 1,
+    minBackoffMs: 1,
+    maxBackoffMs: 1,
     onLoss: (loss) => losses.push(loss),
     onError: (failure) => failures.push(failure),
   });

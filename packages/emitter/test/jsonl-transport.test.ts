@@ -57,8 +57,8 @@ describe('jsonlTransport', () => {
     await mkdir(dir.file('log.jsonl'));
     const { emitter } = collect({
       transport: jsonlTransport({ path: dir.file('log.jsonl') }),
-      retryBaseMs: 1,
-      retryMaxMs: 1,
+      minBackoffMs: 1,
+      maxBackoffMs: 1,
     });
     const session = await emitter.session();
     session.emit('progress.status', { severity: 'error' });
@@ -93,8 +93,8 @@ describe('jsonlTransport', () => {
     const { emitter } = collect({
       transport: jsonlTransport({ root: dir.path }),
       epochs: 'clock',
-      retryBaseMs: 1,
-      retryMaxMs: 1,
+      minBackoffMs: 1,
+      maxBackoffMs: 1,
     });
     const [stuck, fine] = [await emitter.session('stuck'), await emitter.session('fine')];
     fine.emit('progress.status');

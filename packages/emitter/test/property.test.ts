@@ -124,8 +124,8 @@ async function play(
       agent: 'agent',
       transport,
       redactor: false,
-      retryBaseMs: 10,
-      retryMaxMs: 40,
+      minBackoffMs: 10,
+      maxBackoffMs: 40,
       epochs: { open: (_name, source) => Promise.resolve({ epoch: (epoch += 1), source }) },
       onLoss: ({ count, events }) => {
         lost.told += count;

@@ -39,7 +39,7 @@ describe('README', () => {
         );
     }).listen(0, '127.0.0.1');
     await once(server, 'listening');
-    process.env.AEP_URL = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}/events`;
+    process.env.AEP_URL = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     try {
       await import('./example.js');

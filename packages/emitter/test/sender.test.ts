@@ -102,8 +102,8 @@ describe('a temporary failure', () => {
     const transport = scripted((_batch, call) => (call < 4 ? new Error('down') : undefined));
     const { clock, emit, failures, losses } = await emitterOn(transport, {
       batchDelayMs: 0,
-      retryBaseMs: 100,
-      retryMaxMs: 250,
+      minBackoffMs: 100,
+      maxBackoffMs: 250,
     });
     emit('a', 'b');
     await clock.advance(0);
@@ -143,7 +143,7 @@ describe('a temporary failure', () => {
     );
     const { clock, emit, failures } = await emitterOn(
       transport,
-      { batchDelayMs: 0, retryBaseMs: 100 },
+      { batchDelayMs: 0, minBackoffMs: 100 },
       0,
     );
     emit('a');
@@ -158,7 +158,7 @@ describe('a temporary failure', () => {
     expect(failures.at(-1)!.attempt).toBe(1);
     const plain = await emitterOn(
       scripted(() => new Error('down')),
-      { batchDelayMs: 0, retryBaseMs: 100 },
+      { batchDelayMs: 0, minBackoffMs: 100 },
       0,
     );
     plain.emit('a');
@@ -310,8 +310,8 @@ describe('flush', () => {
     const transport = scripted(() => (down ? new Error('down') : undefined));
     const { clock, emit, emitter } = await emitterOn(transport, {
       batchDelayMs: 10_000,
-      retryBaseMs: 100_000,
-      retryMaxMs: 100_000,
+      minBackoffMs: 100_000,
+      maxBackoffMs: 100_000,
     });
     emit('a');
     const first = emitter.flush({ timeoutMs: 50 });
@@ -341,8 +341,8 @@ describe('flush', () => {
     const transport = scripted(() => (down ? new Error('down') : undefined));
     const { clock, emit, emitter } = await emitterOn(transport, {
       batchDelayMs: 0,
-      retryBaseMs: 60_000,
-      retryMaxMs: 60_000,
+      minBackoffMs: 60_000,
+      maxBackoffMs: 60_000,
     });
     emit('a');
     await clock.advance(10);

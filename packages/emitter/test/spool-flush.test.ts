@@ -9,7 +9,7 @@ import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
 import { collect, drained } from './support.js';
 
 // Pauses that no test waits for: whatever goes out does so over a flush.
-const PAUSES = { retryBaseMs: 1_000_000, retryMaxMs: 1_000_000 };
+const PAUSES = { minBackoffMs: 1_000_000, maxBackoffMs: 1_000_000 };
 
 async function program(path: string, inner: Transport, more: Partial<SpoolTransportOptions> = {}) {
   const transport = await spoolTransport({ path, transport: inner, ...PAUSES, ...more });
@@ -195,7 +195,7 @@ describe('a flush over a spool', () => {
   it('a flush over a spool reports a wrong path or token, which no program would see otherwise', async () => {
     await using dir = await tempDir();
     for (const [status, code] of [
-      [404, 'rejected'],
+      [404, 'not-found'],
       [401, 'unauthorized'],
       [403, 'forbidden'],
     ] as const) {
@@ -211,7 +211,10 @@ describe('a flush over a spool', () => {
         leftBytes: 0,
         spooled: 1,
         lost: 0,
-        issue: { code, detail: `the endpoint answered ${String(status)}` },
+        issue: {
+          code,
+          detail: expect.stringContaining(`the endpoint answered ${String(status)}`) as string,
+        },
       });
     }
   });
@@ -249,8 +252,8 @@ describe('a flush over a spool', () => {
       path: dir.file('spool'),
       transport: inner,
       maxLineBytes: 10,
-      retryBaseMs: 1,
-      retryMaxMs: 2,
+      minBackoffMs: 1,
+      maxBackoffMs: 2,
     });
     const { signal } = new AbortController();
     const wire: WireEvent = wireEvent({ ...buildEvent(), severity: 'notice' });

@@ -14,8 +14,8 @@ const inner = ending
 const transport = await spoolTransport({
   path: `${folder}/spool`,
   transport: inner,
-  retryBaseMs: 5,
-  retryMaxMs: 20,
+  minBackoffMs: 5,
+  maxBackoffMs: 20,
 });
 const emitter = createEmitter({
   agent: 'agent',

@@ -20,8 +20,8 @@ async function spooled(path: string, more: Partial<SpoolTransportOptions> = {}) 
   const transport = await spoolTransport({
     path,
     transport: inner,
-    retryBaseMs: 1,
-    retryMaxMs: 2,
+    minBackoffMs: 1,
+    maxBackoffMs: 2,
     ...more,
   });
   return { inner, transport, send: (...batch: WireEvent[]) => transport.send(batch, { signal }) };
@@ -71,8 +71,8 @@ describe('spoolTransport', () => {
     fakeClock();
     using planned = vi.spyOn(backgroundTimers, 'setTimeout');
     const { inner, transport, send } = await spooled(dir.path, {
-      retryBaseMs: 1_000,
-      retryMaxMs: 60_000,
+      minBackoffMs: 1_000,
+      maxBackoffMs: 60_000,
     });
     const other = await openSpool({ path: dir.path });
     inner.fail(true);
@@ -212,10 +212,10 @@ describe('spoolTransport', () => {
       path: dir.file('spool'),
       transport: inner,
       maxBytes: 4096,
-      retryBaseMs: 1,
-      retryMaxMs: 2,
+      minBackoffMs: 1,
+      maxBackoffMs: 2,
     });
-    const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 2, maxBatchEvents: 5 });
+    const { emitter } = collect({ transport, minBackoffMs: 1, maxBackoffMs: 2, maxBatchEvents: 5 });
     const session = await emitter.session();
     for (let count = 0; count < 50; count += 1) {
       session.emit('progress.status', { severity: 'notice' });

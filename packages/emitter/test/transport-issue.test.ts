@@ -46,7 +46,7 @@ describe('the error of a flush', () => {
   it.each([
     [401, 'unauthorized'],
     [403, 'forbidden'],
-    [404, 'rejected'],
+    [404, 'not-found'],
     [503, 'unavailable'],
   ])(
     'the error of a flush names what is wrong with the address or the token: %d',
@@ -57,14 +57,17 @@ describe('the error of a flush', () => {
         token: 'secret-token-of-some-length',
         fetch: () => Promise.resolve(new Response('', { status: fine ? 202 : status })),
       });
-      const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 1 });
+      const { emitter } = collect({ transport, minBackoffMs: 1, maxBackoffMs: 1 });
       const session = await emitter.session();
       session.emit('progress.status');
       const outcome = await emitter.flush({ timeoutMs: 50 });
       expect(outcome).toMatchObject({
         done: false,
         left: 1,
-        issue: { code, detail: `the endpoint answered ${String(status)}` },
+        issue: {
+          code,
+          detail: expect.stringContaining(`the endpoint answered ${String(status)}`) as string,
+        },
       });
       expect(JSON.stringify(outcome)).not.toContain('secret');
       fine = true;

@@ -3,15 +3,15 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { Access, type Scope } from '@aepkit/access';
-import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import {
   attachWebSocket,
   webSocketBinding,
   type WebSocketBindingOptions,
 } from '@aepkit/binding-ws/server';
+import { connect, type SocketClient } from '@aepkit/client';
 import { createRouter } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { Hub, memoryLog } from '@aepkit/hub';
+import { createHub, type Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -44,7 +44,7 @@ async function start(
   options: Partial<WebSocketBindingOptions> = {},
   scopes: readonly Scope[] = ['emit', 'observe', 'control'],
 ): Promise<Endpoint> {
-  const hub = new Hub({ log: memoryLog(held), id: 'endpoint', commands: createRouter() });
+  const hub = createHub({ log: memoryLog(held), id: 'endpoint', commands: createRouter() });
   const access = new Access({ tokens: [{ name: 'all', token: TOKEN, scopes }], host: '127.0.0.1' });
   const binding = webSocketBinding({ hub, access, closeGraceMs: 100, ...options });
   const server = createServer((_, response) => response.writeHead(426).end());
@@ -75,8 +75,8 @@ function emitting(
   const transport = webSocketTransport({ url, ...fast, ...options });
   const { emitter } = collect({
     transport,
-    retryBaseMs: 5,
-    retryMaxMs: 10,
+    minBackoffMs: 5,
+    maxBackoffMs: 10,
     onLoss: (loss) => losses.push(loss),
     onError: (failure) => failures.push(failure),
     ...emitterOptions,
@@ -92,13 +92,13 @@ function following(url: string): {
   readonly wires: WireEvent[];
   until(condition: (events: readonly AepEvent[]) => boolean): Promise<void>;
 } {
-  const client = connectSocket({ url, ...fast });
+  const client = connect(url, { ...fast });
   open.add(() => client.close());
   const events: AepEvent[] = [];
   const wires: WireEvent[] = [];
   let look = (): void => undefined;
   void (async () => {
-    for await (const item of client.subscribe({ from: 'all', redeliveries: true })) {
+    for await (const item of client.subscribe({ from: 'all', redeliveries: true }).items()) {
       if (item.type !== 'event') continue;
       events.push(item.event.event);
       wires.push(item.event);

@@ -126,7 +126,7 @@ export class EndpointHub extends Hub {
     this.rejections[status] = (this.rejections[status] ?? 0) + 1;
   }
 
-  override ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+  override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
       const { problem } = this.#parts.watermarks;
       // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`,
@@ -136,24 +136,20 @@ export class EndpointHub extends Hub {
       }
       this.#parts.access.rates.countEvents(events.length, from);
       const started = performance.now();
-      const receipt = super.ingest(events, from);
-      receipt.then(
-        () => this.onStored?.((performance.now() - started) / 1000),
-        (error: unknown) => {
-          this.rejectedEvents += events.length;
-          if (error instanceof HubError && error.status !== 503) return;
-          // Logs only the first of a series of failures.
-          if (this.problem === undefined) {
-            this.#parts.log.error({ err: error }, 'cannot store Events');
-          }
-          this.#failedAt = performance.now();
-          this.#failure = error instanceof Error ? error.cause : undefined;
-        },
-      );
+      const receipt = await super.ingest(events, from);
+      this.onStored?.((performance.now() - started) / 1000);
       return receipt;
     } catch (error) {
       this.rejectedEvents += events.length;
+      if (error instanceof HubError && error.code === 'unavailable') this.#noteFailure(error);
       throw error;
     }
+  }
+
+  #noteFailure(error: HubError): void {
+    // Logs only the first of a series of failures.
+    if (this.problem === undefined) this.#parts.log.error({ err: error }, 'cannot store Events');
+    this.#failedAt = performance.now();
+    this.#failure = error.cause;
   }
 }

@@ -1,7 +1,6 @@
-import type { JsonValue } from '@aepkit/utils';
+import { defined, type JsonObject, type JsonValue } from '@aepkit/utils';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import canonicalize from 'canonicalize';
 
 import { EnvelopeError } from './errors.js';
 import { jsonIssue } from './json-issue.js';
@@ -20,7 +19,17 @@ export function canonicalJson(value: JsonValue): string {
   // as `NaN`.
   const issue = jsonIssue(value, Infinity, 'built');
   if (issue !== undefined) throw new EnvelopeError(issue);
-  return String(canonicalize(value));
+  return writeCanonical(value);
+}
+
+/** RFC 8785 takes its strings, numbers and order of names from JavaScript. */
+function writeCanonical(value: JsonValue): string {
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(writeCanonical).join(',')}]`;
+  const members = Object.entries(defined(value as JsonObject))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, member]) => `${JSON.stringify(name)}:${writeCanonical(member)}`);
+  return `{${members.join(',')}}`;
 }
 
 /**

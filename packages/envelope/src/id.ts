@@ -1,5 +1,10 @@
 import { checkInteger } from '@aepkit/utils';
-import { monotonicFactory, TIME_MAX } from 'ulid';
+
+/** Crockford's base 32. */
+const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
+const TIME_DIGITS = 10;
+const RANDOM_DIGITS = 16;
+const MAX_TIME = 2 ** 48 - 1;
 
 /**
  * Creates a function that returns ULIDs for `id` (AEP-0001 §5.1): 26 characters that sort by time.
@@ -10,11 +15,17 @@ import { monotonicFactory, TIME_MAX } from 'ulid';
  * RangeError unless that is from 0 to 2^48−1.
  */
 export function createIdFactory(): (now?: number) => string {
-  const nextUlid = monotonicFactory(secureRandom);
+  let lastTime = -1;
+  const random = new Uint8Array(RANDOM_DIGITS);
   return (now = Date.now()) => {
-    const time = checkInteger('the time of an id', Math.floor(now), 0, TIME_MAX);
-    // The library cannot handle the time 0, at which many fake clocks start.
-    return nextUlid(Math.max(time, 1));
+    const time = checkInteger('the time of an id', Math.floor(now), 0, MAX_TIME);
+    if (time > lastTime) {
+      lastTime = time;
+      random.set(crypto.getRandomValues(random).map((byte) => byte % DIGITS.length));
+    } else {
+      increment(random);
+    }
+    return encodeTime(lastTime) + random.reduce((id, digit) => id + DIGITS.charAt(digit), '');
   };
 }
 
@@ -24,17 +35,17 @@ export function createIdFactory(): (now?: number) => string {
  */
 export const createId: (now?: number) => string = /* @__PURE__ */ createIdFactory();
 
-const randomBytes = /* @__PURE__ */ new Uint8Array(256);
-let nextByte = 0;
+function encodeTime(time: number): string {
+  let text = '';
+  for (let rest = time; text.length < TIME_DIGITS; rest = Math.floor(rest / DIGITS.length)) {
+    text = DIGITS.charAt(rest % DIGITS.length) + text;
+  }
+  return text;
+}
 
-/**
- * Returns a random number from 0 to below 1. Reads bytes in blocks, because one call per character
- * would cost more than the rest of an id.
- */
-function secureRandom(): number {
-  if (nextByte === 0) crypto.getRandomValues(randomBytes);
-  const byte = randomBytes[nextByte] ?? 0;
-  nextByte = (nextByte + 1) % randomBytes.length;
-  // 256 different values are enough, because the library picks one of 32 characters with each.
-  return byte / 256;
+/** Adds 1 to a number in base 32. It starts at 80 random bits, so it does not overflow. */
+function increment(digits: Uint8Array): void {
+  const index = digits.findLastIndex((digit) => digit < DIGITS.length - 1);
+  digits[index] = (digits[index] ?? 0) + 1;
+  digits.fill(0, index + 1);
 }

@@ -59,7 +59,7 @@ export interface PostgresHistory extends History {
  *
  * @example
  * const history = await openPostgresHistory({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
- * const hub = new Hub({ log: history, id: history.id });
+ * const hub = createHub({ log: history, id: history.id });
  */
 export async function openPostgresHistory(options: PostgresOptions): Promise<PostgresHistory> {
   const url = checkUrl(options.url);

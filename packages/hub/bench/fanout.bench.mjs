@@ -4,7 +4,7 @@ import { wireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 
 import { cpuSince, median, openBench, size as sized } from '../../../tools/bench/lib/bench.mjs';
-import { Hub, memoryLog } from '../dist/index.js';
+import { createHub, memoryLog } from '../dist/index.js';
 
 const { row, done } = openBench('hub-fanout');
 
@@ -97,7 +97,7 @@ const MATCHES = 10;
  * it.
  */
 function selective(subscriptions, size) {
-  const hub = new Hub({ log: bareLog(), id: 'bench', maxConnections: Infinity });
+  const hub = createHub({ log: bareLog(), id: 'bench', maxConnections: Infinity });
   const groups = subscriptions / MATCHES;
   for (let i = 0; i < subscriptions; i++) {
     hub.connect({ sink: sink(), principal, positions: false }).subscribe({
@@ -166,7 +166,7 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
       for (const target of sinks) target.bytes += bytes.length;
     }
   };
-  const hub = new Hub({ log: bareLog(), id: 'bench' });
+  const hub = createHub({ log: bareLog(), id: 'bench' });
   for (const target of sinks) hub.connect({ sink: target, principal }).subscribe({ id: 's' });
   const run = async () => {
     for (const each of work) await hub.ingest(each, from);
@@ -180,13 +180,13 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
 
 {
   const work = batches(BATCHES, 100, (i) => `s${i % 50}`);
-  const bare = new Hub({ log: bareLog(), id: 'bench' });
+  const bare = createHub({ log: bareLog(), id: 'bench' });
   const a = await time(async () => {
     for (const each of work) await bare.ingest(each, from);
   }, BATCHES * 100);
   let rounds = 0;
   const fresh = Array.from({ length: ROUNDS }, () => batches(BATCHES, 100, (i) => `s${i % 50}`));
-  const kept = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'bench' });
+  const kept = createHub();
   const b = await time(
     () => Promise.all(fresh[rounds++].map((each) => kept.ingest(each, from))),
     BATCHES * 100,
@@ -202,7 +202,7 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
 {
   const held = sized(10_000, 200);
   const log = memoryLog(new ReplayBuffer({ perSession: held }));
-  const hub = new Hub({ log, id: 'bench' });
+  const hub = createHub({ log, id: 'bench' });
   const events = batches(held / 100, 100, () => 's0');
   for (const each of events) await hub.ingest(each, from);
   const run = async () => {

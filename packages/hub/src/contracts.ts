@@ -2,8 +2,11 @@
 // router of commands.
 import type { Principal } from '@aepkit/access';
 import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
+import type { DeliveredPosition, RosterEntry } from '@aepkit/envelope/wire';
 
 import type { Admission, Exhausted } from './event-log.js';
+
+export type { DeliveredPosition, RosterEntry };
 
 /**
  * Encodes one Event for one binding, framing included. Encoded bytes are shared between consumers
@@ -46,12 +49,6 @@ export type CloseReason =
   | 'replay-done'
   | 'revoked'
   | 'internal-error';
-
-/** The last position written for one session of one subscription (AEP-0003 §3.5). */
-export interface DeliveredPosition extends Position {
-  /** Id of the subscription. */
-  readonly sub: string;
-}
 
 /** One connection or stream to a consumer. A binding implements it. */
 export interface Sink {
@@ -155,15 +152,6 @@ export interface Refused {
   readonly type: 'refused';
   readonly code: 'unauthorized' | 'unsupported' | 'ambiguous' | 'no-route';
   readonly detail: string;
-}
-
-/** A claim: a connected emitter receives the commands for this session (AEP-0003 §4.1). */
-export interface RosterEntry {
-  readonly session: string;
-  readonly agent?: string;
-  readonly instance?: string;
-  readonly control?: unknown;
-  readonly emits?: unknown;
 }
 
 /** Handles the commands of an endpoint. Without it, the hub rejects every command. */

@@ -119,7 +119,7 @@ interface PendingAppend {
  * is appended in one tick is committed as one group.
  *
  * @example
- * const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })), id: 'relay-1' });
+ * const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })) });
  */
 export function memoryLog(buffer: ReplayBuffer): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();

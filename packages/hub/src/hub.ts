@@ -1,6 +1,13 @@
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
-import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import {
+  CAPTURES,
+  createId,
+  isCommand,
+  SUPPORTED_VERSIONS,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
 import { checkBatch, rejectedCommand } from './check-batch.js';
@@ -16,7 +23,7 @@ import type {
   Routed,
 } from './contracts.js';
 import { HubError } from './errors.js';
-import type { CommittedBatch, Exhausted } from './event-log.js';
+import { type CommittedBatch, type Exhausted, memoryLog } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
 import {
@@ -35,9 +42,10 @@ import { UncommittedBytes } from './uncommitted-bytes.js';
 /**
  * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that
  * match, live or as a replay. A binding passes Events to it and implements `Sink`.
+ * Create one with {@link createHub}, or extend this class.
  *
  * @example
- * const hub = new Hub({ log: memoryLog(new ReplayBuffer({})), id: 'relay-1' });
+ * const hub = createHub();
  * const connection = hub.connect({ sink, principal });
  * connection.subscribe({ id: 's', filter: { text: '{"type":"tool.*"}' }, from: 'all' });
  * await hub.ingest([parseEvent(line)], { principal, via: 'post' });
@@ -73,14 +81,17 @@ export class Hub {
    * Accepts a whole batch or none of it, in the order of the calls. The promise resolves after
    * commit and fan-out. A duplicate of a stored `(source, id)` counts as success (AEP-0003 §5).
    *
-   * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`,
-   *   `invalid-event`, `overloaded` or `closing`. `index` names the invalid Event. The promise
-   *   rejects with `unavailable` if the log could not store the batch, and with `session-taken`
-   *   if it adds to the session of another sender. It rejects with `command-refused` if `commands`
-   *   rejects a command later. No Event of the batch is sent to consumers, unless a shared log has
-   *   stored the batch but its confirmation was lost.
+   * Never throws. The promise rejects with `HubError`: `unauthorized`, `command-refused`,
+   * `invalid-event` (see `index`), `overloaded`, `closing`, `session-taken` if the batch adds to
+   * the session of another sender, or `unavailable` if the log could not store it. Then no Event of
+   * the batch is sent to consumers, unless a shared log has stored it but its confirmation was
+   * lost.
    */
-  ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+  async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+    return this.#accept(events, from);
+  }
+
+  #accept(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
     try {
       const bytes = checkBatch(this.#state, events, from);
@@ -325,4 +336,13 @@ export class Hub {
     this.#removeResetListener?.();
     for (const connection of [...this.#connections.values()]) connection.end(reason);
   }
+}
+
+/**
+ * Creates a hub. By default it keeps the latest Events of each session in memory, and has a new id.
+ * Throws a `TypeError` or `RangeError` for invalid options.
+ */
+export function createHub(options: Partial<HubOptions> = {}): Hub {
+  const { log = memoryLog(new ReplayBuffer()), id = createId() } = options;
+  return new Hub({ ...options, log, id });
 }

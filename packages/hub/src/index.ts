@@ -1,7 +1,7 @@
 export { callbackSink } from './callback-sink.js';
 export { HubError } from './errors.js';
 export { memoryLog } from './event-log.js';
-export { Hub } from './hub.js';
+export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
 export { findWrittenSessions, type Sender, sessionTakenError } from './sender.js';
 

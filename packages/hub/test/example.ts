@@ -1,7 +1,6 @@
 import { parseEvent } from '@aepkit/envelope';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
 
-import { Hub, type Ingress, memoryLog, type Sink } from '../src/index.js';
+import { createHub, type Ingress, type Sink } from '../src/index.js';
 
 /** Stores one Event, and sends `sink` all stored Events about tools. */
 export async function show(
@@ -9,11 +8,7 @@ export async function show(
   sink: Sink,
   { principal }: Pick<Ingress, 'principal'>,
 ): Promise<void> {
-  const hub = new Hub({
-    log: memoryLog(new ReplayBuffer({ perSession: 1_000 })),
-    id: 'relay-1',
-    role: 'relay',
-  });
+  const hub = createHub();
   hub
     .connect({ sink, principal })
     .subscribe({ id: 'tools', filter: { text: '{"type":"tool.*"}' }, from: 'all' });

@@ -4,7 +4,7 @@ import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 
-import { Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
+import { createHub, memoryLog, type SubscribeRequest } from '../src/index.js';
 import { EVERYTHING, POST, settle, type TestEndpoint, testEndpoint, TestSink } from './support.js';
 
 /** Steps of a writer, a reader and the event loop, in any order. */
@@ -312,7 +312,7 @@ describe('the change from replay to live', () => {
         async (steps, perSession, room, maxQueueBytes) => {
           const commits: (() => void)[] = [];
           const log = memoryLog(new ReplayBuffer({ perSession, chunk: 3 }));
-          const hub = new Hub({ log, id: 'test', maxQueueBytes, replayWriteBytes: 300 });
+          const hub = createHub({ log, id: 'test', maxQueueBytes, replayWriteBytes: 300 });
           const last = new Map<string, number>(SESSIONS.map((name) => [name, 0]));
           const written = new Map<string, number>(last);
           let sink = new TestSink(room);

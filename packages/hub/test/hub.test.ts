@@ -2,7 +2,7 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { type Commands, Hub, HubError, type PeerConnection } from '../src/index.js';
+import { type Commands, createHub, type Hub, HubError, type PeerConnection } from '../src/index.js';
 import { EVERYTHING, POST, settle, testEndpoint, TestLog, TestSink } from './support.js';
 
 function commandsOf(calls: string[] = []): Commands {
@@ -137,7 +137,7 @@ describe('close', () => {
     const receipt = hub.ingest([last], POST);
     const closed = hub.close();
     expect(hub.close()).toBe(closed);
-    expect(() => hub.ingest([buildWire()], POST)).toThrow(
+    await expect(hub.ingest([buildWire()], POST)).rejects.toThrow(
       expect.objectContaining({ code: 'closing' }),
     );
     expect(() => hub.connect({ sink, principal: EVERYTHING })).toThrow(/^closing/);
@@ -248,7 +248,7 @@ describe('stats', () => {
       old!,
       buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
     );
-    expect(() => hub.ingest([undefined as never], POST)).toThrow(HubError);
+    await expect(hub.ingest([undefined as never], POST)).rejects.toThrow(HubError);
     const waiting = buildWire();
     void hub.ingest([waiting], POST);
     expect(hub.stats()).toEqual({
@@ -294,20 +294,29 @@ describe('options', () => {
     'replayStallMs',
     'replayWriteBytes',
   ])('hub accepts a whole number above 0 or Infinity for %s', (name) => {
-    const make = (value: unknown) => new Hub({ log: new TestLog(), id: 'x', [name]: value });
+    const make = (value: unknown) => createHub({ log: new TestLog(), id: 'x', [name]: value });
     for (const bad of [0, -1, 1.5, NaN, '5', null]) expect(() => make(bad)).toThrow(RangeError);
     for (const good of [1, 2 ** 30, Infinity, undefined]) make(good);
   });
 
+  it('a hub without options stores Events in memory, and has an id of its own', async () => {
+    const hub = createHub();
+    const event = buildWire();
+    expect(await hub.ingest([event, event], POST)).toEqual({
+      admissions: ['admitted', 'duplicate'],
+    });
+    expect(hub.info().id).not.toBe(createHub().info().id);
+  });
+
   it('hub rejects an empty id', () => {
-    for (const id of ['', undefined, 7]) {
-      expect(() => new Hub({ log: new TestLog(), id: id as never })).toThrow(TypeError);
+    for (const id of ['', 7]) {
+      expect(() => createHub({ log: new TestLog(), id: id as never })).toThrow(TypeError);
     }
   });
 
   it('hub rejects waits that no timer can count', () => {
     for (const name of ['replayStallMs', 'closeTimeoutMs']) {
-      expect(() => new Hub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
+      expect(() => createHub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
     }
   });
 

@@ -32,15 +32,12 @@ function commandsOf(
   };
 }
 
-/** The error that `hub.ingest` throws within the call. */
-function rejectionOf(ingest: () => unknown): HubError {
-  try {
-    ingest();
-  } catch (error) {
-    if (error instanceof HubError) return error;
-    throw error;
-  }
-  throw new Error('the batch was not rejected');
+/** Returns the error with which a batch is rejected. */
+function rejectionOf(receipt: Promise<unknown>): Promise<unknown> {
+  return receipt.then(
+    () => expect.unreachable('the batch was accepted'),
+    (error: unknown) => error,
+  );
 }
 
 describe('ingest', () => {
@@ -92,15 +89,15 @@ describe('ingest', () => {
     ['link', principal('observe')],
   ] as const)(
     'rejects Events over %s without the scope emit and admits none of the batch [B-026]',
-    (via, by) => {
+    async (via, by) => {
       const { hub, log } = testEndpoint();
-      const error = rejectionOf(() => hub.ingest(buildSession(2), { principal: by, via }));
+      const error = await rejectionOf(hub.ingest(buildSession(2), { principal: by, via }));
       expect(error).toMatchObject({ code: 'unauthorized', index: 0 });
       expect(log.waiting).toBe(0);
     },
   );
 
-  it('hub rejects a batch with an entry that is not a parsed Event, and names its index', () => {
+  it('hub rejects a batch with an entry that is not a parsed Event, and names its index', async () => {
     const { hub, log } = testEndpoint();
     for (const bad of [
       undefined,
@@ -111,7 +108,7 @@ describe('ingest', () => {
       { event: {}, json: '{}' },
       { event: { type: 'tool.requested' } },
     ]) {
-      const error = rejectionOf(() => hub.ingest([buildWire(), bad as never], POST));
+      const error = await rejectionOf(hub.ingest([buildWire(), bad as never], POST));
       expect(error).toMatchObject({ code: 'invalid-event', index: 1 });
     }
     expect(log.waiting).toBe(0);
@@ -144,7 +141,7 @@ describe('ingest', () => {
       ...POST,
       accepted: () => calls.push(`accepted with ${String(log.waiting)} batch in the log`),
     };
-    expect(() => hub.ingest([buildWire(), undefined as never], from)).toThrow(HubError);
+    await expect(hub.ingest([buildWire(), undefined as never], from)).rejects.toThrow(HubError);
     expect(calls).toEqual([]);
     const receipt = hub.ingest([buildWire()], from);
     expect(calls).toEqual(['accepted with 1 batch in the log']);
@@ -158,7 +155,7 @@ describe('ingest', () => {
     const { hub, log } = testEndpoint({ maxUncommittedBytes: 2 * size });
     const first = hub.ingest([one], POST);
     const second = hub.ingest([two], POST);
-    expect(rejectionOf(() => hub.ingest([three], POST))).toMatchObject({ code: 'overloaded' });
+    expect(await rejectionOf(hub.ingest([three], POST))).toMatchObject({ code: 'overloaded' });
     log.commit();
     await Promise.all([first, second]);
     const third = hub.ingest([three], POST);
@@ -170,7 +167,7 @@ describe('ingest', () => {
     const [one, two, three] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
     const { hub, log } = testEndpoint({ maxUncommittedBytes: one.json.length });
     const flood = hub.ingest([one], POST);
-    expect(rejectionOf(() => hub.ingest([two], POST))).toMatchObject({ code: 'overloaded' });
+    expect(await rejectionOf(hub.ingest([two], POST))).toMatchObject({ code: 'overloaded' });
     const own = hub.ingest([three], { ...POST, principal: { ...EVERYTHING, name: 'owner' } });
     log.commit();
     await flood;
@@ -201,7 +198,7 @@ describe('ingest', () => {
 describe('commands', () => {
   it.each(['post', 'adapter'] as const)(
     'hub rejects a batch with a command over %s, and names its index [B-026, C-027]',
-    (via) => {
+    async (via) => {
       const { hub, log } = testEndpoint();
       for (const type of [
         'control.cancel',
@@ -210,7 +207,7 @@ describe('commands', () => {
         'control.attention.respond',
         'x.acme.control.reboot',
       ]) {
-        const error = rejectionOf(() =>
+        const error = await rejectionOf(
           hub.ingest([buildWire(), buildWire({ ...COMMAND, type }), buildWire()], {
             principal: EVERYTHING,
             via,
@@ -249,9 +246,9 @@ describe('commands', () => {
     expect(commands.calls).toEqual([]);
   });
 
-  it('hub answers no-route if it has no command plugin', () => {
+  it('hub answers no-route if it has no command plugin', async () => {
     const { hub } = testEndpoint();
-    const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection()));
+    const error = await rejectionOf(hub.ingest([buildWire(COMMAND)], overConnection()));
     expect(error).toMatchObject({
       code: 'command-refused',
       index: 0,
@@ -262,10 +259,10 @@ describe('commands', () => {
   it.each([
     ['not authenticated', { ...EVERYTHING, authenticated: false }],
     ['without the scope control', principal('emit', 'observe')],
-  ])('hub does not route commands of a peer %s [B-212, C-026, C-036]', (_, by) => {
+  ])('hub does not route commands of a peer %s [B-212, C-026, C-036]', async (_, by) => {
     const commands = commandsOf({ type: 'handed', connection: 'x' });
     const { hub, log } = testEndpoint({ commands });
-    const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection('both', by)));
+    const error = await rejectionOf(hub.ingest([buildWire(COMMAND)], overConnection('both', by)));
     expect(error).toMatchObject({ code: 'command-refused', refusal: { code: 'unauthorized' } });
     expect(commands.calls).toEqual([]);
     expect(log.waiting).toBe(0);
@@ -295,10 +292,10 @@ describe('commands', () => {
     expect(commands.calls).toEqual([`route ${command.event.id}`, 'append']);
   });
 
-  it('hub does not store a rejected command [C-035]', () => {
+  it('hub does not store a rejected command [C-035]', async () => {
     const commands = commandsOf({ type: 'refused', code: 'ambiguous', detail: 'two claimants' });
     const { hub, log } = testEndpoint({ commands });
-    const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection()));
+    const error = await rejectionOf(hub.ingest([buildWire(COMMAND)], overConnection()));
     expect(error).toMatchObject({
       code: 'command-refused',
       detail: 'two claimants',
@@ -307,10 +304,10 @@ describe('commands', () => {
     expect(log.waiting).toBe(0);
   });
 
-  it('hub rejects a batch with a command and other Events before it passes anything on', () => {
+  it('hub rejects a batch with a command and other Events before it passes anything on', async () => {
     const commands = commandsOf({ type: 'handed', connection: 'x' });
     const { hub } = testEndpoint({ commands });
-    const error = rejectionOf(() =>
+    const error = await rejectionOf(
       hub.ingest([buildWire(), buildWire(COMMAND)], overConnection()),
     );
     expect(error).toMatchObject({ code: 'command-refused', index: 1 });

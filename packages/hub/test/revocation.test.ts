@@ -3,12 +3,12 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { Hub, memoryLog } from '../src/index.js';
+import { createHub, memoryLog } from '../src/index.js';
 
 function setUp() {
   const revoked = new Set<Principal>();
   const log = memoryLog(new ReplayBuffer({}));
-  const hub = new Hub({ log, id: 'hub', isRevoked: (principal) => revoked.has(principal) });
+  const hub = createHub({ log, id: 'hub', isRevoked: (principal) => revoked.has(principal) });
   const connect = (name: string) => {
     const principal: Principal = {
       name,
@@ -21,12 +21,12 @@ function setUp() {
   return { hub, revoked, connect };
 }
 
-it('a revoked caller can neither send, nor connect, nor subscribe', () => {
+it('a revoked caller can neither send, nor connect, nor subscribe', async () => {
   const { hub, revoked, connect } = setUp();
   const { principal, sink, connection } = connect('gone');
   revoked.add(principal);
   const unauthorized = expect.objectContaining({ code: 'unauthorized' });
-  expect(() => hub.ingest([buildWire()], { principal, via: 'post' })).toThrow(unauthorized);
+  await expect(hub.ingest([buildWire()], { principal, via: 'post' })).rejects.toThrow(unauthorized);
   expect(() => hub.connect({ sink, principal })).toThrow(unauthorized);
   expect(() => connection.subscribe({ id: 's' })).toThrow(unauthorized);
 });

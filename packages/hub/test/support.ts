@@ -6,11 +6,12 @@ import {
   type Admission,
   type CloseReason,
   type CommittedBatch,
+  createHub,
   type DeliveredPosition,
   type Encoder,
   type EventLog,
   type Exhausted,
-  Hub,
+  type Hub,
   type HubOptions,
   type Ingress,
   type LogOffset,
@@ -291,7 +292,7 @@ export interface TestEndpoint {
 export function testEndpoint(options: Partial<HubOptions> & { depth?: number } = {}): TestEndpoint {
   const { depth, ...rest } = options;
   const log = new TestLog(depth);
-  const hub = new Hub({ log, id: 'test', ...rest });
+  const hub = createHub({ log, id: 'test', ...rest });
   return {
     hub,
     log,

@@ -57,7 +57,7 @@ async function binding() {
     const { ReplayBuffer } = await import('@aepkit/replay-buffer');
     // Each line is decoded separately, so the buffer needs no copy. Its size is reached during the
     // warm-up, because the measurement concerns a relay that has been running for a while.
-    hub = new Hub({
+    hub = createHub({
       id: 'bench',
       role: 'relay',
       log: memoryLog(new ReplayBuffer({ perSession: 1_000, copy: false })),

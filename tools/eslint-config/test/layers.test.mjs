@@ -45,7 +45,7 @@ it.each([
   ['envelope', '@aepkit/utils/files'],
   ['taxonomy', '@aepkit/attr-match'],
   ['history', '@aepkit/binding-http/server'],
-  ['binding-http', '@aepkit/binding-sse/client'],
+  ['binding-http', '@aepkit/binding-sse/server'],
   ['binding-sse', '@aepkit/taxonomy'],
   ['adapter-claude-code', '@aepkit/emitter'],
   ['hub', '@aepkit/testkit'],

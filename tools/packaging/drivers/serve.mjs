@@ -1,5 +1,5 @@
-// `node serve.mjs <server module> <origin of the page>` runs the server that a page needs.
-const [module, origin] = process.argv.slice(2);
-const { serve } = await import(module);
-const { url } = await serve({ origin });
+// `node serve.mjs <origin of the page>` runs a relay for the pages. It runs in the relay's project.
+import { startRelay } from '@aepkit/relay';
+
+const { url } = await startRelay({ port: 0, allowedOrigin: [process.argv[2]] });
 console.log(`listening ${url}`);

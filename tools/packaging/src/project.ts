@@ -57,7 +57,7 @@ function copyDrivers(each: Published, folder: string): void {
   }
 
   const test = join(each.folder, 'test');
-  for (const name of globSync('alone{,.browser,.server}.mjs', { cwd: test })) {
+  for (const name of globSync('alone{,.browser}.mjs', { cwd: test })) {
     cpSync(join(test, name), join(folder, name));
   }
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { launchNode } from '@aepkit/testkit';
@@ -8,17 +7,16 @@ import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } fro
 import { bundleForBrowser } from '../src/bundle.js';
 import { projectFolder } from '../src/lab-paths.js';
 import { type Tried, tryOn } from '../src/try.js';
-import { specifier } from '../src/workspace.js';
+import { type Published, specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
 const inBrowsers = inject('packages').filter(({ browserEntries }) => browserEntries.length > 0);
 
-/** Starts the server that the page of a package needs, if any. Returns the context of the page. */
-async function startServer(folder: string, origin: string): Promise<{ url?: string }> {
-  if (!existsSync(join(folder, 'alone.server.mjs'))) return {};
+/** Starts a relay for the page of the client. Returns the context of a page. */
+async function startServer({ name }: Published, origin: string): Promise<{ url?: string }> {
+  if (name !== '@aepkit/client') return {};
 
-  const args = ['./alone.server.mjs', origin];
-  const server = launchNode('serve.mjs', { args, cwd: folder });
+  const server = launchNode('serve.mjs', { args: [origin], cwd: join(lab, 'projects/relay') });
   onTestFinished(async () => {
     await server.stop('SIGKILL');
   });
@@ -38,7 +36,7 @@ describe.skipIf(!hasChromium)('packages in headless Chromium', () => {
   it.each(inBrowsers)('$name has the same result as on Node', async (each) => {
     const folder = projectFolder(lab, each);
     await using page = await openBlankPage(browser);
-    const context = await startServer(folder, page.origin);
+    const context = await startServer(each, page.origin);
     const code = await bundleForBrowser('./main.browser.js', folder);
 
     const inPage = (await page.run(code, context)) as Tried;

@@ -1,4 +1,4 @@
-import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/control';
+import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, shownIn } from '@aepkit/preview';
 import { defined, Wakeup } from '@aepkit/utils';

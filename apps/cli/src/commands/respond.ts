@@ -1,4 +1,4 @@
-import { checkAnswer, isSameRequest } from '@aepkit/control';
+import { checkAnswer, isSameRequest } from '@aepkit/client/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, shownIn } from '@aepkit/preview';
 import { parseChoices } from '@aepkit/taxonomy';

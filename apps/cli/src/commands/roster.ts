@@ -1,4 +1,4 @@
-import type { RosterEntry } from '@aepkit/binding-ws/client';
+import type { RosterEntry } from '@aepkit/client';
 import { elementsOf, own } from '@aepkit/utils';
 
 import { clientCommand, TOKEN_FLAG } from '../command.js';

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
 import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
-import { SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
+import { connect, type SseItem } from '@aepkit/client/http';
 import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { defined, ownString } from '@aepkit/utils';
@@ -21,7 +21,7 @@ import {
   positive,
   toFilter,
 } from '../command.js';
-import { closedError, type Endpoint, findEndpoint, tlsHint, toRoute } from '../endpoint.js';
+import { closedError, type Endpoint, findEndpoint, tlsHint } from '../endpoint.js';
 import { eventLine, issueText } from '../event-text.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
@@ -219,20 +219,15 @@ async function* followCollector(
   { filter, capture, live, follow, positionFile, signal }: TailOptions,
 ): AsyncGenerator<WireEvent> {
   const positions = positionFile && (await sessionPositions(positionFile));
-  // With `resume: 'all'`, a reconnect requests all stored Events, also those that --live skips.
-  // `positions` only continues the known sessions.
-  const start =
-    live === true ? ({ resume: 'positions' } as const) : ({ from: 'all', resume: 'all' } as const);
-  const consumer = new SseConsumer({
-    ...toRoute(endpoint, 'stream'),
-    ...defined({ filter, capture, positions }),
-    ...start,
+  const from = live === true ? undefined : 'all';
+  const subscription = connect(endpoint.url, { token: endpoint.token }).subscribe({
+    ...defined({ filter, capture, positions, from } as const),
     live: follow,
     signal,
   });
 
   const silence = setTimeout(() => say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
-  for await (const item of consumer) {
+  for await (const item of subscription.items()) {
     clearTimeout(silence);
     if (item.type === 'event') yield item.event;
     else if (item.type === 'closed') await reportClosed(endpoint, item, follow);

@@ -1,4 +1,4 @@
-import { checkAnswer } from '@aepkit/control';
+import { checkAnswer } from '@aepkit/client/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { type Choice, type FormField, parseChoices, parseForm } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';

@@ -1,17 +1,17 @@
-import { SseConsumer } from '@aepkit/binding-sse/client';
-import { connectSocket, type SocketClient, type SocketStatus } from '@aepkit/binding-ws/client';
+import { connect, type SocketClient, type SocketStatus } from '@aepkit/client';
 import {
   type CommandOutcome,
   createSender,
-  parseAckWindow,
   type Sender,
   type SentCommand,
-} from '@aepkit/control';
+} from '@aepkit/client/control';
+import { connect as connectHttp } from '@aepkit/client/http';
 import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
+import { parseAckWindow } from '@aepkit/envelope/wire';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
-import { closedError, type Endpoint, toRoute } from '../endpoint.js';
+import { closedError, type Endpoint } from '../endpoint.js';
 
 /**
  * Agent name of `aep` in its commands. A repeated command must have the same source as the first
@@ -54,15 +54,16 @@ export async function openLink(
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
-  const client = connectSocket({
-    ...toRoute(endpoint, 'socket'),
+  const client = connect(endpoint.url, {
+    token: endpoint.token,
     role: 'consumer',
     onStatus: opened.resolve,
     onRejected: (frame) => {
       sender.refused(frame);
     },
   });
-  const subscription = client.subscribe({ filter });
+  // An answer must not get lost in a break, and older Events do no harm.
+  const subscription = client.subscribe({ filter, resume: 'all' });
 
   function observe(wire: WireEvent): void {
     const meaning = sender.observe(wire.event);
@@ -70,7 +71,7 @@ export async function openLink(
   }
 
   async function listen(): Promise<void> {
-    for await (const item of subscription) if (item.type === 'event') observe(item.event);
+    for await (const item of subscription.items()) if (item.type === 'event') observe(item.event);
   }
 
   /** Sends a command. Returns its id and its outcome. */
@@ -148,13 +149,12 @@ async function findAckWindow(client: SocketClient, session: string): Promise<num
 
 /** Yields all stored Events that match a filter. Throws CliError. */
 export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
-  const consumer = new SseConsumer({
-    ...toRoute(endpoint, 'stream'),
+  const subscription = connectHttp(endpoint.url, { token: endpoint.token }).subscribe({
     filter: JSON.stringify(filter),
     from: 'all',
     live: false,
   });
-  for await (const item of consumer) {
+  for await (const item of subscription.items()) {
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.

@@ -1,4 +1,4 @@
-import type { CommandOutcome } from '@aepkit/control';
+import type { CommandOutcome } from '@aepkit/client/control';
 
 import { escapeText, exactJson } from '../terminal.js';
 

@@ -1,5 +1,5 @@
 // Parts that `aep respond`, `aep cancel`, `aep pause` and `aep resume` share.
-import type { CommandRequest } from '@aepkit/control';
+import type { CommandRequest } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';
 

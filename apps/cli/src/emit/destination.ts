@@ -1,16 +1,10 @@
 import { formatCount } from '@aepkit/activity';
-import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import { ClientError, connect } from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
 import { delay, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
-import {
-  type Endpoint,
-  type EndpointFlags,
-  findEndpoint,
-  sendErrorText,
-  toRoute,
-} from '../endpoint.js';
+import { type Endpoint, type EndpointFlags, findEndpoint, sendErrorText } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import { sayOnce } from '../terminal.js';
 
@@ -50,7 +44,7 @@ export class Destination {
     try {
       await this.#sendAll(items.map(({ event }) => event));
     } catch (error) {
-      if (!(error instanceof HttpEmitError) || error.index === undefined) throw error;
+      if (!(error instanceof ClientError) || error.index === undefined) throw error;
       const [first] = items;
       if (first !== undefined && items.length === 1) {
         onRejected(first, this.#explain(error));
@@ -64,13 +58,13 @@ export class Destination {
   /** Returns the error for the user. It says how many Events were accepted before. */
   toError(error: unknown): CliError {
     const { message, exitCode } =
-      error instanceof HttpEmitError ? new CliError(this.#explain(error)) : toCliError(error);
+      error instanceof ClientError ? new CliError(this.#explain(error)) : toCliError(error);
     if (this.accepted === 0) return new CliError(message, exitCode);
     const count = formatCount(this.accepted, 'Event');
     return new CliError(`${message}. ${count} accepted before the error`, exitCode);
   }
 
-  #explain(error: HttpEmitError): string {
+  #explain(error: ClientError): string {
     return sendErrorText(this.#endpoint, error);
   }
 
@@ -80,11 +74,12 @@ export class Destination {
     for (;;) {
       const rest = events.slice(this.accepted - before);
       try {
-        await new HttpEmitter({ ...toRoute(this.#endpoint, 'events'), maxAttempts: 4 }).send(rest);
+        const { url, token } = this.#endpoint;
+        await connect(url, { token, maxAttempts: 4 }).send(rest);
         this.accepted += rest.length;
         return;
       } catch (error) {
-        if (!(error instanceof HttpEmitError)) throw error;
+        if (!(error instanceof ClientError)) throw error;
         this.accepted += error.accepted;
         const mayRestart = this.accepted > 0 && RESTART_CODES.has(error.code);
         if (!mayRestart || performance.now() > deadline) throw error;

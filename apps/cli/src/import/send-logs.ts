@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream';
 
 import { formatCount } from '@aepkit/activity';
-import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import { type Line, type LogFiles, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
+import { ClientError, connect } from '@aepkit/client/http';
 import type { FetchLike } from '@aepkit/utils/http';
 
 import { inBatches } from '../batches.js';
 import { CliError, EXIT } from '../command.js';
-import { findEndpoint, sendErrorText, toRoute } from '../endpoint.js';
+import { findEndpoint, sendErrorText } from '../endpoint.js';
 import { issueText } from '../event-text.js';
 import { say, showProgress } from '../terminal.js';
 
@@ -52,8 +52,9 @@ export async function sendLogs(
     return response;
   };
   // Only one batch is in flight, so the queue needs no limit.
-  const emitter = new HttpEmitter({
-    ...toRoute(endpoint, 'api/import/events'),
+  const emitter = connect(endpoint.url, {
+    token: endpoint.token,
+    endpoints: { events: 'api/import/events' },
     maxAttempts: 4,
     maxQueuedBytes: Infinity,
     fetch: countingFetch,
@@ -89,7 +90,7 @@ export async function sendLogs(
       await emitter.send(wires, { signal });
       counts.accepted += events.length;
     } catch (error) {
-      if (!(error instanceof HttpEmitError)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       const { accepted, status, index = -1 } = error;
       counts.accepted += accepted;
       if (signal.aborted) return;
@@ -150,7 +151,7 @@ function lacksVersion(line: Line): boolean {
 }
 
 /** Returns whether the error concerns a single Event, so that the rest of the batch can be sent. */
-function isAboutOneEvent({ code, reason }: HttpEmitError): boolean {
+function isAboutOneEvent({ code, reason }: ClientError): boolean {
   return (
     code === 'invalid-event' ||
     code === 'too-large' ||

@@ -1,5 +1,5 @@
 import { proveOwner } from '@aepkit/access/owner-token';
-import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
+import { connect, type SocketClient } from '@aepkit/client';
 import { buildWire, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -57,8 +57,7 @@ async function claim(
   name: string,
 ): Promise<SocketClient> {
   const owner = await proveOwner(home.file('data/owner-token'));
-  const client = connectSocket({
-    url: new URL('/socket', collector.url),
+  const client = connect(new URL('/socket', collector.url), {
     token: owner?.token ?? '',
     role: 'emitter',
     identity: { agent: name },

@@ -1,4 +1,4 @@
-import { isAnswerable } from '@aepkit/control';
+import { isAnswerable } from '@aepkit/client/control';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';

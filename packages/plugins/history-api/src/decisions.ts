@@ -3,7 +3,7 @@ import type { Principal } from '@aepkit/access';
 import { computeOutcome, findWaitingRequests } from '@aepkit/activity';
 import { FIRST_DECISION, type FirstDecision } from '@aepkit/api';
 import { mayReadContent, visibleTo } from '@aepkit/api/server';
-import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
+import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/client/control';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';

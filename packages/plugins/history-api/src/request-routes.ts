@@ -4,7 +4,7 @@ import type { Principal } from '@aepkit/access';
 import { computeOutcome, readPermission } from '@aepkit/activity';
 import { type Question, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import type { CommandOutcome } from '@aepkit/control';
+import type { CommandOutcome } from '@aepkit/client/control';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import type { History, StoredRow } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';

@@ -1,8 +1,9 @@
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 import type { Decision, HookAdapter, HookRecord } from '@aepkit/adapter-kit';
-import { acceptsRespond, checkAnswer, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@aepkit/control';
+import { acceptsRespond, checkAnswer, RESPOND } from '@aepkit/client/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import { STOPPING } from '@aepkit/hook-client/protocol';
 import {
   callbackSink,

@@ -10,7 +10,7 @@ import {
   isEventOfCall,
   type Observation,
 } from '@aepkit/adapter-kit';
-import { acceptsRespond } from '@aepkit/control';
+import { acceptsRespond } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { BoundedMap } from '@aepkit/utils';

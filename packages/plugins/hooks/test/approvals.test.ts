@@ -1,11 +1,19 @@
 import type { Principal } from '@aepkit/access';
 import { adapter as claudeCode } from '@aepkit/adapter-claude-code';
 import { adapter as codex } from '@aepkit/adapter-codex';
-import { createRouter, createSender, type Sender } from '@aepkit/control';
+import { createSender, type Sender } from '@aepkit/client/control';
+import { createRouter } from '@aepkit/control';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
-import { type EventLog, Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
+import {
+  createHub,
+  type EventLog,
+  type Hub,
+  HubError,
+  type PeerConnection,
+  type Sink,
+} from '@aepkit/hub';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, tempDir, tick } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
@@ -93,7 +101,7 @@ async function bench(
     offset: () => history.offset(),
     buffer: history.buffer,
   };
-  const hub = new Hub({ log, id: 'c', commands: createRouter() });
+  const hub = createHub({ log, id: 'c', commands: createRouter() });
   const definitions = [claudeCode, codex];
   const adapters = new Map(
     definitions.map((definition) => [

@@ -1,9 +1,10 @@
 // Implements the setting `uplink-answers`. The central collector sends
 // commands to the connection that has claimed their session.
 import type { Principal } from '@aepkit/access';
-import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { acceptsRespond, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@aepkit/control';
+import { connect, type SocketClient } from '@aepkit/client';
+import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { HistoryReader } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
@@ -73,8 +74,7 @@ export class RemoteDecisions {
   constructor({ url, token }: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'log'>) {
     this.#host = host;
     let wasRejected = false;
-    this.#socket = connectSocket({
-      url: `${url}socket`,
+    this.#socket = connect(url, {
       ...defined({ token }),
       role: 'emitter',
       identity: { agent: 'aepkit', instance: host.id },

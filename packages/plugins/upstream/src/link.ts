@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Principal } from '@aepkit/access';
-import type { Discovery } from '@aepkit/binding-http/client';
-import type { SavedPosition } from '@aepkit/binding-sse/client';
+import type { Discovery, SavedPosition } from '@aepkit/client/http';
+import type { ResumeItem } from '@aepkit/client/resume';
 import { EndpointError, errorMessage } from '@aepkit/endpoint';
 import { type Hub, IngestQueue } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
@@ -16,7 +16,6 @@ import {
   openUpstream,
   type OpenUpstreamOptions,
   RETRY_MS,
-  type UpstreamItem,
 } from './open-upstream.js';
 
 /** Gaps of one connection that are logged one by one. An upstream can report any number. */
@@ -126,7 +125,7 @@ export class Link {
       maxSessions,
     });
     const ended = new AbortController();
-    const reading = this.#read(stream.items, upstream, check);
+    const reading = this.#read(stream.subscription.items(), upstream, check);
     try {
       await Promise.race([
         reading,
@@ -137,7 +136,7 @@ export class Link {
       await Promise.allSettled([stream.close(), reading]);
       this.state = 'connecting';
       // A stream that did not open has no positions.
-      const positions = stream.items.positions();
+      const positions = stream.subscription.positions();
       if (positions.length > 0) this.#positions = positions;
     }
   }
@@ -167,7 +166,7 @@ export class Link {
   }
 
   async #read(
-    items: AsyncIterable<UpstreamItem>,
+    items: AsyncIterable<ResumeItem>,
     upstream: Upstream,
     check: () => Promise<unknown>,
   ): Promise<void> {
@@ -215,7 +214,7 @@ export class Link {
     reason,
     session,
     earliest,
-  }: Extract<UpstreamItem, { type: 'gap' }>): Promise<void> {
+  }: Extract<ResumeItem, { type: 'gap' }>): Promise<void> {
     this.#counts.gaps += 1;
     const count = this.#counts.gaps;
     if (count <= MAX_LOGGED_GAPS) {

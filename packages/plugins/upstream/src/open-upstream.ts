@@ -1,13 +1,14 @@
 // An upstream is another endpoint whose Events this one reads. A chain lists an endpoint and all
 // that it reads from, directly or not.
-import { discover, DiscoverError, type Discovery } from '@aepkit/binding-http/client';
+import { connect, type Subscription } from '@aepkit/client';
 import {
+  ClientError,
+  connect as connectHttp,
+  discover,
+  type Discovery,
   type PositionStore,
   type SavedPosition,
-  SseConsumer,
-  type SseItem,
-} from '@aepkit/binding-sse/client';
-import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';
+} from '@aepkit/client/http';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
@@ -21,20 +22,18 @@ import { unusable, type Upstream } from './load-upstreams.js';
  * each other at the same moment can both miss the loop. `Link` repeats this call while it reads,
  * and then at least one of them sees the loop.
  *
- * @throws EndpointError `upstream-unusable`, DiscoverError
+ * @throws EndpointError `upstream-unusable`, ClientError
  */
 export async function inspectUpstream(
   { url, token }: Upstream,
   chain: OwnChain,
   signal: AbortSignal,
 ): Promise<Discovery> {
-  const found = await discover(new URL('events', url), defined({ signal, token })).catch(
-    (error: unknown) => {
-      throw error instanceof DiscoverError && error.code === 'unauthorized'
-        ? unusable(`it does not accept the token (${error.message})`)
-        : error;
-    },
-  );
+  const found = await discover(url, defined({ signal, token })).catch((error: unknown) => {
+    throw error instanceof ClientError && error.code === 'unauthorized'
+      ? unusable(`it does not accept the token (${error.message})`)
+      : error;
+  });
   const theirs = checkChain(url, found, chain);
   checkVersionAndAddresses(url, found);
   if (theirs !== undefined) chain.upstreams.set(url, theirs);
@@ -84,14 +83,11 @@ function checkVersionAndAddresses(url: string, found: Discovery): void {
 /** Shortest and longest wait before the next attempt to connect, in milliseconds. */
 export const RETRY_MS = { minBackoffMs: 250, maxBackoffMs: 15_000 } as const;
 
-/** A message from an upstream, whichever binding brings it. */
-export type UpstreamItem = SseItem | SocketItem;
-
 /** The Events of an upstream. It reconnects after each break. */
 export interface UpstreamStream {
   /** Its `positions` returns how far each session was read. */
-  readonly items: AsyncIterable<UpstreamItem> & { positions(): readonly SavedPosition[] };
-  readonly close: () => Promise<void> | void;
+  readonly subscription: Subscription;
+  readonly close: () => Promise<void>;
 }
 
 /** Options of {@link openUpstream}. */
@@ -114,10 +110,10 @@ export interface OpenUpstreamOptions {
  * endpoint connects as a consumer, because an emitter would claim the sessions of other agents.
  */
 export function openUpstream(
-  { endpoints }: Discovery,
+  { url, endpoints }: Discovery,
   { token, id, positions, maxSessions }: OpenUpstreamOptions,
 ): UpstreamStream {
-  const common = defined({ ...RETRY_MS, maxSessions, token });
+  const common = defined({ ...RETRY_MS, maxSessions, token, endpoints });
   // Nothing is saved here: `Link` asks the stream for its positions when it ends.
   const store: PositionStore = { load: () => positions, save: () => undefined };
   const wanted = {
@@ -126,15 +122,14 @@ export function openUpstream(
     ...(positions.length === 0 ? {} : { positions: store }),
   } as const;
   if (endpoints.socket !== undefined) {
-    const client = connectSocket({
+    const client = connect(url, {
       ...common,
-      url: endpoints.socket,
       role: 'consumer',
       identity: { agent: 'aepkit', instance: id },
     });
-    return { items: client.subscribe(wanted), close: () => client.close() };
+    return { subscription: client.subscribe(wanted), close: () => client.close() };
   }
   if (endpoints.stream === undefined) throw new Error('it offers neither a WebSocket nor a stream');
-  const consumer = new SseConsumer({ ...common, ...wanted, url: endpoints.stream });
-  return { items: consumer, close: () => consumer.close() };
+  const client = connectHttp(url, common);
+  return { subscription: client.subscribe(wanted), close: () => client.close() };
 }

@@ -1,13 +1,12 @@
 import { PassThrough } from 'node:stream';
 
+import type { ResumeItem } from '@aepkit/client/resume';
 import { buildSession, tick, watchLog } from '@aepkit/testkit';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { CHAIN_MEMBER, describeChain, OwnChain } from '../src/chain.js';
 import { Link } from '../src/link.js';
 import * as upstreams from '../src/open-upstream.js';
-
-type UpstreamItem = upstreams.UpstreamItem;
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -24,8 +23,12 @@ function upstreamReadsFrom(id: string): void {
 /** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
 async function openLink() {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-  const items = Object.assign(new PassThrough({ objectMode: true }), { positions: () => [] });
-  vi.spyOn(upstreams, 'openUpstream').mockReturnValue({ items, close: () => void items.end() });
+  const items = new PassThrough({ objectMode: true });
+  const subscription = { items: () => items, positions: () => [] } as never;
+  vi.spyOn(upstreams, 'openUpstream').mockReturnValue({
+    subscription,
+    close: () => Promise.resolve(void items.end()),
+  });
   upstreamReadsFrom('other');
   const watch = watchLog();
   const chain = new OwnChain('me');
@@ -39,14 +42,14 @@ async function openLink() {
     log: watch.log,
   });
   onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
-  const give = (...more: UpstreamItem[]): void => more.forEach((item) => items.write(item));
+  const give = (...more: ResumeItem[]): void => more.forEach((item) => items.write(item));
   give({ type: 'open', resume: 'all' });
   await watch.until(/^reading from upstream/);
   return { link, hub, chain, give, ...watch };
 }
 
 const redelivered = (count: number) =>
-  buildSession(count).map((event): UpstreamItem => ({
+  buildSession(count).map((event): ResumeItem => ({
     type: 'event',
     event,
     replaces: false,
@@ -82,7 +85,7 @@ it('a link looks for a loop early if many Events arrive again, but not for each 
 
 it('a link reports each gap after the Events before it, and logs a limited number of them', async () => {
   const { link, hub, give, messages } = await openLink();
-  const gap: UpstreamItem = {
+  const gap: ResumeItem = {
     type: 'gap',
     reason: 'exhausted',
     session: 'x'.repeat(1000),

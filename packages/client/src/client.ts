@@ -1,0 +1,46 @@
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+
+import type { MemoryOptions } from './resume/memory.js';
+import type { ReconnectOptions } from './resume/reconnector.js';
+import type { SubscribeOptions, Subscription } from './resume/subscription.js';
+
+/** One or several Events. The text of a `WireEvent` is sent unchanged. */
+export type Sendable = WireEvent | AepEvent | readonly (WireEvent | AepEvent)[];
+
+/** Options of `send`, with any transport. */
+export interface SendOptions {
+  /** Makes the call fail with `aborted`. Events in flight may still arrive. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What `connect(url, options)` returns, with any transport. `await using` closes it. */
+export interface Client extends AsyncDisposable {
+  /** Subscribes to Events. Read them with `for await`. Throws `ClientError` `closed`. */
+  subscribe(options?: SubscribeOptions): Subscription;
+  /** Resolves when the endpoint has stored the Events. Rejects with `ClientError`. */
+  send(events: Sendable, options?: SendOptions): Promise<unknown>;
+  /** Ends all subscriptions. Calls of `send` that have not finished fail with `closed`. */
+  close(): Promise<void>;
+}
+
+/** URLs of the routes of an endpoint. */
+export interface Endpoints {
+  readonly events?: string;
+  readonly stream?: string;
+  readonly socket?: string;
+}
+
+/** Options of `connect` that are the same over WebSocket and HTTP. */
+export interface ClientOptions extends MemoryOptions, ReconnectOptions {
+  /** Access token. Never part of a status, an error or a frame. Default: none. */
+  readonly token?: string | undefined;
+  /** Further request headers. A WebSocket of a browser cannot send any. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Closes the client. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * URLs for an endpoint with other paths, such as those that `discover` returns. They can be
+   * relative to the base URL. Default: `events`, `stream` and `socket` below the base URL.
+   */
+  readonly endpoints?: Endpoints;
+}

@@ -1,0 +1,335 @@
+// The target is the agent that receives a command. It answers with an ack: `control.accepted`, or
+// `control.rejected`, which is called a nack.
+import {
+  type AepEvent,
+  type Capture,
+  captureRank,
+  dedupeKey,
+  isAck,
+  isCommand,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
+import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
+
+import type { RejectReason } from './acks.js';
+import { checkCommand } from './command.js';
+
+/** Maximum number of remembered decisions. */
+export const MAX_DECISIONS = 10_000;
+/** Maximum length of their keys and acks, in UTF-16 units. */
+export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
+/** Maximum number of pending decisions. */
+export const MAX_PENDING = 100;
+/** Minimum time for which a decision is remembered, in ack windows. */
+const KEPT_WINDOWS = 6;
+/**
+ * Share of the ack window that a decision may take. The rest is time for the ack to reach the
+ * sender.
+ */
+const DECISION_SHARE = 0.8;
+
+/** Decision of a target about a command (AEP-0004 §3). */
+export type Decision =
+  /**
+   * The target will try to execute the command. `execute` runs once, after the ack was sent. The
+   * Events that it emits name the command or the ack as their cause.
+   *
+   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no
+   * longer right, for example because another client has answered the request.
+   */
+  | {
+      readonly type: 'accepted';
+      readonly confirm?: () => Rejection | undefined;
+      readonly execute?: (ack: WireEvent) => void | Promise<void>;
+    }
+  | Rejection;
+
+/**
+ * The target will not execute the command. `detail` is content, so it is sent only at `redacted` or
+ * above.
+ */
+export interface Rejection {
+  readonly type: 'rejected';
+  readonly reason: Exclude<RejectReason, 'unsupported'>;
+  readonly detail?: string;
+}
+
+/** Content of an ack. The target adds `id`, `time`, `source`, `agent` and the position. */
+export interface AckDraft {
+  readonly type: 'control.accepted' | 'control.rejected';
+  readonly session: string;
+  /** `id` of the command. */
+  readonly cause: string;
+  /** Default: `metadata`. */
+  readonly capture?: Capture;
+  readonly data?: { readonly reason: RejectReason; readonly detail?: string };
+}
+
+/** Result of {@link Inbox.receive}. */
+export type Received =
+  /** The target decided immediately, and the ack was sent. */
+  | 'decided'
+  /** The target has not decided yet. One ack will answer all copies of the command. */
+  | 'pending'
+  /** The command was received before. Its ack was sent again. */
+  | 'duplicate'
+  /** The session belongs to another target, so there is no position for an ack (AEP-0004 §3). */
+  | 'not-owned'
+  /** The Event is not a command. */
+  | 'not-a-command'
+  /**
+   * Too many decisions are remembered. The command gets no ack. If an older decision were dropped
+   * to make room, its command could run twice.
+   */
+  | 'overloaded'
+  /** The inbox is closed. */
+  | 'closed';
+
+/** An error that no caller waits for. */
+export interface InboxIncident {
+  readonly type: 'decide-failed' | 'ack-failed' | 'emit-failed' | 'execute-failed';
+  /** `id` of the command. */
+  readonly command: string;
+  readonly error: unknown;
+}
+
+/** Options of {@link createInbox}. */
+export interface InboxOptions {
+  /**
+   * Accepted command types. Other commands get a nack with the reason `unsupported` (AEP-0004
+   * §4.2).
+   */
+  readonly accepts: readonly string[];
+  /** Maximum time for an ack, in milliseconds. Default {@link DEFAULT_ACK_WINDOW_MS}. */
+  readonly ackWindowMs?: number;
+  /** Returns whether a session belongs to this target. */
+  readonly owns: (session: string) => boolean;
+  /**
+   * Returns whether the sender may send this command. If not, it gets a nack with the reason
+   * `unauthorized`. Default: every sender may.
+   */
+  readonly authorize?: (command: AepEvent) => boolean;
+  /**
+   * Decides about a command. Must have no effect: if it takes longer than four fifths of the
+   * window, the sender gets a nack with the reason `busy`, and the decision is ignored.
+   */
+  readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
+  /** Creates the Event of an ack, with the next position of its session. */
+  readonly createAck: (draft: AckDraft) => WireEvent;
+  /** Sends an ack unchanged. If a command arrives again, this is called again with the same ack. */
+  readonly emit: (ack: WireEvent) => void | Promise<void>;
+  /** Maximum capture level of acks. Default `metadata`. */
+  readonly capture?: Capture;
+  /** Removes secrets from a `detail`. Without it, no `detail` is sent at `redacted`. */
+  readonly redact?: (text: string) => string;
+  /** Called for each incident. Must not throw. */
+  readonly onIncident?: (incident: InboxIncident) => void;
+}
+
+/** A decision of the target or of the inbox itself. */
+type AnyDecision =
+  | Decision
+  | { readonly type: 'rejected'; readonly reason: 'unsupported'; readonly detail?: undefined };
+
+const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
+
+/** An ack, and its time on the scale of `performance.now`. */
+type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
+
+/**
+ * Creates the inbox of a target (AEP-0004 §3). There is one decision per `(source, id)`, with one
+ * ack. Later copies of the command get the same ack again, byte for byte.
+ *
+ * @throws RangeError for an invalid `ackWindowMs`; TypeError if `accepts` contains other types than
+ *   commands.
+ *
+ * @example
+ * const inbox = createInbox({
+ *   accepts: ['control.cancel'],
+ *   owns: (session) => session === mine,
+ *   decide: () => ({ type: 'accepted', execute: (ack) => cancel(ack.event.id) }),
+ *   createAck,
+ *   emit,
+ * });
+ */
+export function createInbox(options: InboxOptions): Inbox {
+  return new Inbox(options);
+}
+
+/** Receives the commands of a target. */
+export class Inbox {
+  /** `capabilities.control` for the `hello` of the target. */
+  readonly control: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
+  readonly #options: InboxOptions;
+  readonly #entries: BoundedMap<Entry>;
+  /** For each pending decision, the function that cancels its timeout. */
+  readonly #pending = new Set<() => void>();
+  #closed = false;
+
+  constructor(options: InboxOptions) {
+    const windowMs = checkInteger(
+      'ackWindowMs',
+      options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS,
+      1,
+      MAX_TIMER_MS,
+    );
+    if (!options.accepts.every((type) => isCommand(type))) {
+      throw new TypeError('accepts: must contain only command types');
+    }
+    const canEvict = (entry: Entry): boolean =>
+      entry !== 'pending' && performance.now() - entry.at >= KEPT_WINDOWS * windowMs;
+    this.control = { accepts: [...new Set(options.accepts)], ack_window_ms: windowMs };
+    this.#options = options;
+    this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
+  }
+
+  /**
+   * Receives a command. Pass only commands that the endpoint has routed to this target. A
+   * subscription also replays old commands, which would run again.
+   */
+  receive({ event }: WireEvent): Received {
+    const { session, type } = event;
+    if (this.#closed) return 'closed';
+    if (session === undefined || !isControl(type)) return 'not-a-command';
+    const key = dedupeKey(event);
+    const known = this.#entries.get(key);
+    // Check known commands first, because a retry may arrive after the session has ended.
+    if (known === 'pending') return 'pending';
+    if (known !== undefined) {
+      this.#emit(event, known.ack);
+      return 'duplicate';
+    }
+    if (!this.#options.owns(session)) return 'not-owned';
+    if (!this.#entries.set(key, 'pending', key.length)) return 'overloaded';
+    return this.#decide(key, event);
+  }
+
+  /**
+   * Drops the decision about a command. Call it if the ack could not be stored, and so has reached
+   * nobody. The next copy of the command counts as new. A pending decision stays.
+   */
+  forget({ event }: WireEvent): void {
+    const key = dedupeKey(event);
+    if (this.#entries.get(key) !== 'pending') this.#entries.delete(key);
+  }
+
+  /** Drops pending decisions without ack or effect, and accepts no more commands. */
+  close(): void {
+    this.#closed = true;
+    for (const cancelTimeout of this.#pending) cancelTimeout();
+  }
+
+  /**
+   * Calls a function of the target. If it throws or rejects, that is an incident. Returns
+   * `undefined` if it throws.
+   */
+  #attempt<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
+    const report = (error: unknown): void =>
+      this.#options.onIncident?.({ type, command: id, error });
+    try {
+      const result = call();
+      if (result instanceof Promise) result.catch(report);
+      return result;
+    } catch (error) {
+      report(error);
+      return undefined;
+    }
+  }
+
+  #emit(command: AepEvent, ack: WireEvent): void {
+    void this.#attempt('emit-failed', command, () => this.#options.emit(ack));
+  }
+
+  /** The target can still take an acceptance back. If that check throws, the ack says `busy`. */
+  #confirm(command: AepEvent, decision: AnyDecision): AnyDecision {
+    if (decision.type !== 'accepted') return decision;
+    return this.#attempt('decide-failed', command, () => decision.confirm?.() ?? decision) ?? BUSY;
+  }
+
+  /** Ends a decision with its ack. */
+  #settle(key: string, command: AepEvent, made: AnyDecision): void {
+    const decision = this.#confirm(command, made);
+    const ack = this.#attempt('ack-failed', command, () =>
+      this.#options.createAck(this.#draftAck(command, decision)),
+    );
+    if (ack === undefined) {
+      // Without an ack there is no decision. Nothing is executed, and the next copy of the command
+      // gets a new one.
+      this.#entries.delete(key);
+      return;
+    }
+    // Store the ack first, because sending it may lead to another copy of the command.
+    this.#entries.set(key, { ack, at: performance.now() }, key.length + ack.json.length);
+    this.#emit(command, ack);
+    if (decision.type === 'accepted') {
+      void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
+    }
+  }
+
+  #draftAck(command: AepEvent, decision: AnyDecision): AckDraft {
+    const { capture = 'metadata' } = this.#options;
+    const draft = {
+      type: `control.${decision.type}` as const,
+      session: command.session ?? '',
+      cause: command.id,
+    };
+    if (capture === 'none') return { ...draft, capture };
+    if (decision.type === 'accepted') return draft;
+    // Callers without TypeScript may leave the reason out.
+    const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
+    const detail = this.#detailAt(capture, decision.detail);
+    if (detail === undefined) return { ...draft, data: { reason } };
+    return { ...draft, capture, data: { reason, detail } };
+  }
+
+  /** A detail is content: unchanged at `full`, redacted at `redacted`, and otherwise not sent. */
+  #detailAt(capture: Capture, detail: string | undefined): string | undefined {
+    if (detail === undefined || captureRank(capture) < captureRank('redacted')) return undefined;
+    const { redact } = this.#options;
+    return capture === 'full' ? detail : redact?.(detail);
+  }
+
+  /** Returns the decision if `decide` need not be called. */
+  #precheck(command: AepEvent): AnyDecision | undefined {
+    if (!this.control.accepts.includes(command.type)) {
+      return { type: 'rejected', reason: 'unsupported' };
+    }
+    const { authorize = () => true } = this.#options;
+    if (!this.#attempt('decide-failed', command, () => authorize(command))) {
+      return { type: 'rejected', reason: 'unauthorized' };
+    }
+    const issue = checkCommand(command);
+    if (issue !== undefined) return { type: 'rejected', reason: 'invalid', detail: issue };
+    return this.#pending.size >= MAX_PENDING ? BUSY : undefined;
+  }
+
+  #decide(key: string, command: AepEvent): Received {
+    const decision =
+      this.#precheck(command) ??
+      this.#attempt('decide-failed', command, () => this.#options.decide(command)) ??
+      BUSY;
+    if (!(decision instanceof Promise)) {
+      this.#settle(key, command, decision);
+      return 'decided';
+    }
+
+    const finish = (found: Decision): void => {
+      cancelTimeout();
+      if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
+    };
+    const timeoutMs = Math.floor(this.control.ack_window_ms * DECISION_SHARE);
+    const cancelTimeout = after(systemTimers, timeoutMs, () => finish(BUSY));
+    this.#pending.add(cancelTimeout);
+    decision.then(finish, () => finish(BUSY));
+    return 'pending';
+  }
+}
+
+/**
+ * Whether a type can be a command for this target. Includes verbs that AEP 0.1 does not define,
+ * which get a nack (AEP-0004 §7).
+ */
+function isControl(type: string): boolean {
+  return isCommand(type) || (type.startsWith('control.') && !isAck(type));
+}

@@ -1,0 +1,38 @@
+// Entry `@aepkit/client/control`: create, check and answer commands, without any connection.
+export { REJECT_REASONS } from './acks.js';
+export { checkAnswer } from './check-answer.js';
+export { createCorrelation } from './correlation.js';
+export { ControlError } from './errors.js';
+export { createInbox } from './inbox.js';
+export {
+  isAnswerable,
+  isSameRequest,
+  OpenRequests,
+  REQUEST_TYPES,
+  RESPOND,
+  acceptsRespond,
+} from './open-requests.js';
+export { createSender } from './sender.js';
+
+export type { CommandOutcome, RejectReason } from './acks.js';
+export type { AnswerVerdict, CheckAnswerOptions, EffectiveAnswer } from './check-answer.js';
+export type { CommandRequest } from './command.js';
+export type { Correlation, Link } from './correlation.js';
+export type { ControlErrorCode } from './errors.js';
+export type {
+  AckDraft,
+  Decision,
+  Inbox,
+  InboxIncident,
+  InboxOptions,
+  Received,
+  Rejection,
+} from './inbox.js';
+export type {
+  ErrorFrame,
+  Observation,
+  Sender,
+  SenderOptions,
+  SendRequest,
+  SentCommand,
+} from './sender.js';

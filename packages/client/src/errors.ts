@@ -1,0 +1,158 @@
+import { CodedError } from '@aepkit/utils';
+
+import type { Rejected } from './resume/items.js';
+
+/**
+ * Code of a {@link ClientError}.
+ *
+ * The endpoint has said no, and would do so again:
+ * - `unauthorized`: the token is missing or wrong. Over WebSocket, also if it lacks a scope.
+ * - `forbidden`: 403. The token lacks a scope, or a POST contains a command. See `reason`.
+ * - `not-found`: 404 or 405. There is no endpoint at this URL.
+ * - `invalid-event`: `index` is the place of the invalid Event.
+ * - `too-large`: a single Event exceeds a limit of the client or the endpoint.
+ * - `unsupported-media-type`, `unsupported-version`: 415 and 426.
+ * - `not-offered`: the endpoint has no roster (AEP-0003 §4.1).
+ * - `rejected`: any other rejection. `reason` is the code of the endpoint.
+ * - `unexpected-response`: for example a redirect, or a page of a proxy.
+ * - `invalid-document`: the response to `discover` is not a discovery document.
+ *
+ * A later attempt may succeed:
+ * - `network`: there was no response, or 408.
+ * - `disconnected`: there is no WebSocket, or it ended before the endpoint confirmed.
+ * - `overloaded`, `unavailable`: 429 and 5xx.
+ * - `timeout`: the roster did not arrive in time.
+ * - `queue-full`: `maxQueuedBytes` would be exceeded. Nothing was sent.
+ *
+ * The cause is in your program:
+ * - `aborted`: the signal of the call was aborted.
+ * - `closed`: the client was closed.
+ * - `already-running`: a subscription can be read only once.
+ * - `store-failed`: positions could not be loaded or saved. `cause` has the error of the store.
+ */
+export type ClientErrorCode =
+  | 'unauthorized'
+  | 'forbidden'
+  | 'not-found'
+  | 'invalid-event'
+  | 'too-large'
+  | 'unsupported-media-type'
+  | 'unsupported-version'
+  | 'not-offered'
+  | 'rejected'
+  | 'unexpected-response'
+  | 'invalid-document'
+  | 'network'
+  | 'disconnected'
+  | 'overloaded'
+  | 'unavailable'
+  | 'timeout'
+  | 'queue-full'
+  | 'aborted'
+  | 'closed'
+  | 'already-running'
+  | 'store-failed';
+
+/** Details of a {@link ClientError}. */
+export type ClientErrorDetails = Partial<Omit<ClientError, 'name' | 'code' | 'message' | 'stack'>>;
+
+/** Thrown by all clients. Contains no token and no URL. Do not trust strings of the endpoint. */
+export class ClientError extends CodedError<ClientErrorCode> {
+  override readonly name = 'ClientError';
+  /** HTTP status of the last response, if there was one. */
+  readonly status: number | undefined;
+  /**
+   * Error code of the endpoint. With `disconnected` and `closed`, the client sets it instead:
+   * `written` means that the Events may have arrived.
+   */
+  readonly reason: string | undefined;
+  /** The `detail` member of an HTTP response. */
+  readonly detail: string | undefined;
+  /** Zero-based index of the first rejected Event in the call of `send`, if it is known. */
+  readonly index: number | undefined;
+  /** Versions of the endpoint, for `unsupported-version`. */
+  readonly versions: readonly string[] | undefined;
+  /** Delay that the endpoint asked for, in milliseconds. */
+  readonly retryAfterMs: number | undefined;
+  /** Over HTTP: number of Events of the call that were accepted, always the first ones. */
+  readonly accepted: number = 0;
+  /** Over HTTP: number of requests for the failed batch. */
+  readonly attempts: number = 0;
+
+  constructor(
+    code: ClientErrorCode,
+    message: string,
+    { cause, ...details }: ClientErrorDetails = {},
+  ) {
+    super(code, message, { cause });
+    Object.assign(this, details);
+  }
+}
+
+const STATUS_CODES: Readonly<Record<number, ClientErrorCode>> = {
+  400: 'invalid-event',
+  401: 'unauthorized',
+  403: 'forbidden',
+  404: 'not-found',
+  405: 'not-found',
+  408: 'network',
+  413: 'too-large',
+  415: 'unsupported-media-type',
+  426: 'unsupported-version',
+  429: 'overloaded',
+};
+
+/** Returns the code for an HTTP response that does not accept Events. */
+export function toErrorCode(status: number): ClientErrorCode {
+  if (status >= 500 && status <= 599) return 'unavailable';
+  const isRejection = status >= 400 && status <= 499;
+  return STATUS_CODES[status] ?? (isRejection ? 'rejected' : 'unexpected-response');
+}
+
+const WRONG_PATH =
+  'There is no AEP endpoint at this path. Use its base URL, such as http://127.0.0.1:8787';
+
+/** What to do about a status, if the endpoint does not say it. */
+const REMEDIES: Readonly<Record<number, string>> = {
+  401: 'The token is missing or wrong. Ask the owner of the endpoint for one',
+  403: 'This token or web page may not do that. Ask the owner of the endpoint to allow it',
+  404: WRONG_PATH,
+  405: WRONG_PATH,
+};
+
+/** Returns the message for an error response. `problem` is the explanation of the endpoint. */
+export function describeStatus(status: number, problem = ''): string {
+  const start = `the endpoint answered ${status}`;
+  const remedy = REMEDIES[status];
+  // A server that was asked for the wrong path does not know what the caller wanted.
+  if (problem !== '' && remedy !== WRONG_PATH) return `${start}, ${problem}`;
+  return remedy === undefined ? start : `${start}. ${remedy}`;
+}
+
+/** Returns the error for a connection, subscription or Event that the endpoint has rejected. */
+export function rejectionError(
+  { code: reason, detail, status }: Omit<Rejected, 'type'>,
+  index?: number,
+): ClientError {
+  const sameCodes = ['unauthorized', 'invalid-event', 'too-large'] as const;
+  const isWrongPath = status !== undefined && toErrorCode(status) === 'not-found';
+  const code = isWrongPath ? 'not-found' : sameCodes.find((each) => each === reason);
+  const message = detail === '' ? `the endpoint answered ${reason}` : detail;
+  return new ClientError(code ?? 'rejected', message, { reason, status, index });
+}
+
+/** Returns the error for a call of a closed client. */
+export function closedError(details?: ClientErrorDetails): ClientError {
+  return new ClientError('closed', 'the client was closed. Create a new one', details);
+}
+
+/** Returns the error for a call whose signal was aborted. */
+export function abortedError(
+  signal: AbortSignal | undefined,
+  details?: ClientErrorDetails,
+): ClientError {
+  return new ClientError('aborted', 'the caller aborted the request', {
+    ...details,
+    cause: signal?.reason,
+  });
+}

@@ -1,0 +1,162 @@
+import { type JsonObject, parseJson } from '@aepkit/envelope';
+import {
+  defined,
+  ignoreErrors,
+  isObject,
+  own,
+  resolveLimits,
+  systemTimers,
+  withDeadline,
+} from '@aepkit/utils';
+import { endpointUrl, type FetchLike, isTemporaryStatus, responseText } from '@aepkit/utils/http';
+
+import type { ClientOptions, Endpoints } from '../client.js';
+import { abortedError, ClientError, type ClientErrorCode, describeStatus } from '../errors.js';
+import { routeUrl } from '../route-url.js';
+import { requestHeaders } from './request-headers.js';
+
+const WELL_KNOWN = '/.well-known/aep';
+
+/** Default limits of {@link discover}. */
+const LIMITS = {
+  /** Time for the document, in milliseconds. Default: 10 s. */
+  requestTimeoutMs: 10_000,
+  /** Maximum size of the document in bytes. Default: 1 MiB. */
+  maxMessageBytes: 1_048_576,
+};
+
+/** Content of a discovery document (AEP-0003 §3.4). */
+export interface Discovery {
+  /** URL of the document, after redirects. */
+  readonly url: string;
+  /** The `aep` member: protocol versions of the endpoint. */
+  readonly versions: readonly string[];
+  /**
+   * Full URLs. `socket` starts with `ws:` or `wss:`. They may have another origin than `url`, so
+   * check them before you send a token there.
+   */
+  readonly endpoints: Endpoints;
+  readonly role?: string;
+  readonly capabilities?: JsonObject;
+  /** The whole document, including unknown members. */
+  readonly document: JsonObject;
+}
+
+/** Options of {@link discover}. `Infinity` means no limit. */
+export interface DiscoverOptions
+  extends Pick<ClientOptions, 'token' | 'headers'>, Partial<Readonly<typeof LIMITS>> {
+  /** Default: the global `fetch`. */
+  readonly fetch?: FetchLike;
+  /** Makes the call fail with `aborted`. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Reads the discovery document of the endpoint at a base URL (AEP-0003 §3.4). You can also pass
+ * the URL of a `/.well-known/aep`. Unknown members are ignored.
+ *
+ * Throws {@link ClientError}: `network`, `unauthorized`, `unavailable`, `not-found`,
+ * `invalid-document` or `aborted`. Throws TypeError for an invalid URL or token.
+ *
+ * @example
+ * ```ts
+ * const { endpoints } = await discover('http://127.0.0.1:8787');
+ * ```
+ */
+export async function discover(
+  url: string | URL,
+  options: DiscoverOptions = {},
+): Promise<Discovery> {
+  const { fetch = globalThis.fetch, signal } = options;
+  const { requestTimeoutMs, maxMessageBytes } = resolveLimits(options, LIMITS);
+  const given = endpointUrl(url);
+  const target = (given.pathname.endsWith(WELL_KNOWN) ? given : routeUrl(given, 'events')).href;
+  const headers = { ...requestHeaders(options), accept: 'application/json' };
+
+  async function request(deadline: AbortSignal): Promise<Discovery> {
+    const response = await fetch(target, {
+      method: 'GET',
+      headers,
+      signal: deadline,
+      credentials: 'omit',
+    });
+    const { status } = response;
+    if (status !== 200) {
+      await response.body?.cancel();
+      throw new ClientError(toErrorCode(status), describeStatus(status), { status });
+    }
+    const text = await responseText(response, maxMessageBytes);
+    if (text === undefined) throw invalid('is too large');
+    return readDocument(text, response.url || target);
+  }
+
+  try {
+    return await withDeadline(systemTimers, requestTimeoutMs, signal, request);
+  } catch (error) {
+    throw toClientError(error, signal);
+  }
+}
+
+function toClientError(cause: unknown, signal: AbortSignal | undefined): ClientError {
+  if (cause instanceof ClientError) return cause;
+  if (signal?.aborted === true) return abortedError(signal);
+  const message = 'the endpoint did not answer. Check its URL, and that it runs';
+  return new ClientError('network', message, { cause });
+}
+
+function toErrorCode(status: number): ClientErrorCode {
+  if (status === 401 || status === 403) return 'unauthorized';
+  return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
+}
+
+function readDocument(text: string, url: string): Discovery {
+  // The size was limited while the response was read.
+  const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
+  if (!isObject(document)) throw invalid('is not a JSON object');
+  const { aep, endpoints, role, capabilities } = document;
+  if (
+    !Array.isArray(aep) ||
+    !aep.every((version): version is string => typeof version === 'string')
+  ) {
+    throw invalid('needs an array of strings as aep');
+  }
+  if (!isObject(endpoints)) throw invalid('needs an object as endpoints');
+  if (role !== undefined && typeof role !== 'string') throw invalid('needs a string as role');
+  if (capabilities !== undefined && !isObject(capabilities)) {
+    throw invalid('needs an object as capabilities');
+  }
+
+  const events = resolve(endpoints, 'events', url);
+  const stream = resolve(endpoints, 'stream', url);
+  const socket = resolve(endpoints, 'socket', url)?.replace(/^http/, 'ws');
+  return defined({
+    url,
+    versions: aep,
+    endpoints: defined({ events, stream, socket }),
+    role,
+    capabilities,
+    document,
+  });
+}
+
+function resolve(
+  endpoints: JsonObject,
+  name: 'events' | 'stream' | 'socket',
+  url: string,
+): string | undefined {
+  const reference = own(endpoints, name);
+  if (reference === undefined) return undefined;
+  if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
+    throw invalid(`needs a URL reference as endpoints.${name}`);
+  }
+  const { href, protocol } = new URL(reference, url);
+  const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
+  if (!allowed.test(protocol)) throw invalid(`has an endpoints.${name} with another scheme`);
+  return href;
+}
+
+function invalid(problem: string): ClientError {
+  return new ClientError('invalid-document', `the discovery document ${problem}`, {
+    status: 200,
+  });
+}

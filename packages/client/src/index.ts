@@ -1,0 +1,27 @@
+// Entry `@aepkit/client`: the client over WebSocket.
+export { ClientError } from './errors.js';
+export { connect } from './socket/socket-client.js';
+
+export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from './client.js';
+export type { ClientErrorCode, ClientErrorDetails } from './errors.js';
+export type { Closed, GapReason, Rejected, SubscriptionStatus } from './resume/items.js';
+export type { SavedPosition } from './resume/memory.js';
+export type { PositionStore } from './resume/positions.js';
+export type { ResumeMode } from './resume/resume-plan.js';
+export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
+export type {
+  ClosedReason,
+  EndpointHello,
+  SocketClientOptions,
+  SocketItem,
+  SocketStatus,
+} from './socket/client-options.js';
+export type {
+  WebSocketConstructor,
+  WebSocketLike,
+  WebSocketSettings,
+} from './socket/client-socket.js';
+export type { SocketSubscription } from './socket/client-subscription.js';
+export type { SocketSendOptions } from './socket/send-queue.js';
+export type { CommandReceipt, SocketClient, SocketClientStats } from './socket/socket-client.js';
+export type { ErrorFrame, HelloFrame, Identity, Role, RosterEntry } from '@aepkit/envelope/wire';

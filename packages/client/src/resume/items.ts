@@ -1,0 +1,109 @@
+import { type Position, positionOf, type WireEvent } from '@aepkit/envelope';
+
+import type { Missing, Verdict } from './memory.js';
+import type { ResumeMode } from './resume-plan.js';
+
+/**
+ * Reason why Events may be missing. `after` is the position in the {@link GapItem}.
+ *
+ * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
+ * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one.
+ * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
+ *   of other sessions may be missing.
+ */
+export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
+
+/**
+ * An Event. `position` is absent if the Event has none.
+ *
+ * - `replaces`: the Event was received before, with a lower `capture`.
+ * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only
+ *   with the option `redeliveries`.
+ */
+export interface EventItem {
+  readonly type: 'event';
+  readonly event: WireEvent;
+  readonly position?: Position;
+  readonly replaces: boolean;
+  readonly redelivered?: true;
+}
+
+/** Gap marker of the endpoint: it has no earlier Events of this session. A `gap` follows. */
+export interface ExhaustedItem extends Position {
+  readonly type: 'exhausted';
+}
+
+/** Events may be missing in the session, after `after` and before `earliest` if these are known. */
+export interface GapItem extends Partial<Missing> {
+  readonly type: 'gap';
+  readonly reason: GapReason;
+}
+
+/**
+ * The endpoint has rejected the client permanently. `code` and `detail` come from the endpoint, so
+ * do not trust them.
+ */
+export interface Rejected {
+  readonly type: 'rejected';
+  readonly code: string;
+  readonly detail: string;
+  /** HTTP status of the response, if there was one. */
+  readonly status?: number;
+}
+
+/**
+ * The end of a connection. The next attempt starts after `retryInMs` milliseconds. Without
+ * `retryInMs`, there is no further attempt.
+ */
+export interface Closed<Reason extends string = string> {
+  readonly type: 'closed';
+  readonly reason: Reason;
+  readonly detail?: string;
+  /** HTTP status of the response, if there was one. */
+  readonly status?: number;
+  /** Close code of a WebSocket. */
+  readonly code?: number;
+  readonly retryInMs?: number;
+}
+
+/** An item of a subscription. `Reason` lists why connections of the transport end. */
+export type ResumeItem<Reason extends string = string> =
+  | Closed<Reason>
+  | Rejected
+  /** The endpoint accepted the request. `resume` shows how it asked for missed Events. */
+  | { readonly type: 'open'; readonly resume: ResumeMode }
+  | EventItem
+  | ExhaustedItem
+  | GapItem
+  /** A message that this version cannot read. It was skipped. */
+  | { readonly type: 'invalid'; readonly code: string; readonly detail: string };
+
+/** What happens to a subscription besides its Events. */
+export type SubscriptionStatus = Exclude<ResumeItem, EventItem | Rejected>;
+
+/** Returns the item for an Event that is delivered to the user of the client. */
+export function eventItem(event: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
+  const position = positionOf(event.event);
+  const replaces = verdict === 'replaces';
+  const item: EventItem =
+    position === undefined
+      ? { type: 'event', event, replaces }
+      : { type: 'event', event, replaces, position };
+  return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
+}
+
+/**
+ * Returns the items for a gap marker of the endpoint (AEP-0003 §5): the marker itself, then the
+ * gap. `asked` are the positions of the request.
+ */
+export function exhaustedItems(
+  { session, epoch, seq }: Position,
+  asked: readonly Position[],
+): [marker: ExhaustedItem, gap: GapItem] {
+  const from = asked.find((position) => position.session === session);
+  const after = from === undefined ? {} : { after: { epoch: from.epoch, seq: from.seq } };
+  return [
+    { type: 'exhausted', session, epoch, seq },
+    { type: 'gap', reason: 'exhausted', session, ...after, earliest: { epoch, seq } },
+  ];
+}

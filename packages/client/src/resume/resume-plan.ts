@@ -1,0 +1,117 @@
+import type { JsonObject, Position } from '@aepkit/envelope';
+import { ignoreErrors, own } from '@aepkit/utils';
+
+/** How a request asks for missed Events. `live`: not at all. */
+export type ResumeMode = 'live' | 'positions' | 'all';
+
+/** One possible request. */
+export interface ResumeRequest {
+  readonly resume: ResumeMode;
+  /** Positions in the request. Empty unless `resume` is `positions`. */
+  readonly positions: readonly Position[];
+  /**
+   * The request does not name all sessions, so Events may be missing. Report a `gap` with the
+   * reason `not-listed`.
+   */
+  readonly unlisted: boolean;
+}
+
+/** Options of {@link resumePlan}. */
+export interface ResumeOptions {
+  /** Whether Events were received or saved before. */
+  readonly resuming: boolean;
+  /** Where to resume, latest session first. Pass `memory.resumePositions()`. */
+  readonly positions: readonly Position[];
+  /**
+   * Where to start if there is nothing to resume: everything, or after these positions. Default:
+   * live.
+   */
+  readonly from?: 'all' | readonly Position[] | undefined;
+  /** The only sessions that are wanted. Default: all. */
+  readonly sessions?: ReadonlySet<string> | undefined;
+  /**
+   * How to resume if positions are not exact. With `positions`, the plan never falls back to `all`.
+   * Default `all`.
+   */
+  readonly prefer?: 'all' | 'positions';
+  /**
+   * `false` if the endpoint rejects `all`, or if it would send unwanted sessions. Default `true`.
+   */
+  readonly all?: boolean;
+  /**
+   * `false` if only the replay is wanted. Then the client cannot fall back to a request without a
+   * replay. Default `true`.
+   */
+  readonly live?: boolean;
+  /** Returns how many of these positions fit into one request, from the first. Default: all. */
+  readonly fit?: (positions: readonly Position[]) => number;
+}
+
+/**
+ * Returns the possible requests, best first. If the endpoint rejects one as malformed or too long,
+ * try the next.
+ *
+ * A list of positions does not contain sessions that started meanwhile. So it is exact only if the
+ * wanted sessions are known and each has a position. Otherwise the plan asks for everything, and
+ * the client drops duplicates (AEP-0003 §7).
+ *
+ * @example
+ * const plan = resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] });
+ * plan.map(({ resume }) => resume); // ['all', 'positions', 'live']
+ */
+export function resumePlan(options: ResumeOptions): ResumeRequest[] {
+  const { positions, isComplete } = wantedPositions(options);
+  if (isComplete && positions.length === 0) {
+    return [{ resume: 'live', positions: [], unlisted: false }];
+  }
+
+  const fitting = positions.slice(0, options.fit?.(positions));
+  const isExact = isComplete && fitting.length === positions.length;
+  const prefersPositions = options.resuming && options.prefer === 'positions';
+
+  const listed: ResumeRequest[] =
+    fitting.length === 0 ? [] : [{ resume: 'positions', positions: fitting, unlisted: !isExact }];
+  const all: ResumeRequest[] =
+    options.all === false || prefersPositions
+      ? []
+      : [{ resume: 'all', positions: [], unlisted: false }];
+  const live: ResumeRequest[] =
+    options.live === false ? [] : [{ resume: 'live', positions: [], unlisted: true }];
+  return isExact ? [...listed, ...all, ...live] : [...all, ...listed, ...live];
+}
+
+/**
+ * Returns the positions to ask for, and whether they name every session whose earlier Events are
+ * wanted.
+ */
+function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOptions): {
+  positions: Position[];
+  isComplete: boolean;
+} {
+  // A saved position also has a source, which must not be sent.
+  const bare = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
+  if (!resuming) {
+    return from === 'all'
+      ? { positions: [], isComplete: false }
+      : { positions: from.map(bare), isComplete: true };
+  }
+  if (sessions === undefined) return { positions: positions.map(bare), isComplete: false };
+  const bySession = new Map(positions.map((position) => [position.session, bare(position)]));
+  const known = [...sessions].flatMap((session) => bySession.get(session) ?? []);
+  return { positions: known, isComplete: known.length === sessions.size };
+}
+
+/**
+ * Returns the sessions that an attr-match filter names (AEP-0003 §6). Undefined if others can
+ * match, too.
+ */
+export function namedSessions(
+  filter: JsonObject | string | undefined,
+): ReadonlySet<string> | undefined {
+  const value =
+    typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;
+  const named: unknown[] = [own(value, 'session')].flat();
+  const sessions = named.filter((session) => typeof session === 'string');
+  // Another value than a string may have a meaning in a later version of the filter language.
+  return sessions.length === named.length && sessions.length > 0 ? new Set(sessions) : undefined;
+}

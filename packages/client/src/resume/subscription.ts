@@ -1,0 +1,334 @@
+import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
+import { Fifo, Wakeup } from '@aepkit/utils';
+
+import { ClientError, rejectionError } from '../errors.js';
+import { eventItem, exhaustedItems, type ResumeItem, type SubscriptionStatus } from './items.js';
+import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
+import { type PositionStore, ProcessedPositions } from './positions.js';
+import {
+  namedSessions,
+  type ResumeOptions,
+  resumePlan,
+  type ResumeRequest,
+} from './resume-plan.js';
+
+/** Additional memory for a queued item in bytes. */
+const ITEM_OVERHEAD_BYTES = 512;
+
+/** Options of a subscription, for all transports. */
+export interface SubscribeOptions {
+  /** An attr-match filter. A string must be JSON and is sent unchanged. Default: all Events. */
+  readonly filter?: JsonObject | string;
+  /**
+   * Where to start without saved positions: with all stored Events, or after certain positions.
+   * Default: only new Events.
+   */
+  readonly from?: 'all' | readonly Position[];
+  /** Maximum capture level of received Events. Default: as stored. */
+  readonly capture?: Capture;
+  /**
+   * How to resume if a session may have started during the break. `all` requests all stored Events
+   * and drops known ones. This misses nothing, but it also brings Events from before the start of
+   * the subscription. `positions` only requests known sessions, and reports a `gap`. Default: `all`
+   * with `from: 'all'`, otherwise `positions`.
+   */
+  readonly resume?: 'all' | 'positions';
+  /**
+   * Also deliver Events that their emitter has sent again, but not those that a replay repeats. A
+   * relay needs this (AEP-0003 §5). Default: `false`.
+   */
+  readonly redeliveries?: boolean;
+  /** Stores positions, to resume after a restart. Default: none. */
+  readonly positions?: PositionStore;
+  /** Ends the subscription. The loop over it finishes without an error. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Called between the Events of the loop, if a connection opens or ends, a message is invalid, or
+   * Events may be missing (`gap`). Throw to end the loop. `items()` does not call it.
+   */
+  readonly onStatus?: (status: SubscriptionStatus) => void;
+}
+
+/** Counters of a client. */
+export interface SubscriptionStats {
+  /** Received Events without duplicates. Includes replacements. */
+  events: number;
+  /**
+   * Dropped duplicates, and dropped Events from before the point at which the subscription started.
+   */
+  duplicates: number;
+  /** Events that were received again with more content. */
+  replaced: number;
+  /** Unreadable messages. */
+  invalid: number;
+  /** Connections that were opened. */
+  opened: number;
+}
+
+type Options = SubscribeOptions & MemoryOptions & Pick<ResumeOptions, 'live'>;
+
+/**
+ * A subscription that continues where it was after each break, or reports what is missing. A
+ * subclass adds the transport.
+ *
+ * Iterate over it once. An item counts as processed when you ask for the next one. Only then its
+ * position is saved. Leaving the loop ends the subscription. A reconnect continues after the last
+ * received Event, because unread items stay in the queue.
+ */
+export abstract class Subscription<
+  Reason extends string = string,
+> implements AsyncIterable<AepEvent> {
+  readonly #firstOpen = Promise.withResolvers<boolean>();
+  /**
+   * Resolves to `true` when the endpoint has accepted the subscription, or `false` if it ended
+   * before that.
+   */
+  readonly opened: Promise<boolean> = this.#firstOpen.promise;
+  protected readonly counts: SubscriptionStats;
+  /** JSON text of the filter. */
+  protected readonly filter: string | undefined;
+  /** Size of unread items in bytes. */
+  protected queuedBytes = 0;
+  readonly #options: Options;
+  readonly #sessions: ReadonlySet<string> | undefined;
+  readonly #memory: Memory;
+  readonly #processed: ProcessedPositions;
+  readonly #arrival = new Wakeup();
+  readonly #stop = new AbortController();
+  #items = new Fifo<ResumeItem<Reason>>();
+  #failure: { readonly error: unknown } | undefined;
+  /** The current request, then its alternatives. */
+  #requests: ResumeRequest[] = [];
+  /**
+   * The sessions in `from`, if `live` is false and no positions were saved. Only these sessions are
+   * requested.
+   */
+  #replayed: ReadonlySet<string> | undefined;
+  #isResuming = false;
+  /** Whether the endpoint has rejected a request for `all` on this connection. */
+  #isAllRejected = false;
+  /**
+   * False for all later connections, once the endpoint has rejected `all` but accepted an
+   * alternative.
+   */
+  #isAllSupported = true;
+  #isBeingRead = false;
+
+  /**
+   * Throws `RangeError` or `TypeError` for invalid options. Several subscriptions can share their
+   * `counts`.
+   */
+  constructor(
+    options: Options,
+    counts: SubscriptionStats = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 },
+  ) {
+    this.filter =
+      typeof options.filter === 'object' ? JSON.stringify(options.filter) : options.filter;
+    this.#sessions = namedSessions(options.filter);
+    this.counts = counts;
+    this.#options = options;
+    this.#memory = new Memory(options);
+    this.#processed = new ProcessedPositions(options);
+  }
+
+  /** Returns the position of the last processed Event for each session and source. */
+  positions(): SavedPosition[] {
+    return this.#processed.list();
+  }
+
+  /** Ends the subscription and drops unread items. The loop finishes without an error. */
+  close(): void {
+    this.#items = new Fifo();
+    this.end();
+  }
+
+  /**
+   * Yields the Events. One that the endpoint later stores with more content comes a second time.
+   * Throws {@link ClientError} if the endpoint rejects the subscription, or `store-failed`.
+   */
+  async *[Symbol.asyncIterator](): AsyncGenerator<AepEvent, void, undefined> {
+    for await (const item of this.items()) {
+      if (item.type === 'event') yield item.event.event;
+      else if (item.type === 'rejected') throw rejectionError(item);
+      else this.#options.onStatus?.(item);
+    }
+  }
+
+  /**
+   * Yields everything that happens, in order: Events with their original text, gaps, the start and
+   * end of connections, and a rejection. Throws {@link ClientError} `store-failed`.
+   */
+  async *items(): AsyncGenerator<ResumeItem<Reason>, void, undefined> {
+    if (this.#isBeingRead) {
+      throw new ClientError(
+        'already-running',
+        'a subscription can be read only once. Create a new one',
+      );
+    }
+    this.#isBeingRead = true;
+    try {
+      while (this.#items.length > 0 || !this.ended.aborted) {
+        const item = this.#items.shift();
+        if (item === undefined) {
+          const arrival = this.#arrival.wait();
+          this.onIdle?.();
+          await arrival;
+          continue;
+        }
+        this.queuedBytes -= sizeOf(item);
+        this.onQueueChange?.();
+        yield item;
+        if (item.type === 'event') this.#processed.processed(item.event);
+      }
+      if (this.#failure !== undefined) throw this.#failure.error;
+    } finally {
+      this.close();
+      await this.#processed.flush();
+    }
+  }
+
+  /** Opens the first connection. */
+  protected abstract connect(): void;
+  /** Returns how many of these positions fit into one request. */
+  protected abstract fit(positions: readonly Position[]): number;
+  /** Called when the reader has processed all items and waits for more. */
+  protected onIdle?(): void;
+  /** Called when `queuedBytes` has changed. */
+  protected onQueueChange?(): void;
+
+  /** Aborts at the end of the subscription. The subclass then closes its connection. */
+  protected get ended(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Loads the saved positions, if there is a store, and connects. */
+  protected start(): void {
+    const { signal } = this.#options;
+    signal?.addEventListener('abort', () => this.close(), { signal: this.ended });
+    if (signal?.aborted === true) {
+      this.close();
+      return;
+    }
+    if (this.#options.positions === undefined) {
+      this.#startAt([]);
+      return;
+    }
+    this.#processed.load().then(
+      (saved) => this.#startAt(saved),
+      (error: unknown) => this.end({ error }),
+    );
+  }
+
+  /** Returns the best request for a new connection. */
+  protected firstRequest(): ResumeRequest | undefined {
+    const { from, live = true } = this.#options;
+    // To a reader who has skipped the stored Events, a replay of all would bring them as new.
+    const prefer = this.#options.resume ?? (from === 'all' || !live ? 'all' : 'positions');
+    this.#isAllRejected = false;
+    this.#requests = resumePlan({
+      from,
+      prefer,
+      live,
+      resuming: this.#isResuming,
+      positions: this.#memory.resumePositions(),
+      sessions: this.#sessions ?? this.#replayed,
+      // If the filter does not name the replayed sessions, `all` would also return others.
+      all: this.#isAllSupported && (this.#replayed === undefined || this.#sessions !== undefined),
+      fit: (positions) => this.fit(positions),
+    });
+    return this.#beginRequest();
+  }
+
+  /**
+   * Returns an alternative for a request that the endpoint has rejected as malformed or too long.
+   */
+  protected nextRequest(): ResumeRequest | undefined {
+    if (this.#requests.shift()?.resume === 'all') this.#isAllRejected = true;
+    return this.#beginRequest();
+  }
+
+  /** Call this when the endpoint has accepted a request. */
+  protected accept({ resume, unlisted }: ResumeRequest): void {
+    // Only now is it clear that `all` was the problem, and not the filter.
+    if (this.#isAllRejected) this.#isAllSupported = false;
+    this.#isResuming = true;
+    this.#firstOpen.resolve(true);
+    this.push({ type: 'open', resume });
+    if (unlisted) this.push({ type: 'gap', reason: 'not-listed' });
+  }
+
+  /** Queues an Event, unless it is a duplicate. Returns whether it was new. */
+  protected receive(event: WireEvent): boolean {
+    const { verdict, missing } = this.#memory.judge(event);
+    const isNew = verdict === 'new' || verdict === 'replaces';
+    if (isNew) {
+      this.counts.events += 1;
+      this.#memory.taken(event);
+    } else {
+      this.counts.duplicates += 1;
+    }
+    if (verdict === 'replaces') this.counts.replaced += 1;
+
+    if (missing !== undefined) this.push({ type: 'gap', reason: 'not-stored', ...missing });
+    if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) {
+      this.push(eventItem(event, verdict));
+    }
+    return isNew;
+  }
+
+  /** Queues the items for a gap marker of the endpoint (AEP-0003 §5). */
+  protected receiveGapMarker(earliest: Position): void {
+    for (const item of exhaustedItems(earliest, this.#requests[0]?.positions ?? [])) {
+      this.push(item);
+    }
+  }
+
+  /** Queues an item. After `rejected`, the subscription ends. */
+  protected push(item: ResumeItem<Reason>): void {
+    if (this.ended.aborted) return;
+    if (item.type === 'invalid') this.counts.invalid += 1;
+    this.#items.push(item);
+    this.queuedBytes += sizeOf(item);
+    this.#arrival.wake();
+    if (item.type === 'rejected') this.end();
+    else this.onQueueChange?.();
+  }
+
+  /**
+   * Ends the subscription. The reader still gets the queued items, and then the error, if there is
+   * one.
+   */
+  protected end(failure?: { readonly error: unknown }): void {
+    this.#failure ??= failure;
+    this.#firstOpen.resolve(false);
+    this.#stop.abort();
+    this.#arrival.wake();
+  }
+
+  #startAt(saved: readonly SavedPosition[]): void {
+    const { from, live } = this.#options;
+    this.#memory.restore(saved);
+    this.#isResuming = saved.length > 0;
+    if (!this.#isResuming && from !== 'all') {
+      this.#memory.startAfter(from ?? []);
+      if (live === false && from !== undefined) {
+        this.#replayed = new Set(from.map(({ session }) => session));
+      }
+    }
+    if (!this.ended.aborted) this.connect();
+  }
+
+  #beginRequest(): ResumeRequest | undefined {
+    const [request] = this.#requests;
+    // Events can arrive before the response to the request.
+    if (request !== undefined) this.#memory.connected(request.resume, request.positions);
+    return request;
+  }
+}
+
+/** Estimates the memory of an item. Only strings that an endpoint can make long are measured. */
+function sizeOf(item: ResumeItem): number {
+  if (item.type === 'event') return ITEM_OVERHEAD_BYTES + item.event.json.length;
+  if (item.type === 'invalid') return ITEM_OVERHEAD_BYTES + item.detail.length;
+  return ITEM_OVERHEAD_BYTES + ('session' in item ? item.session.length : 0);
+}

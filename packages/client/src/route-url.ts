@@ -1,0 +1,23 @@
+import { endpointUrl } from '@aepkit/utils/http';
+
+import type { Endpoints } from './client.js';
+
+/** People often paste the URL of a route instead of the base URL. */
+const LAST_ROUTE = /\/(?:events|stream|socket)$/;
+const SCHEMES = ['http', 'https', 'ws', 'wss'];
+
+/**
+ * Returns the URL of a route with the scheme `http` or `https`. The path and the query of the base
+ * URL are kept. Throws `TypeError`, whose message never contains a URL.
+ */
+export function routeUrl(base: string | URL, route: keyof Endpoints, endpoints?: Endpoints): URL {
+  const folder = endpointUrl(base, SCHEMES);
+  folder.pathname = `${folder.pathname.replace(LAST_ROUTE, '').replace(/\/$/, '')}/`;
+
+  const reference = endpoints?.[route] ?? route + folder.search;
+  if (!URL.canParse(reference, folder.href)) {
+    throw new TypeError(`endpoints.${route} must be a URL`);
+  }
+  const url = endpointUrl(new URL(reference, folder), SCHEMES);
+  return new URL(url.href.replace(/^ws/, 'http'));
+}

@@ -1,0 +1,367 @@
+import { isLargerThan, type WireEvent } from '@aepkit/envelope';
+import {
+  CLOSE_CODES,
+  type DecodedMessage,
+  decodeMessage,
+  encodeFrame,
+  type ErrorFrame,
+  type Frame,
+  type HelloFrame,
+} from '@aepkit/envelope/wire';
+import { after, defined, ignoreErrors, isNonEmptyString, systemTimers } from '@aepkit/utils';
+import { isTemporaryStatus } from '@aepkit/utils/http';
+
+import { describeStatus } from '../errors.js';
+import type { Closed, Rejected } from '../resume/items.js';
+import { Reconnector } from '../resume/reconnector.js';
+import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
+import {
+  CLOSE_TIMEOUT_MS,
+  closeSocket,
+  onSocketEnd,
+  type SocketEnd,
+  type WebSocketLike,
+} from './client-socket.js';
+
+/** Callbacks of a {@link ClientConnection}. They must not throw. */
+interface ConnectionEvents {
+  /** Both sides have sent `hello`. */
+  opened(endpoint: EndpointHello): void;
+  event(wire: WireEvent): void;
+  /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
+  frame(frame: Frame): void;
+  invalid(code: string, detail: string): void;
+  /**
+   * The connection has ended or could not be opened. After `rejected`, there is no further attempt.
+   */
+  closed(end: Closed<ClosedReason> | Rejected): void;
+
+  /** Returns true to put off opening a connection. Call `resume` when you are ready for it. */
+  isBusy?(): boolean;
+}
+
+/** The end of a connection. */
+type Ending = Pick<SocketEnd, 'status' | 'code'> & {
+  readonly reason: ClosedReason;
+  readonly detail?: string | undefined;
+};
+
+/** Codes of permanent rejections. Others are temporary, such as too many connections. */
+const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set([
+  'version-unsupported',
+  'hello-required',
+  'invalid-hello',
+  'unauthorized',
+]);
+/** Maximum length of a string from the endpoint that is passed on. */
+const MAX_DETAIL_LENGTH = 1_000;
+const MAX_CODE_LENGTH = 200;
+/** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
+const KEEPALIVE_PING = 'alive';
+/** Pings are not answered above this number of unsent bytes. */
+const MAX_PONG_BACKLOG = 1_048_576;
+
+/**
+ * A connection to the endpoint: it exchanges `hello`, sends pings, detects a silent endpoint, and
+ * reconnects. Each attempt has its own socket, and later events of an old socket are ignored.
+ */
+export class ClientConnection {
+  readonly #settings: SocketClientSettings;
+  readonly #hello: Omit<HelloFrame, 'type' | 'versions'>;
+  readonly #events: ConnectionEvents;
+  #socket: WebSocketLike | undefined;
+  /**
+   * `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it.
+   * `over`: closed permanently.
+   */
+  #state: 'idle' | 'opening' | 'open' | 'waiting' | 'busy' | 'over' = 'idle';
+  /** Reason in the `closing` frame of the endpoint. */
+  #closingReason: string | undefined;
+  /** Whether a message has arrived since the last ping. */
+  #hasReceived = true;
+  #isPaused = false;
+  #cancelTimer: () => void = () => undefined;
+  readonly reconnector: Reconnector;
+  /** The `hello` of the endpoint while the connection is open. */
+  endpoint: EndpointHello | undefined;
+
+  constructor(
+    settings: SocketClientSettings,
+    hello: Omit<HelloFrame, 'type' | 'versions'>,
+    events: ConnectionEvents,
+  ) {
+    this.#settings = settings;
+    this.#hello = hello;
+    this.#events = events;
+    this.reconnector = new Reconnector(settings, () => this.#open());
+  }
+
+  /**
+   * Opens the first connection. With `skipDelay`, it also reconnects now. Returns whether a
+   * connection is open or being opened.
+   */
+  connect({ skipDelay = false }: { readonly skipDelay?: boolean } = {}): boolean {
+    if (this.#state === 'idle' || (skipDelay && this.#state === 'waiting')) this.#open();
+    return this.#state === 'open' || this.#state === 'opening';
+  }
+
+  /**
+   * Sends a frame or a JSON text. Call it only while the connection is open. Returns false if the
+   * socket is closing.
+   */
+  send(message: Frame | string): boolean {
+    const text = typeof message === 'string' ? message : encodeFrame(message);
+    try {
+      this.#socket?.send(text);
+      return this.#socket !== undefined;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Stops reading. Returns false if the socket does not support that. */
+  pause(): boolean {
+    if (this.#state !== 'open' || this.#socket?.pause === undefined) return false;
+    if (!this.#isPaused) this.#socket.pause();
+    this.#isPaused = true;
+    return true;
+  }
+
+  /** Continues reading, or opens a connection that `isBusy` has prevented. */
+  resume(): void {
+    if (this.#state === 'busy') this.#open();
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#hasReceived = true;
+    this.#socket?.resume?.();
+  }
+
+  /** Ends the current connection and reconnects later. */
+  drop(reason: ClosedReason, detail: string): void {
+    if (this.#state !== 'open') return;
+    this.send({ type: 'closing', reason, delivered: [] });
+    this.#fail({ reason, detail }, CLOSE_CODES.shutdown);
+  }
+
+  /** Ends the connection permanently. Resolves when the socket is closed. */
+  close(reason: string): Promise<void> {
+    // This side delivers no Events to subscriptions, so it has no positions (AEP-0003 §3.5).
+    if (this.#state === 'open') this.send({ type: 'closing', reason, delivered: [] });
+    this.#state = 'over';
+    this.reconnector.cancel();
+    return this.#release(CLOSE_CODES.normal);
+  }
+
+  #open(): void {
+    const { url, headers, versions, maxMessageBytes, webSocket, connectTimeoutMs } = this.#settings;
+    this.reconnector.cancel();
+    this.#state = this.#events.isBusy?.() === true ? 'busy' : 'opening';
+    if (this.#state === 'busy') return;
+
+    // `ws` uses 0 for no limit.
+    const maxPayload = Number.isFinite(maxMessageBytes) ? maxMessageBytes : 0;
+    // Do not pass on an error, because it can contain the URL with the token.
+    const socket = ignoreErrors(
+      () => new webSocket(url, [], { headers, maxPayload, perMessageDeflate: false }),
+    );
+    if (socket === undefined) {
+      this.#fail({ reason: 'no-response', detail: 'cannot open the connection' });
+      return;
+    }
+
+    this.#socket = socket;
+    socket.binaryType = 'arraybuffer';
+    socket.onopen = () => this.send({ type: 'hello', versions, ...this.#hello });
+    socket.onmessage = ({ data }: { readonly data: unknown }) => this.#handleMessage(data);
+    onSocketEnd(socket, (end) => {
+      socket.onopen = null;
+      socket.onmessage = null;
+      socket.onclose = null;
+      this.#socket = undefined;
+      if (this.#state === 'open') this.#handleEnd(end);
+      else this.#handleFailedOpening(end);
+    });
+    this.#setTimer(connectTimeoutMs, () =>
+      this.#fail({ reason: 'no-response', detail: 'no hello in time' }),
+    );
+  }
+
+  #handleMessage(data: unknown): void {
+    this.#hasReceived = true;
+    if (typeof data !== 'string') {
+      // AEP 0.1 has no binary messages (AEP-0003 §3.5).
+      const detail = 'the endpoint sent a binary message';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.binary);
+      return;
+    }
+    if (isLargerThan(data, this.#settings.maxMessageBytes)) {
+      const detail = 'a message of the endpoint is too large. Raise maxMessageBytes';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.tooLarge);
+      return;
+    }
+
+    // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a client.
+    const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
+    if (this.#state === 'opening') this.#handleFirst(message);
+    else if (message.type === 'event') this.#events.event(message.wire);
+    else if (message.type === 'frame') this.#handleFrame(message.frame);
+    else if (message.type === 'invalid') {
+      this.#events.invalid(message.code, shorten(message.detail));
+    }
+  }
+
+  /**
+   * Handles the first frame: `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1).
+   */
+  #handleFirst(message: DecodedMessage): void {
+    const frame = message.type === 'frame' ? message.frame : undefined;
+    if (frame?.type === 'hello') {
+      this.#handleHello(frame);
+    } else if (frame?.type === 'error') {
+      const rejection = rejectedItem(frame);
+      if (PERMANENT_REJECTIONS.has(frame.code)) this.#handleRejection(rejection);
+      else this.#fail({ reason: 'unavailable', detail: rejection.detail || rejection.code });
+    } else if (message.type === 'invalid' && message.frame === 'hello') {
+      this.#rejectOpening(
+        message.code,
+        shorten(`the hello of the endpoint is invalid: ${message.detail}`),
+      );
+    } else {
+      this.#rejectOpening('hello-required', 'the first message of the endpoint must be a hello');
+    }
+  }
+
+  #handleHello(hello: HelloFrame): void {
+    const [version, ...others] = hello.versions;
+    if (version === undefined || others.length > 0 || !this.#settings.versions.includes(version)) {
+      this.#rejectOpening(
+        'version-unsupported',
+        'the endpoint must select one of the offered versions',
+        this.#settings.versions,
+      );
+      return;
+    }
+    this.#state = 'open';
+    this.endpoint = { ...hello, version };
+    this.#watch(0);
+    this.#events.opened(this.endpoint);
+  }
+
+  #rejectOpening(code: string, detail: string, versions?: readonly string[]): void {
+    this.send(defined({ type: 'error', code, detail, versions }));
+    this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.protocol);
+  }
+
+  #handleFrame(frame: Frame): void {
+    if (frame.type === 'ping') {
+      // An endpoint that does not read the pongs must not fill our memory.
+      if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) {
+        this.send({ type: 'pong', t: frame.t });
+      }
+    } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
+      // The connection has lasted long enough for a ping, so the next reconnect starts with a short
+      // delay.
+      this.reconnector.reset();
+    } else if (frame.type === 'closing') {
+      this.#closingReason = shorten(frame.reason);
+      // The endpoint should close the connection now. Otherwise, do it ourselves.
+      this.#setTimer(CLOSE_TIMEOUT_MS, () =>
+        this.#fail({ reason: 'ended', detail: this.#closingReason }),
+      );
+    } else {
+      this.#events.frame(frame);
+    }
+  }
+
+  /** Sends a ping per interval and counts silent intervals, except while reading is paused. */
+  #watch(silentBeforeMs: number): void {
+    const { pingIntervalMs, idleTimeoutMs } = this.#settings;
+    this.#hasReceived = false;
+    this.#setTimer(pingIntervalMs, () => {
+      const silentMs = this.#hasReceived || this.#isPaused ? 0 : silentBeforeMs + pingIntervalMs;
+      // Set the next timer first, so that `#fail` cancels it.
+      this.#watch(silentMs);
+      if (silentMs >= idleTimeoutMs) this.#fail({ reason: 'silent' });
+      else this.send({ type: 'ping', t: KEEPALIVE_PING });
+    });
+  }
+
+  /**
+   * Replaces the only timer. It waits for the `hello`, then for each ping, and finally for the end
+   * after `closing`.
+   */
+  #setTimer(ms: number, callback: () => void): void {
+    this.#cancelTimer();
+    this.#cancelTimer = after(systemTimers, ms, callback);
+  }
+
+  /** Handles the end of a socket after both sides have sent `hello`. */
+  #handleEnd({ code, reason }: SocketEnd): void {
+    const closeReason = isNonEmptyString(reason) ? shorten(reason) : undefined;
+    const detail = this.#closingReason ?? closeReason;
+    // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
+    const hasCloseCode = code !== undefined && code !== 1005 && code !== 1006;
+    const isCut = this.#closingReason === undefined && !hasCloseCode;
+
+    if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
+    else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
+  }
+
+  /** Handles the end of a socket before the endpoint has sent `hello`. */
+  #handleFailedOpening({ code, status, errno }: SocketEnd): void {
+    const isErrorStatus = status !== undefined && status >= 400;
+    if (isErrorStatus && !isTemporaryStatus(status)) {
+      this.#handleRejection({
+        type: 'rejected',
+        code: status === 401 || status === 403 ? 'unauthorized' : 'rejected',
+        detail: describeStatus(status),
+        status,
+      });
+    } else if (code === CLOSE_CODES.overload || isErrorStatus) {
+      this.#fail({ reason: 'unavailable', status, code });
+    } else {
+      this.#fail({ reason: 'no-response', status, code, detail: errno ?? 'no connection' });
+    }
+  }
+
+  #handleRejection(rejected: Rejected): void {
+    if (this.#settings.retryRejected === true) {
+      this.#fail({
+        reason: 'unavailable',
+        detail: `${rejected.code}: ${rejected.detail}`,
+        status: rejected.status,
+      });
+      return;
+    }
+    void this.close('rejected');
+    this.#events.closed(rejected);
+  }
+
+  /** Ends this attempt and schedules the next one. */
+  #fail(ending: Ending, closeCode: number = CLOSE_CODES.normal): void {
+    void this.#release(closeCode);
+    this.#state = 'waiting';
+    const retryInMs = this.reconnector.schedule();
+    this.#events.closed(defined({ type: 'closed', ...ending, retryInMs }));
+  }
+
+  /** Forgets the current socket, and closes it. */
+  async #release(closeCode: number): Promise<void> {
+    const socket = this.#socket;
+    this.#cancelTimer();
+    this.#socket = undefined;
+    this.endpoint = undefined;
+    this.#closingReason = undefined;
+    this.#isPaused = false;
+    if (socket !== undefined) await closeSocket(socket, closeCode);
+  }
+}
+
+/** Returns the item for an `error` frame, with strings of limited length. */
+export function rejectedItem({ code, detail = '' }: ErrorFrame): Rejected {
+  return { type: 'rejected', code: code.slice(0, MAX_CODE_LENGTH), detail: shorten(detail) };
+}
+
+function shorten(detail: string): string {
+  return detail.slice(0, MAX_DETAIL_LENGTH);
+}

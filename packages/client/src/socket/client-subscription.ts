@@ -1,0 +1,154 @@
+import type { Capture, Position } from '@aepkit/envelope';
+import { encodeFrame, type Frame } from '@aepkit/envelope/wire';
+import { defined, ignoreErrors } from '@aepkit/utils';
+
+import type { Rejected } from '../resume/items.js';
+import type { ResumeRequest } from '../resume/resume-plan.js';
+import {
+  type SubscribeOptions,
+  Subscription,
+  type SubscriptionStats,
+} from '../resume/subscription.js';
+import { ClientConnection, rejectedItem } from './client-connection.js';
+import type { ClosedReason, SocketClientSettings } from './client-options.js';
+
+/** The client of a {@link SocketSubscription}. */
+interface SubscriptionClient {
+  readonly settings: SocketClientSettings;
+  readonly counts: SubscriptionStats;
+  /** The open subscriptions of the client, with their connections. */
+  readonly subscriptions: Map<SocketSubscription, ClientConnection>;
+}
+
+/** Id of the only subscription on its connection. */
+const SUBSCRIPTION_ID = 'events';
+/** Error codes after which another request may succeed (AEP-0003 §6.5). */
+const FALLBACK_CODES: ReadonlySet<string> = new Set(['invalid-filter', 'limit-exceeded']);
+/** Reading stops above the first fraction of `maxReceivedBytes`, and continues below the second. */
+const PAUSE_ABOVE = 1 / 2;
+const RESUME_BELOW = 1 / 4;
+
+/** Number of positions that all endpoints must accept (AEP-0003 §6.5). */
+const MAX_POSITIONS = 1_000;
+
+/**
+ * Approximate maximum length of the positions in a `subscribe`, in characters. Even with session
+ * names outside ASCII, they fit into a message of 1 MiB.
+ */
+const MAX_POSITIONS_LENGTH = 262_144;
+/** Approximate length of a position as JSON text, without the name of its session. */
+const POSITION_OVERHEAD = 64;
+
+/** A subscription with its own connection. After each reconnect, it requests the missing Events. */
+export class SocketSubscription extends Subscription<ClosedReason> {
+  readonly #capture: Capture | undefined;
+  readonly #maxBytes: number;
+  readonly #connection: ClientConnection;
+  /** The request that waits for its response. */
+  #request: ResumeRequest | undefined;
+  /** The first rejection on this connection. */
+  #rejection: Rejected | undefined;
+
+  constructor(options: SubscribeOptions, { settings, counts, subscriptions }: SubscriptionClient) {
+    // The client has its own `onStatus`, and closes its subscriptions if its `signal` aborts.
+    const { onStatus: _onStatus, signal: _signal, ...limits } = settings;
+    super({ ...limits, ...options }, counts);
+    if (ignoreErrors((): unknown => JSON.parse(this.filter ?? '{}')) === undefined) {
+      throw new TypeError('a filter that is a string must be valid JSON');
+    }
+    this.#capture = options.capture;
+    this.#maxBytes = settings.maxReceivedBytes;
+    this.#connection = new ClientConnection(
+      settings,
+      defined({ role: 'consumer', identity: settings.identity }),
+      {
+        opened: () => {
+          counts.opened += 1;
+          this.#rejection = undefined;
+          this.#sendRequest(this.firstRequest());
+        },
+        event: (wire) => {
+          if (this.receive(wire)) this.#connection.reconnector.reset();
+        },
+        frame: (frame) => this.#handleFrame(frame),
+        invalid: (code, detail) => this.push({ type: 'invalid', code, detail }),
+        closed: (item) => this.push(item),
+        isBusy: () => this.queuedBytes > this.#maxBytes * RESUME_BELOW,
+      },
+    );
+    subscriptions.set(this, this.#connection);
+    this.ended.addEventListener('abort', () => {
+      subscriptions.delete(this);
+      void this.#connection.close('done');
+    });
+    this.start();
+  }
+
+  protected connect(): void {
+    this.#connection.connect();
+  }
+
+  protected fit(positions: readonly Position[]): number {
+    const candidates = positions.slice(0, MAX_POSITIONS);
+    let length = 0;
+    for (const [index, { session }] of candidates.entries()) {
+      length += session.length + POSITION_OVERHEAD;
+      if (length > MAX_POSITIONS_LENGTH) return index;
+    }
+    return candidates.length;
+  }
+
+  /** Stops or continues reading, so that unread items stay below `maxReceivedBytes`. */
+  protected override onQueueChange(): void {
+    const load = this.queuedBytes / this.#maxBytes;
+    if (load <= RESUME_BELOW) this.#connection.resume();
+    if (load <= PAUSE_ABOVE) return;
+
+    const isPaused = this.#connection.pause();
+    // A socket that cannot be paused must be closed. The next one resumes at the last received
+    // Event (AEP-0003 §7).
+    if (!isPaused && load > 1) {
+      this.#connection.drop(
+        'overrun',
+        'Events were not read in time. Read faster, or raise maxReceivedBytes',
+      );
+    }
+  }
+
+  /**
+   * Sends a `subscribe`. Returns false if `request` is undefined, which means that no alternative
+   * is left to try.
+   */
+  #sendRequest(request: ResumeRequest | undefined): boolean {
+    this.#request = request;
+    if (request === undefined) return false;
+    const from = { live: undefined, all: 'all', positions: request.positions }[request.resume];
+    const frame = encodeFrame({
+      type: 'subscribe',
+      id: SUBSCRIPTION_ID,
+      from,
+      capture: this.#capture,
+    });
+    // Insert the original text of the filter, so that numbers keep their digits.
+    this.#connection.send(
+      this.filter === undefined ? frame : `${frame.slice(0, -1)},"filter":${this.filter}}`,
+    );
+    return true;
+  }
+
+  #handleFrame(frame: Frame): void {
+    if (frame.type === 'replay-exhausted' && frame.sub === SUBSCRIPTION_ID) {
+      this.receiveGapMarker({ session: frame.session, ...frame.earliest });
+    }
+    if (this.#request === undefined) return;
+    if (frame.type === 'subscribed' && frame.id === SUBSCRIPTION_ID) {
+      this.accept(this.#request);
+      this.#request = undefined;
+    } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
+      // Report the first rejection, because later requests are only alternatives.
+      this.#rejection ??= rejectedItem(frame);
+      const isRetried = FALLBACK_CODES.has(frame.code) && this.#sendRequest(this.nextRequest());
+      if (!isRetried) this.push(this.#rejection);
+    }
+  }
+}

@@ -1,0 +1,261 @@
+import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
+import { utf8Length } from '@aepkit/utils';
+
+import type { SendOptions } from '../client.js';
+import { abortedError, ClientError, rejectionError } from '../errors.js';
+import { type ClientConnection, rejectedItem } from './client-connection.js';
+import type { SocketClientSettings } from './client-options.js';
+
+/** Additional memory for a queued Event in bytes. */
+const ENTRY_OVERHEAD_BYTES = 512;
+
+/** Options of `send`. */
+export interface SocketSendOptions extends SendOptions {
+  /**
+   * Whether to send unconfirmed Events again after a reconnect. Default: `true`. With `false`:
+   * - If there is no connection, the client opens one immediately.
+   * - If the connection ends, the call fails with `disconnected`.
+   * - If an Event is too large for the endpoint, the call fails with the `index` of that Event. Its
+   *   later Events are not sent.
+   */
+  readonly resend?: boolean;
+}
+
+/** A call of `send`. It ends when all its Events are settled. */
+interface Call {
+  /** Whether to send the Events only on the current or next connection. */
+  readonly once: boolean;
+  readonly settle: PromiseWithResolvers<undefined>;
+  /** Number of its Events that are neither confirmed nor rejected. */
+  left: number;
+  /** Whether the call has failed, so its Events are not sent again. */
+  isAbandoned?: true;
+  /** The error for its first rejected Event. */
+  rejection?: ClientError;
+}
+
+/** A queued Event. `index` is its place in the call. */
+interface Entry {
+  readonly text: string;
+  readonly id: string;
+  readonly bytes: number;
+  readonly index: number;
+  readonly call: Call;
+  /** Number of the ping that follows the Event. 0 if it was never written, on any connection. */
+  ping: number;
+}
+
+/**
+ * Events that the endpoint has not confirmed yet. The protocol has no receipts, but a `pong`
+ * confirms everything sent before its `ping` (AEP-0003 §3.5). After a reconnect, unconfirmed Events
+ * are sent again first, in the same order. Only a limited number of bytes is in flight.
+ */
+export class SendQueue {
+  readonly #settings: SocketClientSettings;
+  readonly #connection: ClientConnection;
+  #waiting: Entry[] = [];
+  /** Events written on this connection without confirmation. */
+  #written: Entry[] = [];
+  #writtenBytes = 0;
+  /** Total size of all Events in bytes, including those in flight. */
+  bytes = 0;
+  #lastPing = 0;
+  /**
+   * Size of the smallest entry that seems too large for the endpoint. The endpoint closes the
+   * connection without naming the Event. So Events of this size or more are sent alone, until one
+   * of them is confirmed.
+   */
+  #suspectBytes = Infinity;
+
+  constructor(settings: SocketClientSettings, connection: ClientConnection) {
+    this.#settings = settings;
+    this.#connection = connection;
+  }
+
+  /** Adds all Events of a call, or throws. */
+  async add(
+    events: readonly (WireEvent | AepEvent)[],
+    { resend = true, signal }: SocketSendOptions,
+  ): Promise<void> {
+    if (events.length === 0) return;
+    const call: Call = { once: !resend, settle: Promise.withResolvers(), left: events.length };
+    const entries = events.map((event, index) => this.#entry(event, index, call));
+    const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
+    if (this.bytes + bytes > this.#settings.maxQueuedBytes) {
+      throw new ClientError(
+        'queue-full',
+        'the queue is full. Wait for earlier calls, or raise maxQueuedBytes',
+      );
+    }
+
+    this.bytes += bytes;
+    for (const entry of entries) this.#waiting.push(entry);
+    const abort = (): void => this.#giveUp(entries, abortedError(signal));
+    signal?.addEventListener('abort', abort);
+    this.flush();
+    await call.settle.promise.finally(() => signal?.removeEventListener('abort', abort));
+  }
+
+  /** Called after the connection has ended, with its close code. */
+  closed(code: number | undefined): void {
+    if (code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
+    const written = this.#written.splice(0);
+    this.#writtenBytes = 0;
+    this.#waiting = [...written, ...this.#waiting];
+    this.#giveUp(
+      written.filter(({ call }) => call.once),
+      disconnectedError('written'),
+    );
+    this.#giveUp(
+      this.#waiting.filter(({ call }) => call.once),
+      disconnectedError('not-written'),
+    );
+  }
+
+  /**
+   * Rejects all calls with `error`. If its code is `closed`, a call whose Events may have arrived
+   * gets the reason `written`.
+   */
+  end(error: ClientError): void {
+    const entries = [...this.#written, ...this.#waiting];
+    if (error.code === 'closed') {
+      this.#giveUp(
+        entries.filter(({ ping }) => ping > 0),
+        new ClientError('closed', error.message, { reason: 'written' }),
+      );
+    }
+    this.#giveUp(entries, error);
+  }
+
+  /** Confirms the Events before the ping with this `t`. */
+  pong(t: unknown): void {
+    const number = typeof t === 'string' ? /^kept-(\d+)$/.exec(t)?.[1] : undefined;
+    if (number === undefined) return;
+    const ping = Number(number);
+    // A pong for a ping that we have not sent confirms nothing.
+    if (ping > this.#lastPing) return;
+
+    const count = this.#written.findLastIndex((entry) => entry.ping <= ping) + 1;
+    if (count === 0) return;
+    if (this.#isSuspect(this.#written[0])) this.#suspectBytes = Infinity;
+    this.#connection.reconnector.reset();
+    this.#settle(0, count);
+  }
+
+  /** Handles an `error` frame about an Event. */
+  reject(frame: ErrorFrame): void {
+    // Take the oldest Event with this id, because responses arrive in order.
+    const index = this.#written.findIndex(({ id }) => id === frame.cause);
+    if (index >= 0) this.#settle(index, 1, rejectedItem(frame));
+  }
+
+  /** Suspects the largest Event in flight. If it was the only one, it is rejected. */
+  #handleTooLarge(): void {
+    const [largest, ...others] = this.#written.toSorted((a, b) => b.bytes - a.bytes);
+    if (largest === undefined) return;
+    this.#suspectBytes = Math.min(this.#suspectBytes, largest.bytes);
+    if (others.length > 0) return;
+    this.#settle(0, 1, {
+      code: 'too-large',
+      detail: 'the Event is too large for the endpoint. Shorten it',
+    });
+    // Fail the call with its rejection now. Otherwise `closed` would fail it with `disconnected`,
+    // and the caller would send the same Event again and again.
+    if (largest.call.once) this.#giveUp([largest], largest.call.rejection);
+  }
+
+  #isSuspect(entry: Entry | undefined): boolean {
+    return entry !== undefined && entry.bytes >= this.#suspectBytes;
+  }
+
+  #entry(event: WireEvent | AepEvent, index: number, call: Call): Entry {
+    const wire = isWireEvent(event) ? event : wireEvent(event);
+    const size = utf8Length(wire.json);
+    if (size > this.#settings.maxEventBytes) {
+      throw new ClientError(
+        'too-large',
+        `an Event has ${size} bytes. Shorten it, or raise maxEventBytes`,
+        { index },
+      );
+    }
+    return {
+      text: wire.json,
+      id: wire.event.id,
+      bytes: size + ENTRY_OVERHEAD_BYTES,
+      index,
+      call,
+      ping: 0,
+    };
+  }
+
+  /** Writes as many Events as may be in flight, and then a ping. */
+  flush(): void {
+    // `endpoint` is the `hello` of the peer. It is set only while the connection is open.
+    if (this.#connection.endpoint === undefined) return;
+    const before = this.#written.length;
+    for (const entry of this.#waiting) {
+      if (!this.#hasRoomFor(entry)) break;
+      const isSent = this.#connection.send(entry.text);
+      if (!isSent) break;
+      entry.ping = this.#lastPing + 1;
+      this.#written.push(entry);
+      this.#writtenBytes += entry.bytes;
+    }
+    this.#waiting.splice(0, this.#written.length - before);
+    if (this.#written.length === before) return;
+
+    // If the socket does not accept the ping, it is closing. Then the next connection sends the
+    // Events again.
+    this.#lastPing += 1;
+    this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });
+  }
+
+  /** One Event may always be in flight. A suspect must be the only one. */
+  #hasRoomFor(entry: Entry): boolean {
+    const [first] = this.#written;
+    if (first === undefined) return true;
+    if (this.#isSuspect(entry) || this.#isSuspect(first)) return false;
+    return this.#writtenBytes + entry.bytes <= this.#settings.maxUnconfirmedBytes;
+  }
+
+  /** Removes written Events that the endpoint has stored or rejected. */
+  #settle(
+    start: number,
+    count: number,
+    rejection?: { readonly code: string; readonly detail: string },
+  ): void {
+    for (const { call, bytes, index } of this.#written.splice(start, count)) {
+      this.bytes -= bytes;
+      this.#writtenBytes -= bytes;
+      if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
+        call.rejection = rejectionError(rejection, index);
+      }
+      call.left -= 1;
+      if (call.left > 0) continue;
+      if (call.rejection === undefined) call.settle.resolve(undefined);
+      else call.settle.reject(call.rejection);
+    }
+    this.flush();
+  }
+
+  /** Rejects the calls of these Events. Written Events stay, because they are still in flight. */
+  #giveUp(entries: readonly Entry[], reason: unknown): void {
+    for (const { call } of entries) {
+      call.isAbandoned = true;
+      call.settle.reject(reason);
+    }
+    for (const { call, bytes } of this.#waiting) {
+      if (call.isAbandoned) this.bytes -= bytes;
+    }
+    this.#waiting = this.#waiting.filter(({ call }) => !call.isAbandoned);
+  }
+}
+
+function disconnectedError(reach: 'written' | 'not-written'): ClientError {
+  return new ClientError(
+    'disconnected',
+    'the connection ended before the endpoint confirmed the Events. Send them again',
+    { reason: reach },
+  );
+}

@@ -1,0 +1,271 @@
+import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
+import type { Frame, RosterEntry } from '@aepkit/envelope/wire';
+import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/utils';
+
+import type { Client, Sendable } from '../client.js';
+import { abortedError, ClientError, closedError, rejectionError } from '../errors.js';
+import type { SubscribeOptions, SubscriptionStats } from '../resume/subscription.js';
+import { ClientConnection, rejectedItem } from './client-connection.js';
+import {
+  type EndpointHello,
+  resolveClientOptions,
+  type SocketClientOptions,
+  type SocketClientSettings,
+  type SocketStatus,
+} from './client-options.js';
+import { SocketSubscription } from './client-subscription.js';
+import { SendQueue, type SocketSendOptions } from './send-queue.js';
+
+/**
+ * Result of sending a command. The response of its target arrives as Events (AEP-0004 §3).
+ *
+ * - `sent`: the endpoint has accepted it.
+ * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be
+ *   any string.
+ * - `unknown`: the connection ended before the confirmation, so the command may have arrived. You
+ *   can safely send it again with the same id.
+ * - `not-sent`: there was no connection.
+ */
+export type CommandReceipt =
+  | { readonly type: 'sent' }
+  | { readonly type: 'rejected'; readonly code: string; readonly detail: string }
+  | { readonly type: 'unknown'; readonly detail: string }
+  | { readonly type: 'not-sent'; readonly detail: string };
+
+/** Counts of a {@link SocketClient}. */
+export interface SocketClientStats extends Readonly<SubscriptionStats> {
+  /** Size of unconfirmed Events in bytes. */
+  readonly queuedBytes: number;
+}
+
+/**
+ * A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its
+ * subscriptions. `await using` closes it.
+ *
+ * Each subscription has its own connection, because Events do not name their subscription. Another
+ * connection is for sending, commands and the roster, so that a slow reader never delays them.
+ */
+export class SocketClient implements Client {
+  readonly #settings: SocketClientSettings;
+  readonly #counts = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 };
+  readonly #subscriptions = new Map<SocketSubscription, ClientConnection>();
+  readonly #connection: ClientConnection;
+  readonly #queue: SendQueue;
+  /** Requests for the roster without a response, by id. */
+  readonly #rosters = new Map<string, PromiseWithResolvers<readonly RosterEntry[]>>();
+  #lastRoster = 0;
+  /** Set if the client was closed, or the endpoint has rejected it. */
+  #failure: ClientError | undefined;
+  readonly #abort = (): void => void this.close();
+
+  constructor(settings: SocketClientSettings) {
+    const { role, capabilities, onCommand, onStatus } = settings;
+    const identity =
+      role === 'consumer' ? settings.identity : { instance: createId(), ...settings.identity };
+    this.#settings = settings;
+    this.#connection = new ClientConnection(settings, defined({ role, identity, capabilities }), {
+      opened: (endpoint) => this.#handleStatus({ type: 'open', endpoint }),
+      closed: (status) => this.#handleStatus(status),
+      event: (wire) => {
+        if (isCommand(wire.event.type)) ignoreErrors(() => onCommand?.(wire));
+      },
+      frame: (frame) => this.#handleFrame(frame),
+      invalid: () => {
+        this.#counts.invalid += 1;
+      },
+    });
+    this.#queue = new SendQueue(settings, this.#connection);
+
+    const onlySubscribes =
+      role === 'consumer' &&
+      capabilities === undefined &&
+      onCommand === undefined &&
+      onStatus === undefined;
+    // Each subscription has a connection of its own.
+    if (!onlySubscribes) this.#connection.connect();
+
+    settings.signal?.addEventListener('abort', this.#abort);
+    if (settings.signal?.aborted === true) this.#abort();
+  }
+
+  /** The `hello` of the endpoint, or `undefined` while no connection is open. */
+  get endpoint(): EndpointHello | undefined {
+    const open = this.#allConnections().find(({ endpoint }) => endpoint !== undefined);
+    return open?.endpoint;
+  }
+
+  /**
+   * Subscribes to Events, over a connection of its own. Throws {@link ClientError} `closed`,
+   * or `RangeError` or `TypeError` for invalid options.
+   */
+  subscribe(options: SubscribeOptions = {}): SocketSubscription {
+    // The other failure, `rejected`, concerns only the connection for sending.
+    if (this.#failure?.code === 'closed') throw this.#failure;
+    return new SocketSubscription(options, {
+      settings: this.#settings,
+      counts: this.#counts,
+      subscriptions: this.#subscriptions,
+    });
+  }
+
+  /**
+   * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them.
+   * After a reconnect, unconfirmed Events are sent again with the same text.
+   *
+   * Rejects with {@link ClientError}: it has `index` and `reason` of the first rejected
+   * Event. All earlier ones were accepted, and later ones may have been. If the token may
+   * not emit one Event, our endpoint also rejects those that arrived together with it. Rejects with
+   * `EnvelopeError` for an invalid Event.
+   */
+  async send(events: Sendable, options: SocketSendOptions = {}): Promise<void> {
+    const { resend = true, signal } = options;
+    if (this.#failure !== undefined) throw this.#failure;
+    if (signal?.aborted === true) throw abortedError(signal);
+    const isConnected = this.#connection.connect({ skipDelay: !resend });
+    if (!isConnected && !resend) {
+      throw new ClientError('disconnected', 'there is no connection. Try again later', {
+        reason: 'not-written',
+      });
+    }
+    await this.#queue.add([events].flat(), options);
+  }
+
+  /**
+   * Sends a command once, over the current or next connection. Retry it yourself if necessary
+   * (AEP-0004 §2).
+   */
+  async command(command: WireEvent | AepEvent): Promise<CommandReceipt> {
+    if (this.#failure?.code === 'closed') throw this.#failure;
+    if (!this.#connection.connect()) {
+      return {
+        type: 'not-sent',
+        detail: this.#failure?.message ?? 'there is no connection. Try again later',
+      };
+    }
+    try {
+      await this.#queue.add([command], { resend: false });
+      return { type: 'sent' };
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      const { index, reason = '', message: detail } = error;
+      // Only a rejection by the endpoint has both an index and its code.
+      if (index !== undefined && reason !== '') return { type: 'rejected', code: reason, detail };
+      return { type: reason === 'written' ? 'unknown' : 'not-sent', detail };
+    }
+  }
+
+  /**
+   * Returns the sessions that connected emitters own (AEP-0003 §4.1). Rejects with `not-offered`,
+   * `rejected`, `timeout`, `disconnected` or `closed`.
+   */
+  async roster(): Promise<readonly RosterEntry[]> {
+    if (!this.#connection.connect()) {
+      throw (
+        this.#failure ?? new ClientError('disconnected', 'there is no connection. Try again later')
+      );
+    }
+
+    this.#lastRoster += 1;
+    const id = `r-${this.#lastRoster}`;
+    const request = Promise.withResolvers<readonly RosterEntry[]>();
+    this.#rosters.set(id, request);
+    this.#requestRoster(id);
+
+    const response = within(systemTimers, this.#settings.requestTimeoutMs, request.promise);
+    const entries = await response.finally(() => this.#rosters.delete(id));
+    if (entries === undefined) {
+      throw new ClientError(
+        'timeout',
+        'the roster did not arrive in time. Try again, or raise requestTimeoutMs',
+      );
+    }
+    return entries;
+  }
+
+  /** Returns counters of all connections and subscriptions. */
+  stats(): SocketClientStats {
+    return { ...this.#counts, queuedBytes: this.#queue.bytes };
+  }
+
+  /** Closes all connections and subscriptions. Unconfirmed Events are rejected with `closed`. */
+  async close(): Promise<void> {
+    this.#settings.signal?.removeEventListener('abort', this.#abort);
+    const closing = this.#allConnections().map((connection) => connection.close('client-closed'));
+    for (const subscription of this.#subscriptions.keys()) subscription.close();
+    this.#fail(closedError());
+    await Promise.all(closing);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #allConnections(): ClientConnection[] {
+    return [this.#connection, ...this.#subscriptions.values()];
+  }
+
+  #requestRoster(id: string): void {
+    const { endpoint } = this.#connection;
+    // `#handleStatus` sends the request when the connection opens.
+    if (endpoint === undefined) return;
+
+    // Unknown frames are ignored, so an endpoint without this capability would not respond.
+    if (isObject(endpoint.capabilities?.roster)) {
+      this.#connection.send({ type: 'roster', id });
+    } else {
+      const message = 'the endpoint has no roster. Check endpoint.capabilities.roster first';
+      this.#rosters.get(id)?.reject(new ClientError('not-offered', message));
+    }
+  }
+
+  #handleStatus(status: SocketStatus): void {
+    if (status.type === 'open') {
+      this.#counts.opened += 1;
+      this.#queue.flush();
+      for (const id of this.#rosters.keys()) this.#requestRoster(id);
+    } else if (status.type === 'closed') {
+      this.#queue.closed(status.code);
+      for (const { reject } of this.#rosters.values()) {
+        reject(new ClientError('disconnected', 'the connection ended. Try again later'));
+      }
+    } else {
+      this.#fail(rejectionError(status));
+    }
+    ignoreErrors(() => this.#settings.onStatus?.(status));
+  }
+
+  #handleFrame(frame: Frame): void {
+    if (frame.type === 'pong') this.#queue.pong(frame.t);
+    if (frame.type === 'roster' && frame.entries !== undefined) {
+      this.#rosters.get(frame.id)?.resolve(frame.entries);
+    }
+    if (frame.type !== 'error') return;
+    const { id = '', cause } = frame;
+    this.#rosters.get(id)?.reject(rejectionError(rejectedItem(frame)));
+    // `cause` is the id of a rejected Event or command.
+    if (cause === undefined) return;
+    this.#queue.reject(frame);
+    ignoreErrors(() => this.#settings.onRejected?.({ ...frame, cause }));
+  }
+
+  #fail(error: ClientError): void {
+    this.#failure = error;
+    this.#queue.end(error);
+    for (const { reject } of this.#rosters.values()) reject(error);
+  }
+}
+
+/**
+ * Creates a client for the endpoint at a base URL (AEP-0003 §3.5). It reconnects until you close it
+ * or the endpoint rejects it permanently. In Node, the client uses the package `ws`, which can send
+ * the token as a header, stop reading, and limit the size of messages.
+ *
+ * @example
+ * const client = connect('http://127.0.0.1:8787');
+ * for await (const event of client.subscribe({ filter: { type: 'attention.*' } })) {
+ *   console.log(event.type);
+ * }
+ */
+export function connect(url: string | URL, options: SocketClientOptions = {}): SocketClient {
+  return new SocketClient(resolveClientOptions(url, options));
+}

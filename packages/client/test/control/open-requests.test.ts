@@ -1,0 +1,159 @@
+import { type WireEvent, wireEvent } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+import { buildEvent } from '@aepkit/testkit';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+
+import { isAnswerable, OpenRequests } from '../../src/control/index.js';
+
+let seq = 0;
+function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireEvent {
+  return wireEvent(buildEvent({ type, seq: (seq += 1), session: 's', ...over }));
+}
+const request = (id: string, over: Readonly<Record<string, unknown>> = {}): WireEvent =>
+  make('attention.requested', { id, data: { kind: 'permission', prompt: 'p' }, ...over });
+const open = (...wires: readonly WireEvent[]): string[] => {
+  const requests = new OpenRequests();
+  for (const wire of wires) requests.push(wire);
+  return requests.list().map(({ event }) => event.id);
+};
+
+describe('OpenRequests', () => {
+  it.each(['attention.answered', 'attention.resolved', 'attention.timeout'])(
+    '%s closes the question that it names as its subject',
+    (type) => {
+      const data = {
+        'attention.answered': { answer: { option: 'allow' } },
+        'attention.resolved': { resolution: 'answered' },
+      }[type];
+      expect(
+        open(
+          request('a'),
+          request('b'),
+          make(type, { subject: 'a', ...(data === undefined ? {} : { data }) }),
+        ),
+      ).toEqual(['b']);
+    },
+  );
+
+  it('the end of a session closes only its own questions', () => {
+    expect(
+      open(
+        request('a'),
+        request('b', { session: 't' }),
+        make('session.ended', { data: { reason: 'normal' } }),
+      ),
+    ).toEqual(['b']);
+  });
+
+  it('a question that arrives after its end stays closed', () => {
+    const late = request('a');
+    expect(open(make('attention.timeout', { subject: 'a' }), late)).toEqual([]);
+  });
+
+  it('only its own source can close a question, and two questions with the same id are disputed', () => {
+    const requests = new OpenRequests();
+    const mine = request('a', { source: 'aep://h/agent/real' });
+    const fake = request('a', {
+      source: 'aep://h/agent/fake',
+      capture: 'full',
+      data: { kind: 'permission', prompt: 'harmless' },
+    });
+    requests.push(mine);
+    requests.push(
+      make('attention.resolved', {
+        subject: 'a',
+        source: 'aep://h/agent/fake',
+        data: { resolution: 'answered' },
+      }),
+    );
+    requests.push(
+      make('session.ended', { source: 'aep://h/agent/fake', data: { reason: 'normal' } }),
+    );
+    expect([requests.list(), requests.isDisputed(mine.event)]).toEqual([[mine], false]);
+    requests.push(fake);
+    expect([
+      requests.has(mine.event),
+      requests.isDisputed(mine.event),
+      requests.isDisputed(fake.event),
+    ]).toEqual([true, true, true]);
+    expect(requests.isDisputed(request('b').event)).toBe(false);
+  });
+
+  it('OpenRequests keeps the copy with the highest capture level', () => {
+    const requests = new OpenRequests();
+    const id = 'a';
+    const rich = request(id, { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
+    const poor = gate(rich, 'metadata');
+    for (const wire of [poor, rich, poor]) requests.push(wire);
+    expect(requests.list().map(({ event }) => event.capture)).toEqual(['redacted']);
+    expect(requests.isDisputed(rich.event)).toBe(false);
+  });
+
+  it.each([
+    ['a fuller text', { capture: 'full', data: { kind: 'permission', prompt: 'ls' } }],
+    ['another text', { data: { kind: 'permission', prompt: 'ls' } }],
+    [
+      'other choices',
+      { data: { kind: 'permission', prompt: 'rm', options: [{ id: 'allow', label: 'Deny' }] } },
+    ],
+    ['another session', { session: 't' }],
+  ])('a question is disputed if another Event with its identity has %s', (_, over) => {
+    const mine = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
+    const forged = request('a', {
+      capture: 'redacted',
+      data: { kind: 'permission', prompt: 'rm' },
+      ...over,
+    });
+    for (const wires of [
+      [mine, forged],
+      [forged, mine],
+    ]) {
+      const requests = new OpenRequests();
+      for (const wire of wires) requests.push(wire);
+      expect(requests.isDisputed(mine.event)).toBe(true);
+    }
+  });
+
+  it('OpenRequests lists the oldest question first, whatever the order of the Events', () => {
+    const events = [
+      request('c', { time: '2026-01-01T00:00:03Z' }),
+      request('a', { time: '2026-01-01T00:00:01Z' }),
+      request('b', { time: '2026-01-01T00:00:02Z' }),
+      make('attention.resolved', { subject: 'b', data: { resolution: 'dismissed' } }),
+      make('attention.routed', { subject: 'a', seq: undefined, data: {} }),
+    ];
+    fc.assert(
+      fc.property(fc.shuffledSubarray(events, { minLength: events.length }), (order) => {
+        expect(open(...order)).toEqual(['a', 'c']);
+      }),
+    );
+  });
+});
+
+describe('isAnswerable', () => {
+  it.each([
+    [{}, undefined],
+    [{ respond_via: ['control'] }, true],
+    [{ respond_via: ['oob', 'control'] }, true],
+    [{ respond_via: ['oob'] }, false],
+    [{ respond_via: [] }, false],
+  ])('isAnswerable reads %j', (data, expected) => {
+    expect(
+      isAnswerable(request('r', { data: { kind: 'permission', prompt: 'p', ...data } }).event),
+    ).toBe(expected);
+  });
+});
+
+it.each([
+  ['has expired', { data: { expires_at: '2020-01-01T00:00:00Z' } }, []],
+  ['only says that the agent is idle', { subject: 'idle_prompt' }, []],
+  ['has an answer on its way', {}, ['control.accepted']],
+])('a question is not open if it %s', (_, members, later) => {
+  const requests = new OpenRequests();
+  const question = make('attention.requested', { id: 'asked', ...members });
+  for (const wire of [question, ...later.map((type) => make(type, { subject: 'asked' }))]) {
+    requests.push(wire);
+  }
+  expect([requests.list(), requests.has(question.event)]).toEqual([[], false]);
+});

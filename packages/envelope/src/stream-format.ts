@@ -1,0 +1,90 @@
+// The parts of an event stream that server and client share (AEP-0003 §3.3).
+import { utf8Length } from '@aepkit/utils';
+
+import type { Position } from './position.js';
+
+/**
+ * Maximum length of an `id:` value in bytes of UTF-8. nginx accepts header lines of 8 KB, Node 16
+ * KB for all headers.
+ */
+export const MAX_EVENT_ID_BYTES = 4096;
+
+/**
+ * Bytes of an id that are reserved for epoch, seq and their colons. With 16 digits for each number,
+ * they need at most 34.
+ */
+const POSITION_BYTES = 36;
+
+/**
+ * Returns a position as the `id:` of an SSE message: `{session}:{epoch}:{seq}` (AEP-0003 §3.3).
+ *
+ * Returns `undefined` if a `Last-Event-ID` header could not contain the session. Such a session is
+ * empty, starts with a space or tab, has a control character other than a tab, or is too long for
+ * {@link MAX_EVENT_ID_BYTES}. Its Events are sent without an id. Resume it with the parameter
+ * `from`.
+ *
+ * @example
+ * formatEventId({ session: 'a:b', epoch: 3, seq: 17 }) // 'a:b:3:17'
+ */
+export function formatEventId({ session, epoch, seq }: Position): string | undefined {
+  const fitsHeader =
+    session !== '' &&
+    !/^[\t ]|[\0-\x08\n-\x1f\x7f]/.test(session) &&
+    utf8Length(session) + POSITION_BYTES <= MAX_EVENT_ID_BYTES;
+  return fitsHeader ? `${session}:${epoch}:${seq}` : undefined;
+}
+
+/** The last comment of a stream says why it ends. */
+export const CLOSING_COMMENTS = [
+  'shutting-down',
+  'slow-consumer',
+  'replay-stalled',
+  'replay-evicted',
+  'unavailable',
+  'replay-done',
+  'revoked',
+  'internal-error',
+] as const;
+
+/**
+ * Reads an `id:` value or a `Last-Event-ID` header. `epoch` and `seq` come after the last two
+ * colons, because the session may contain colons, too (AEP-0003 §3.3). Returns `undefined` if it is
+ * not a position.
+ *
+ * @example
+ * parseEventId('a:b:c:3:17') // { session: 'a:b:c', epoch: 3, seq: 17 }
+ */
+export function parseEventId(id: string): Position | undefined {
+  return matchedPosition(/^(.+):(\d{1,16}):(\d{1,16})$/s.exec(id));
+}
+
+/**
+ * Returns the comment for a gap marker, without the leading `: ` (AEP-0003 §3.3). It says that the
+ * Events of a session before this position are missing. CR, LF and NUL in the session are
+ * percent-encoded, because the comment must stay on one line. A `%` is encoded if it could be read
+ * as such an escape.
+ *
+ * @example
+ * formatExhausted({ session: 'build 7', epoch: 0, seq: 12 }) // 'replay-exhausted build 7 0:12'
+ */
+export function formatExhausted({ session, epoch, seq }: Position): string {
+  const escaped = session.replace(/[\0\r\n]|%(?=0[0adAD]|25)/g, encodeURIComponent);
+  return `replay-exhausted ${escaped} ${epoch}:${seq}`;
+}
+
+/** Reads a comment that {@link formatExhausted} wrote. Returns `undefined` for other comments. */
+export function parseExhausted(comment: string): Position | undefined {
+  const position = matchedPosition(/^replay-exhausted (.+) (\d{1,16}):(\d{1,16})$/s.exec(comment));
+  if (position === undefined) return undefined;
+  const session = position.session.replace(/%(?:0[0adAD]|25)/g, decodeURIComponent);
+  return { ...position, session };
+}
+
+/** Takes session, epoch and seq from the three groups of a match. */
+function matchedPosition(match: RegExpExecArray | null): Position | undefined {
+  if (match === null) return undefined;
+  const [_all, session = '', epoch, seq] = match;
+  const position = { session, epoch: Number(epoch), seq: Number(seq) };
+  const isExact = Number.isSafeInteger(position.epoch) && Number.isSafeInteger(position.seq);
+  return isExact ? position : undefined;
+}

@@ -1,0 +1,27 @@
+// Entry `@aepkit/envelope/wire`: what surrounds Events on a WebSocket and in an event stream.
+// Servers and clients both need it, and neither may depend on the other.
+export { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from './capabilities.js';
+export { decodeMessage } from './decode-message.js';
+export { CLOSE_CODES, encodeFrame, exactJson } from './frame.js';
+export {
+  CLOSING_COMMENTS,
+  formatEventId,
+  formatExhausted,
+  MAX_EVENT_ID_BYTES,
+  parseEventId,
+  parseExhausted,
+} from './stream-format.js';
+
+export type { DecodedMessage, InvalidMessage, InvalidMessageCode } from './decode-message.js';
+export type {
+  CloseCode,
+  DeliveredPosition,
+  ErrorFrame,
+  Frame,
+  HelloFrame,
+  Identity,
+  PingFrame,
+  Role,
+  RosterEntry,
+  SubscribeFrame,
+} from './frame.js';
