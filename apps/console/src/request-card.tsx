@@ -223,7 +223,7 @@ function FailedBefore({ tool, text, times }: NonNullable<Question['failedBefore'
 }
 
 function HowToAnswer({
-  question: { respondVia, expiresAt, agent },
+  question: { respondVia, expiresAt, agent, kind },
   isReadable,
 }: {
   question: Question;
@@ -236,7 +236,8 @@ function HowToAnswer({
   const knowsCommand = settled.value.some(
     (question) => question.agent === agent && question.respondVia === 'control',
   );
-  if (respondVia !== 'control' && agents.value.get(agent)?.needsHold === true && !knowsCommand) {
+  const needsHold = kind === 'permission' && agents.value.get(agent)?.needsHold === true;
+  if (respondVia !== 'control' && needsHold && !knowsCommand) {
     return (
       <>
         Answer it in its terminal. To answer such questions here, run <code>{command}</code>{' '}

@@ -2,6 +2,8 @@ import { gate } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { IDLE, WORKING } from '../lib/steps.mjs';
 
+const QUESTION_DIALOG = /submit answer/;
+
 /** Runs a shell command with `!`. `script` is what the model then does, if the agent asks it. */
 async function runInShell(t, command, script) {
   await t.terminal.press('!');
@@ -52,9 +54,9 @@ export const scenarios = [
     },
   },
   {
-    name: 'rewind-review-shell',
+    name: 'commands-of-codex',
     agents: ['codex'],
-    expects: 'A rewind ends no session, /review ends, and a command after ! is work but no turn.',
+    expects: 'The state follows a rewind, /review, a command after !, and a question of /plan.',
     async run(t) {
       await steps.firstTurn(t);
       await t.say('Count the returns', [{ text: 'There are three.' }]);
@@ -85,6 +87,20 @@ export const scenarios = [
       await t.agree('during the shell command', WORKING);
       await t.escape();
       await t.agree('after Esc', { ...IDLE, turns });
+
+      const options = ['Northland', 'Westland'].map((label) => ({ label, description: 'Fine' }));
+      const questions = [{ id: 'region', header: 'Region', question: 'Which region?', options }];
+      t.model.script('Move the shop', [
+        { calls: [{ name: 'request_user_input', input: { questions } }] },
+        { text: 'The region is chosen.' },
+      ]);
+      await t.say('/plan Move the shop');
+      await t.dialog(QUESTION_DIALOG);
+      await t.agree('at the question', steps.ASKING);
+      t.expectNow('the question', (await t.aep.sessions())[0].asks, { text: /Which region/ });
+      await t.choose('Enter', QUESTION_DIALOG);
+      await t.idle('The region is chosen.');
+      await t.agree('after the answer', { ...IDLE, calls: ['completed'] });
     },
   },
 ];

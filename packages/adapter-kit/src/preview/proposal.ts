@@ -22,6 +22,8 @@ export interface ToolView {
    * Members that do not change what the call does, such as a timeout. A prompt need not have them.
    */
   readonly minor?: readonly string[];
+  /** Members that the agent adds for its own records. They are not shown. */
+  readonly hidden?: readonly string[];
 }
 
 /** The input of a call as blocks, before secrets are removed. */
@@ -48,8 +50,9 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
   const members = Object.entries(input).filter(
     ([name, value]) => name !== view.reason && value !== false,
   );
-  const others = members.filter(([name]) => ![view.text, view.path, view.before].includes(name));
-  const major = members.filter(([name]) => view.minor?.includes(name) !== true);
+  const shown = members.filter(([name]) => view.hidden?.includes(name) !== true);
+  const others = shown.filter(([name]) => ![view.text, view.path, view.before].includes(name));
+  const major = shown.filter(([name]) => view.minor?.includes(name) !== true);
   return {
     blocks: [...viewed, ...others.map(toArgument)],
     wholePrompt: findWholePrompt(major, what),

@@ -309,7 +309,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
   PowerShell: SHELL,
   Edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
   Write: { type: 'write', path: 'file_path', text: 'content' },
-  ExitPlanMode: { type: 'plan', text: 'plan', minor: ['planFilePath'] },
+  ExitPlanMode: { type: 'plan', text: 'plan', hidden: ['planFilePath'] },
 };
 
 /**

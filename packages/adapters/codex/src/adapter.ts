@@ -14,6 +14,7 @@ import {
   own,
   permissionOutput,
   permissionRequest,
+  questionFields,
   stopEvent,
   type ToolView,
 } from '@aepkit/adapter-kit';
@@ -146,7 +147,6 @@ export const adapter: AdapterDefinition = defineAdapter({
       AGENT,
       'SessionEnd',
       'UserPromptSubmit',
-      'PreToolUse',
       'SubagentStart',
       'SubagentStop',
       'PostCompact',
@@ -154,6 +154,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
     Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
+    PreToolUse: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, ...ask(call)],
     PostToolUse: (call) => ({
       type: 'tool.completed',
       tool: commonTool(call),
@@ -183,6 +184,18 @@ function subagent(call: HookCall): string | undefined {
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
     ? undefined
     : call.identifier('agent_id');
+}
+
+/** No hook reports the questions of this tool. The terminal shows them until the call ends. */
+const QUESTION_TOOL = 'request_user_input';
+
+/** Returns the request for the questions of a call, if it has any. */
+function ask(call: HookCall): readonly HookEvent[] {
+  const tool = commonTool(call);
+  const fields = tool.name === QUESTION_TOOL ? questionFields(call.object('tool_input')) : [];
+  if (fields.length === 0) return [];
+  const prompt = fields.map((field) => firstString(field, 'label')).join('\n');
+  return [{ type: 'attention.requested', tool, data: { kind: 'form', prompt, fields } }];
 }
 
 /** How to show the inputs of the agent's tools. */

@@ -375,7 +375,11 @@ class Reader implements TranscriptReader {
     this.#calls.set(id, call);
     this.#lastMessage = undefined;
     const members = this.#describeCall(id, call);
-    return [this.#step('PreToolUse', { id: `call ${String(this.#run)} ${id}`, time, members })];
+    // The mapping of the hook can open a request, but nobody can answer a past question.
+    const event: HookEvent = { type: 'tool.requested', tool: { ...call, call: id } };
+    return [
+      this.#step('PreToolUse', { id: `call ${String(this.#run)} ${id}`, time, members, event }),
+    ];
   }
 
   #endCall(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
