@@ -425,6 +425,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
+      diff:
+        specifier: 9.0.0
+        version: 9.0.0
     devDependencies:
       fast-check:
         specifier: 4.11.0
@@ -669,6 +672,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
       '@aepkit/preview':
         specifier: workspace:^
         version: link:../preview

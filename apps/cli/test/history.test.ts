@@ -87,7 +87,7 @@ it('sessions lists the latest work first, also if the past arrived later', async
 
 it('show says why calls and turns failed, and names the sessions that an id could mean', async () => {
   expect((await aep('show', '01a2a8bc-a')).stdout).toMatch(
-    /> Fix the \\x1b[^]*migration 7 is missing\n {2}Error: the model is overloaded/,
+    /> Fix the\n {2}> \\x1b[^]*Bash failed: migration 7 is missing\n.*The turn failed: the model is overloaded/,
   );
   expect(await aep('show', '01a2')).toMatchObject({
     code: 2,

@@ -242,6 +242,13 @@ it('each route answers as the description says', async () => {
   );
   await get('sessions/{sessionId}/events/{id}', undefined, { ...session, id: 'e5' });
   await get('sessions/{sessionId}/calls/{call}', undefined, { ...session, call: 4 });
+  for (const name of ['conversation', 'markdown', 'files', 'edits']) {
+    await get(`sessions/{sessionId}/${name}`, undefined, session);
+  }
+  await get('sessions/{sessionId}/conversation/{item}/calls', undefined, {
+    ...session,
+    item: 'calls-1',
+  });
   await get('find/counts', 'outcome=failed,completed');
   for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) {
     expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
@@ -360,7 +367,7 @@ it('each route answers as the description says', async () => {
 });
 
 it('parameters are rejected if they are not what the description says', async () => {
-  const path = { sessionId: 1, turn: 1, call: 1, event: 'x', id: 'x', agent: 'x' };
+  const path = { sessionId: 1, turn: 1, call: 1, item: 'x', event: 'x', id: 'x', agent: 'x' };
   for (const [name, { parameters }] of operations) {
     for (const parameter of parameters.filter(
       ({ schema }) => schema.type === 'integer' || schema.enum !== undefined,

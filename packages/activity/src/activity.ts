@@ -2,7 +2,17 @@ import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
 import type { RecentInput } from './recent-inputs.js';
-import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
+import {
+  type Call,
+  type Commit,
+  type Edit,
+  type Message,
+  NO_TOKENS,
+  type Request,
+  type Tokens,
+  type Turn,
+  type Usage,
+} from './rows.js';
 
 /**
  * State of one session after the Events read so far. It is plain JSON: store it, and continue from
@@ -52,6 +62,12 @@ export interface SessionActivity extends Tokens {
   requests: number;
   /** Number of `Usage` rows. */
   usages: number;
+  /** Numbers of `Message`, `Edit` and `Commit` rows. */
+  messages: number;
+  edits: number;
+  commits: number;
+  /** Whether the capture level has left text in its start, a turn or a call. */
+  hasText: boolean;
   /** Time in tools. Calls that run at the same time count separately. */
   toolMs: number;
   /** Time that the agent waited for an answer of a person. */
@@ -60,6 +76,8 @@ export interface SessionActivity extends Tokens {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
+  /** Edits of open calls. Their results may say more about them. */
+  openEdits: Edit[];
   /** How long open calls have waited for a person, by the number of the call. */
   callWaits: { readonly call: number; readonly ms: number }[];
   /** Latest calls that ended, but whose agent cannot say whether they failed. */
@@ -86,7 +104,10 @@ export type Change =
   /** A call that counted as completed has failed: set `outcome` of its row. */
   | { readonly kind: 'failure'; readonly row: Pick<Call, 'number'> }
   | { readonly kind: 'request'; readonly row: Readonly<Request> }
-  | { readonly kind: 'usage'; readonly row: Readonly<Usage> };
+  | { readonly kind: 'usage'; readonly row: Readonly<Usage> }
+  | { readonly kind: 'message'; readonly row: Readonly<Message> }
+  | { readonly kind: 'edit'; readonly row: Readonly<Edit> }
+  | { readonly kind: 'commit'; readonly row: Readonly<Commit> };
 
 /** Returns the activity of a session without Events. */
 export function emptyActivity(source: string, session: string): SessionActivity {
@@ -114,11 +135,16 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     failedCalls: 0,
     requests: 0,
     usages: 0,
+    messages: 0,
+    edits: 0,
+    commits: 0,
+    hasText: false,
     toolMs: 0,
     waitedMs: 0,
     ...NO_TOKENS,
     recentTurns: [],
     openCalls: [],
+    openEdits: [],
     callWaits: [],
     unclearCalls: [],
     openRequests: [],

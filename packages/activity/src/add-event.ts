@@ -13,6 +13,7 @@ import {
 } from './activity.js';
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, turnBackClock } from './clock.js';
+import { addAnswer, addCompaction, addPrompt, addReply } from './messages.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import {
   continueTurn,
@@ -63,6 +64,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
+  activity.hasText ||= hasText(event);
 
   // One Event can change a row several times. The map returns each row once.
   const changes = new Map<Change['row'], Change>();
@@ -101,6 +103,11 @@ export function buildActivity(
   return activity;
 }
 
+/** Questions do not count: by default, they have text even if nothing else has. */
+function hasText({ type, capture }: AepEvent): boolean {
+  return (capture === 'redacted' || capture === 'full') && !type.startsWith('attention.');
+}
+
 function orderOf(event: AepEvent): EventOrder {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
@@ -121,7 +128,7 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
  * prefix: `x.codex.run.usage` is `run.usage`.
  */
 const VENDOR =
-  /^x\.[^.]+\.(tool\.(?:unfinished|status)|run\.(?:usage|error|answer|prompt)|session\.(?:ended|branch|model|named|busy|idle))$/;
+  /^x\.[^.]+\.(tool\.(?:unfinished|status)|run\.(?:usage|error|answer|prompt|end_proposed)|message\.(?:replied|submitted)|session\.(?:ended|branch|model|named|busy|idle))$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
@@ -131,6 +138,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
   ['session.busy', startOtherWork],
   ['session.idle', endOtherWork],
+  ['session.compacted', addCompaction],
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.prompt', setLatePrompt],
@@ -139,7 +147,11 @@ const READERS = new Map<string, (step: Step) => void>([
   ['run.cancelled', (step) => endTurn(step, 'cancelled')],
   ['run.error', correctEnd],
   ['run.answer', correctAnswer],
+  ['run.end_proposed', addAnswer],
   ['run.usage', addUsage],
+  ['message.replied', addReply],
+  ['message.agent.replied', addReply],
+  ['message.submitted', addPrompt],
   ['tool.requested', useTool],
   ['tool.completed', (step) => endCall(step, 'completed')],
   ['tool.failed', (step) => endCall(step, 'failed')],
@@ -207,6 +219,7 @@ function startRun(step: Step): void {
 
 function finishRun(step: Step): void {
   endTurn(step, 'finished');
+  addAnswer(step);
   addUsage(step);
 }
 
@@ -245,6 +258,7 @@ function correctEnd(step: Step): void {
 
 /** A hook has made the agent continue after the end of its turn. The last answer counts. */
 function correctAnswer(step: Step): void {
+  addAnswer(step);
   const turn = findTurn(step);
   if (turn?.outcome !== 'finished' || step.time < (turn.endedAt ?? 0)) return;
   turn.endEvent = null;

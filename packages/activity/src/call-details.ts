@@ -2,8 +2,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
-import { memberAt, numberAt, stringAt } from './activity.js';
-import type { Call } from './rows.js';
+import { memberAt, stringAt } from './activity.js';
 import { FILE_MEMBERS } from './texts.js';
 
 /** Members of an input that tell people what a call does, the best first. */
@@ -64,37 +63,4 @@ export function findExitCode(result: JsonValue | undefined, error: string | null
     codesIn(memberAt(result, 'llmContent')).at(-1) ??
     null
   );
-}
-
-/**
- * Returns how many lines a tool has added to files and removed from them. Null unless its input or
- * its result says so.
- */
-export function countChangedLines(
-  value: JsonValue | undefined,
-): Pick<Call, 'linesAdded' | 'linesRemoved'> {
-  const lines = findPatchLines(value);
-  if (lines.length > 0) {
-    const count = (sign: string): number =>
-      lines.filter((line) => typeof line === 'string' && line.startsWith(sign)).length;
-    return { linesAdded: count('+'), linesRemoved: count('-') };
-  }
-  // Gemini CLI counts the lines itself.
-  const counts = memberAt(value, 'returnDisplay', 'diffStat');
-  return {
-    linesAdded: numberAt(counts, 'model_added_lines'),
-    linesRemoved: numberAt(counts, 'model_removed_lines'),
-  };
-}
-
-/** Codex has a patch in the input of a call, and Claude Code in the result. */
-function findPatchLines(value: JsonValue | undefined): readonly unknown[] {
-  const command = memberAt(value, 'command');
-  if (typeof command === 'string' && command.startsWith('*** Begin Patch')) {
-    return command.split('\n');
-  }
-  const hunks = memberAt(value, 'structuredPatch');
-  return Array.isArray(hunks)
-    ? hunks.flatMap((hunk: JsonValue) => elementsOf(memberAt(hunk, 'lines')))
-    : [];
 }

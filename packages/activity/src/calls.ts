@@ -1,8 +1,13 @@
 // Keeps track of the uses of tools. A `Step` has the Event that is being added, and the `activity`
 // that it changes: the state of its session.
-import { memberAt, numberAt, type Step, stringAt } from './activity.js';
-import { countChangedLines, describeInput, findExitCode } from './call-details.js';
+import { numberAt, type Step, stringAt } from './activity.js';
+import { describeInput, findExitCode } from './call-details.js';
 import { setDuration } from './call-time.js';
+import { addCommits } from './commits.js';
+import { addEdits, endEdit } from './edits.js';
+import { findFileDiffs, findPatch } from './file-diffs.js';
+import { addDelegation } from './messages.js';
+import { findInput, findResult } from './payloads.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
 import type { Call } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
@@ -79,12 +84,15 @@ function findOpenCall({ activity: { openCalls }, event, data }: Step): Call | un
   return openCalls.findLast(({ callId }) => callId === id);
 }
 
-function readResult({ data }: Step, call: Call): void {
-  const result = memberAt(data, 'result') ?? memberAt(data, 'result_redacted');
+function readResult(step: Step, call: Call): void {
+  const { data } = step;
+  const result = findResult(data);
   call.resultDigest = stringAt(data, 'result_digest');
   call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
   if (call.outcome === 'failed') call.exitCode = findExitCode(result, call.error);
-  if (call.linesAdded === null) Object.assign(call, countChangedLines(result));
+  endEdit(step, call, result);
+  addCommits(step, call, result);
+  addDelegation(step, call, result);
 }
 
 /**
@@ -129,12 +137,16 @@ function addCall(step: Step, startedAt: number): Call {
   const inputDigest = stringAt(data, 'args_digest');
   const repeats =
     inputDigest === null ? undefined : countInput(activity.recentInputs, inputDigest, number);
-  const input = memberAt(data, 'args') ?? memberAt(data, 'args_redacted');
+  const tool = stringAt(data, 'tool', 'name') ?? event.subject ?? '';
+  const input = findInput(data);
+  const diffs = findFileDiffs(tool, input);
+  // The first lines of a patch say less than the names of its files.
+  const isPatch = diffs.length > 0 && findPatch(input) !== undefined;
   const call: Call = {
     number,
     turn,
-    tool: stringAt(data, 'tool', 'name') ?? event.subject ?? '',
-    text: describeInput(input),
+    tool,
+    text: describeInput(isPatch ? diffs.map(({ path }) => path).join(', ') : input),
     subagent: stringAt(data, 'subagent'),
     callId: stringAt(data, 'tool', 'call_id'),
     startedAt,
@@ -143,7 +155,8 @@ function addCall(step: Step, startedAt: number): Call {
     outcome: 'running',
     error: null,
     exitCode: null,
-    ...countChangedLines(input),
+    linesAdded: null,
+    linesRemoved: null,
     inputDigest,
     resultDigest: null,
     sameInputAs: repeats?.firstCall ?? null,
@@ -151,6 +164,7 @@ function addCall(step: Step, startedAt: number): Call {
     startEvent: null,
     endEvent: null,
   };
+  addEdits(step, call, diffs);
   step.changed({ kind: 'call', row: call });
   return call;
 }

@@ -14,9 +14,21 @@ export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './reques
 export { readPermission } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
 export { findSearchText } from './texts.js';
+export { findFileDiffs } from './file-diffs.js';
+export { findMessageText } from './messages.js';
+export { shortenPaths } from './paths.js';
+export { findInput, findResult } from './payloads.js';
+export { findQuestions } from './questions.js';
+export { findSubagentReport, findSubagentTask } from './subagents.js';
+export { applyTodoChange, findTodoChange } from './todos.js';
+export { findToolAction } from './tools.js';
 
 export type { Change, SessionActivity } from './activity.js';
 export type { MarkedSession } from './current.js';
 export type { SessionOverview, SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';
-export type { Call, Request, Tokens, Turn, Usage } from './rows.js';
+export type { FileDiff, Hunk } from './patches.js';
+export type { AnsweredQuestion } from './questions.js';
+export type { Todo, TodoChange } from './todos.js';
+export type { ToolAction } from './tools.js';
+export type { Call, Commit, Edit, Message, Request, Tokens, Turn, Usage } from './rows.js';

@@ -67,8 +67,7 @@ export interface Call {
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;
   /**
-   * Changes to files. Null unless the stored input or result says them. A patch in the input counts
-   * even if the call fails.
+   * Changes to files. Null unless the stored input says them. They count even if the call fails.
    */
   linesAdded: number | null;
   linesRemoved: number | null;
@@ -149,4 +148,60 @@ export interface Usage extends Readonly<Tokens> {
    */
   readonly cost: number | null;
   readonly currency: string | null;
+}
+
+/**
+ * Something that was said in a session. Its Event has the text. A message from a transcript arrives
+ * after the calls that followed it, so order messages by `time`.
+ */
+export interface Message {
+  readonly number: number;
+  /**
+   * Number in `Turn`. Null if its turn is unknown, or no longer among the 4 that are remembered.
+   */
+  readonly turn: number | null;
+  readonly time: number;
+  /**
+   * - `prompt`: a person has typed it during a turn.
+   * - `text`, `thinking`, `plan`: words of the agent.
+   * - `report`: the last words of a `subagent`.
+   * - `delegation`: the result of a `call` has named its `subagent`. It has no text.
+   * - `compaction`: the agent has replaced the conversation by a summary. It has no text.
+   */
+  readonly kind: 'prompt' | 'text' | 'thinking' | 'plan' | 'report' | 'delegation' | 'compaction';
+  readonly event: string;
+  /** Equal for Events that repeat a text, such as the proposed and the real end of a turn. */
+  readonly fingerprint: string | null;
+  readonly subagent: string | null;
+  readonly call: number | null;
+}
+
+/** What a call does to one file. It has happened only if the outcome of the call is `completed`. */
+export interface Edit {
+  readonly number: number;
+  /** Number in `Call`. */
+  readonly call: number;
+  /** Index of the file among those of its call. */
+  readonly part: number;
+  readonly time: number;
+  /** Id of the Event that has the input of the call. */
+  readonly event: string;
+  /** Absolute, if the folder of the session is known. */
+  readonly path: string;
+  change: 'added' | 'modified' | 'deleted';
+  linesAdded: number;
+  linesRemoved: number;
+}
+
+/** A commit or a pull request that the agent has made. */
+export interface Commit {
+  readonly number: number;
+  /** Number in `Call`. */
+  readonly call: number;
+  readonly time: number;
+  readonly kind: 'commit' | 'pull-request';
+  /** Short hash of a commit, or address of a pull request. */
+  readonly ref: string;
+  readonly branch: string | null;
+  readonly title: string | null;
 }

@@ -6,7 +6,8 @@ import { memberAt } from './activity.js';
  * Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and
  * otherwise `command`.
  */
-export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
+export type TextPlace =
+  'prompt' | 'command' | 'path' | 'output' | 'answer' | 'thinking' | 'error' | 'question';
 
 /** A string that people search for. */
 export interface EventText {
@@ -22,10 +23,10 @@ export interface EventText {
 const MAX_CHARS = 4000;
 
 /**
- * Vendor types with text: the error of a turn that only a transcript reports, and further answers
- * and prompts of a turn. `MEMBERS` has them without the prefix.
+ * Vendor types with text: the error of a turn that only a transcript reports, and further messages
+ * of a turn. `MEMBERS` has them without the prefix.
  */
-const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|run\.prompt|message\.submitted)$/;
+const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|run\.prompt|message\.(?:submitted|replied))$/;
 
 /**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
@@ -37,6 +38,8 @@ const MEMBERS: Readonly<
   'run.started': ['prompt', ['prompt']],
   'run.prompt': ['prompt', ['prompt']],
   'message.submitted': ['prompt', ['text']],
+  'message.replied': ['answer', ['text']],
+  'message.agent.replied': ['answer', ['text']],
   'run.finished': ['answer', ['summary']],
   'run.answer': ['answer', ['summary']],
   'run.failed': ['error', ['error', 'message']],
@@ -73,15 +76,18 @@ export function findSearchText({ type, data }: AepEvent): EventText | undefined 
     const parts: string[] = [];
     collectStrings(memberAt(data, ...path), parts);
     if (parts.length === 0) continue;
-    const isFile =
-      place === 'command' &&
-      FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
     const line = shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ');
     // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
     // typed name matches.
-    return { place: isFile ? 'path' : place, text: line.normalize() };
+    return { place: refinePlace(place, data, path), text: line.normalize() };
   }
   return undefined;
+}
+
+function refinePlace(place: TextPlace, data: AepEvent['data'], path: readonly string[]): TextPlace {
+  if (place === 'answer' && memberAt(data, 'kind') === 'reasoning') return 'thinking';
+  const namesFile = (name: string): boolean => memberAt(data, ...path, name) !== undefined;
+  return place === 'command' && FILE_MEMBERS.some(namesFile) ? 'path' : place;
 }
 
 function collectStrings(value: JsonValue | undefined, parts: string[]): void {

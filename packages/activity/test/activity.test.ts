@@ -387,7 +387,7 @@ it.each([
   },
 );
 
-it('calls have the exit code and the changed lines that the agents report', () => {
+it('calls have the exit code that the agents report', () => {
   const event = writer();
   const { calls } = read([
     event('tool.failed', tool('Bash', { error: { message: 'Exit code 2\noops' } })),
@@ -395,30 +395,8 @@ it('calls have the exit code and the changed lines that the agents report', () =
       'tool.completed',
       tool('Bash', { status: 'error', result: { llmContent: 'Output: oops\nExit Code: 1\n' } }),
     ),
-    event(
-      'tool.completed',
-      tool('Edit', { result: { structuredPatch: [{ lines: [' a', '-b', '+c', '+d'] }, null] } }),
-    ),
-    event(
-      'tool.completed',
-      tool('replace', {
-        result: { returnDisplay: { diffStat: { model_added_lines: 4, model_removed_lines: 0 } } },
-      }),
-    ),
-    event(
-      'tool.requested',
-      tool('apply_patch', { args: { command: '*** Begin Patch\n@@\n-a\n*** End Patch' } }),
-    ),
   ]);
-  expect(
-    calls.map(({ exitCode, linesAdded, linesRemoved }) => [exitCode, linesAdded, linesRemoved]),
-  ).toEqual([
-    [2, null, null],
-    [1, null, null],
-    [null, 2, 1],
-    [null, 4, 0],
-    [null, 0, 1],
-  ]);
+  expect(calls.map(({ exitCode }) => exitCode)).toEqual([2, 1]);
 });
 
 it('a call of Gemini CLI has the exit code at the end of a long output', () => {

@@ -6,6 +6,7 @@ import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
+import { mapMessage } from './messages.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
 import { OTHER_ANSWER, stopEvent } from './run-events.js';
@@ -26,6 +27,7 @@ export type CommonHook =
   | 'Interrupt'
   | 'BackgroundNotice'
   | 'EarlierAnswer'
+  | 'Message'
   | 'Usage'
   | 'PreToolUse'
   | 'PostToolUse'
@@ -78,6 +80,7 @@ export function commonSpec(agent: string): CommonSpec {
         data: { summary: call.text('last_assistant_message') },
         isContent: true,
       }),
+      Message: (call) => mapMessage(agent, call),
       Usage: (call) => usage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
       PostToolUse: (call) => ({

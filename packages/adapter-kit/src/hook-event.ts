@@ -18,10 +18,11 @@ import {
   type AgentType,
   ceilingOf,
   type Ceilings,
+  lowerLevel,
   type SessionType,
   type VendorType,
 } from '@aepkit/taxonomy/producer';
-import { defined, own } from '@aepkit/utils';
+import { defined, own, ownString } from '@aepkit/utils';
 
 import { answerMarks } from './forms.js';
 import type { Proposal } from './preview/proposal.js';
@@ -131,6 +132,9 @@ export interface LowerOptions {
   readonly maxContentBytes: number;
 }
 
+/** End of the type `x.{agent}.message.replied`: see `messages.ts`. */
+export const REPLIED = 'message.replied';
+
 /** Severity of Events that need attention. Others have none. */
 export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
   'attention.requested': 'notice',
@@ -161,10 +165,7 @@ export function recordEvent(
   const data = buildData(event, type, context);
   const fields = event.fields === undefined ? undefined : withoutContent(event.fields);
   const input = { type, data, subject, prompt, fields };
-  const payload =
-    event.isContent === true
-      ? lowerContent(data, level, options)
-      : lowerPayload(input, level, options);
+  const payload = lowerEvent(event, input, options);
   const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
 
   return defined({
@@ -181,6 +182,15 @@ export function recordEvent(
     isRepeated: onlyTrue(event.isRepeated),
     outsideRun: onlyTrue(event.outsideRun),
   });
+}
+
+function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {
+  const { type, data } = input;
+  const level = ceilingOf(options.ceilings, type);
+  if (type.endsWith(`.${REPLIED}`)) return lowerMessage(input, level, options);
+  return isContent === true
+    ? lowerContent(data, level, options)
+    : lowerPayload(input, level, options);
 }
 
 /** Returns a flag in the form of a record, which leaves out false. */
@@ -248,6 +258,24 @@ export function lowerContent(
 ): Payload {
   if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
   return capture === 'full' ? { capture, data } : { capture };
+}
+
+/**
+ * Like {@link lowerPayload}, for a message of the agent. Its text is redacted and cut as an answer
+ * is, and has at most the level of answers. Without text, there is no data.
+ */
+export function lowerMessage(
+  { data }: LowerInput,
+  capture: Capture,
+  options: LowerOptions,
+): Payload {
+  const level = lowerLevel(capture, ceilingOf(options.ceilings, 'run.finished'));
+  const answer = { type: 'run.finished', data: defined({ summary: data.text }) };
+  const lowered = lowerPayload(answer, level, options);
+  const text = ownString(lowered.data, 'summary');
+  return text === undefined
+    ? { capture: lowered.capture }
+    : { capture: lowered.capture, data: { ...data, text } };
 }
 
 function withoutUndefined(value: unknown): unknown {

@@ -14,6 +14,8 @@ export {
   questionReplies,
   schemaFields,
 } from './forms.js';
+export { REPLIED } from './hook-event.js';
+export { hasText, messageEvent, thinkingText } from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { findRequestEnd } from './request-end.js';
@@ -64,6 +66,7 @@ export type {
   RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
+export type { AgentMessage } from './messages.js';
 export type { SentAnswer } from './sent-answers.js';
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hook-event.js';
 export type {

@@ -15,7 +15,7 @@ import {
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { EventWriter, type InferredAttributes, type LinkOptions } from './event-writer.js';
-import type { Payload, RecordedEvent } from './hook-event.js';
+import { type Payload, type RecordedEvent, REPLIED } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
@@ -69,6 +69,8 @@ export class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
+    // Without its text, a message says nothing.
+    if (type.endsWith(`.${REPLIED}`) && event.data === undefined) return;
     if (this.#revealsRun(event)) this.#inferRun();
 
     if (type === 'run.started') this.#takePrompt(event);

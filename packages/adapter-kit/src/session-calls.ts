@@ -2,6 +2,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
+import { type AgentMessage, hasText } from './messages.js';
 import { type ResponseTokens, type TranscriptStep, transcriptStep } from './transcript.js';
 
 /** Maximum number of tool calls without an end that a session remembers. */
@@ -30,6 +31,10 @@ export class SessionCalls {
   /** How the turn ends if nothing follows. Undefined between turns. */
   #ending:
     { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
+  /** The latest text of the agent, while it may still become the answer of the turn. */
+  #said: (AgentMessage & { readonly time: number }) | undefined;
+  /** Whether the agent itself has started a call, and none has ended since. */
+  #isCalling = false;
 
   constructor(session: string, send: (step: TranscriptStep) => void) {
     this.#session = session;
@@ -67,7 +72,7 @@ export class SessionCalls {
       agent_id: this.#subagent,
     };
     const stepId = [this.#session, this.#turn, this.#subagent, hook, id].join(' ');
-    // The end of a turn brings its own time.
+    // The end of a turn and a message bring their own time.
     const time = typeof members.time === 'number' ? members.time : this.#time;
     this.#send(transcriptStep(common, { id: stepId, time, members }));
   }
@@ -93,8 +98,30 @@ export class SessionCalls {
     this.startTurn(id, prompt);
   }
 
+  /**
+   * Notes a text of the agent. It becomes a message when anything follows but {@link answered} with
+   * the same text. So an answer is stored once. Texts of subagents are left out.
+   *
+   * @param id see {@link AgentMessage.id}
+   */
+  said(id: string, text: string | undefined): void {
+    if (this.#subagent !== undefined || !hasText({ text })) return;
+    this.continued(id);
+    this.#said = { id, text, time: this.#time };
+    // A plugin can hear of a text after the call that follows it.
+    if (this.#isCalling) this.#reportSaid();
+  }
+
+  /** Reports a message now, such as thinking. Those of subagents, and empty ones, are left out. */
+  message(message: AgentMessage): void {
+    if (this.#subagent === undefined && hasText(message)) {
+      this.report('Message', { ...message }, message.id);
+    }
+  }
+
   /** Notes an answer of the agent. If nothing follows, the turn has finished. */
   answered(text?: string): void {
+    if (this.#subagent === undefined && text === this.#said?.text) this.#said = undefined;
     this.#setEnding('Stop', { last_assistant_message: text });
   }
 
@@ -104,8 +131,10 @@ export class SessionCalls {
    */
   continued(id: string): void {
     if (this.#subagent !== undefined) return;
-    const members = this.#ending?.members;
-    if (members?.last_assistant_message !== undefined) this.report('EarlierAnswer', members, id);
+    const { members, time } = this.#ending ?? {};
+    if (members?.last_assistant_message !== undefined) {
+      this.report('EarlierAnswer', { ...members, time }, id);
+    }
     this.unfinished();
   }
 
@@ -124,6 +153,7 @@ export class SessionCalls {
    * `failed` or `unfinished`.
    */
   endTurn(): void {
+    this.#reportSaid();
     if (this.#ending === undefined || this.#subagent !== undefined) return;
     const { hook, time, members } = this.#ending;
     this.#ending = undefined;
@@ -134,7 +164,8 @@ export class SessionCalls {
   startCall(id: string | undefined, name: string | undefined, input: JsonValue | undefined): void {
     if (id === undefined || name === undefined || this.#calls.has(id)) return;
     this.#calls.set(id, { tool_call_id: id, tool_name: name, tool_input: input });
-    this.unfinished();
+    this.continued(id);
+    if (this.#subagent === undefined) this.#isCalling = true;
     this.reportCall(id, 'PreToolUse');
   }
 
@@ -160,9 +191,10 @@ export class SessionCalls {
     if (outcome === 'completed') this.reportCall(id, 'PostToolUse', { tool_response: output });
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
     if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
+    if (this.#subagent === undefined) this.#isCalling = false;
     this.#calls.delete(id ?? '');
     // Moves the time of the ending forward, so that a cancelled turn ends with its last call.
-    if (this.#ending?.hook === 'Interrupt') this.unfinished();
+    if (this.#ending?.hook === 'Interrupt' && this.#said === undefined) this.unfinished();
   }
 
   /**
@@ -184,11 +216,20 @@ export class SessionCalls {
     if (this.#subagent !== undefined) return;
     this.endTurn();
     this.#turn = id;
+    this.#isCalling = false;
     this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
     this.report(hook, members);
   }
 
+  #reportSaid(): void {
+    const said = this.#said;
+    if (said === undefined || this.#subagent !== undefined) return;
+    this.#said = undefined;
+    this.report('Message', { ...said }, said.id);
+  }
+
   #setEnding(hook: CommonHook, members: Members): void {
+    this.#reportSaid();
     if (this.isWorking && this.#subagent === undefined) {
       this.#ending = { hook, time: this.#time, members };
     }

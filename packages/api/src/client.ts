@@ -13,6 +13,7 @@ export {
   toApiError,
 } from './client/client.js';
 export { readConversation, WHOLE_TEXT_CHARS } from './client/conversation.js';
+export { describeItem, type LineStyle } from './client/item-text.js';
 export {
   listSessions,
   matchSessions,

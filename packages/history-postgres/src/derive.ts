@@ -31,7 +31,7 @@ const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTok
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id_key IN ($1, $2)
   AND session + 0 IN (SELECT session FROM sessions WHERE name_key = $3 AND source IS NOT NULL) ORDER BY pos + 0`;
 
-/** A row of the table `facts`: a turn, call, request or usage. */
+/** A row of the table `facts`: one of `@aepkit/activity`, such as a turn or a call. */
 interface Fact {
   readonly session: number;
   readonly kind: string;

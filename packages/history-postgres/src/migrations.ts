@@ -26,6 +26,15 @@ const VERSION_4_TO_5 = `
   ${MOVE}
 `;
 
+/**
+ * Activities and facts are derived again, now with messages, edits and commits. An older collector
+ * would leave these out.
+ */
+const VERSION_5_TO_6 = `
+  TRUNCATE activities, facts, search;
+  UPDATE state SET derived = 0, revision = aep_after(revision);
+`;
+
 /** Changes a schema from one version to a later one. */
 export interface Migration {
   /** 0: an empty database. */
@@ -42,8 +51,9 @@ export interface Migration {
  * breaking.
  */
 export const MIGRATIONS: readonly Migration[] = [
-  { from: 0, to: 5, sql: SCHEMA, isBreaking: true },
+  { from: 0, to: 6, sql: SCHEMA, isBreaking: true },
   { from: 4, to: 5, sql: VERSION_4_TO_5, isBreaking: true },
+  { from: 5, to: 6, sql: VERSION_5_TO_6, isBreaking: true },
 ];
 
 /**

@@ -8,6 +8,7 @@ import {
   planSearch,
   type SearchPlan,
   SentEvent,
+  toPathParts,
 } from '@aepkit/history/internal';
 
 import type { Query } from './database.js';
@@ -23,6 +24,11 @@ const PAGE_ENTRIES = 200_000;
 const STEP_EVENTS = 500;
 
 const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
+
+/** The key of an id is `digestName`: the beginning of a digest of its JSON text. */
+const EDITING = `(id_key, session) IN (
+  SELECT left(encode(sha256(convert_to((data -> 'event')::text, 'UTF8')), 'hex'), 32)::uuid, session FROM facts, unnest(?::text[]) AS part
+  WHERE kind = 'edits' AND strpos('/' || replace(data ->> 'path', chr(92), '/') || '/', part) > 0)`;
 
 /**
  * Finds the call and the turn of each hit, and adds `sessionId` to both. Calls are indexed by the
@@ -85,12 +91,14 @@ function readCandidates(
   { wanted, words }: Sought,
   { before, end }: { readonly before: number; readonly end: number },
 ): Promise<Candidate[]> {
+  const parts = toPathParts(wanted)?.map((part) => part.replaceAll('\0', '\ufffd'));
   const where = conditions({
     'session = ?': wanted.sessionId,
     [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
     [OF_FOLDER]: wanted.folders,
+    [EDITING]: parts,
     'recency < ?': before,
     'recency >= ?': end,
   });

@@ -21,8 +21,7 @@ import { fold } from './fold.js';
 import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
 
 /**
- * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
- * of words.
+ * `rows`: activities with their rows. `search`: these, and the index of words.
  */
 type Derived = 'rows' | 'search';
 

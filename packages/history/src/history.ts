@@ -57,7 +57,7 @@ export interface HistoryReader {
    * continue after it.
    */
   deletedPosition(session: string): Promise<Pick<Position, 'epoch' | 'seq'> | undefined>;
-  /** Returns turns, calls, requests and usage: the rows of `@aepkit/activity`. */
+  /** Returns the rows of `@aepkit/activity`, such as turns, calls and messages. */
   rows<Table extends keyof Rows, Column extends keyof StoredRow<Table> = keyof StoredRow<Table>>(
     table: Table,
     query?: RowQuery<Column>,

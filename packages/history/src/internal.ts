@@ -20,6 +20,7 @@ export {
   hasWantedOutcome,
   matchEvent,
   planSearch,
+  toPathParts,
   toRecency,
   type SearchPlan,
 } from './search-queries.js';

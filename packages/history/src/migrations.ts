@@ -1,7 +1,14 @@
 import { UNKNOWN } from '@aepkit/access/principal';
 
 import { type Database, PAGE_BYTES } from './database.js';
-import { APPLICATION_ID, LOOSE, ROW_TABLES, SEQUENCED, TABLES } from './schema.js';
+import {
+  APPLICATION_ID,
+  CONVERSATION_TABLES,
+  LOOSE,
+  ROW_TABLES,
+  SEQUENCED,
+  TABLES,
+} from './schema.js';
 
 /**
  * Renames `notes`, `calls.helper`, and `session` in rows. An activity contains its open calls. JSON
@@ -19,7 +26,7 @@ const VERSION_4_TO_5 = `
 
 /**
  * Adds senders and times of arrival. An old session counts as arrived at the time of its last
- * Event, unless that is in the future. Activities and their rows are derived again.
+ * Event, unless that is in the future.
  */
 const VERSION_5_TO_6 = `
   ALTER TABLE events ADD COLUMN sender TEXT NOT NULL DEFAULT '${UNKNOWN}';
@@ -34,11 +41,16 @@ const VERSION_5_TO_6 = `
     bytes = (SELECT ifnull(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED});
   ALTER TABLE requests ADD COLUMN approver TEXT;
   ALTER TABLE requests ADD COLUMN call INTEGER;
-  ${['activities', ...ROW_TABLES].map((table) => `DELETE FROM ${table};`).join(' ')}
-  UPDATE state SET activities = 0;
   -- The index of words is filled again, without accents.
   INSERT INTO texts (texts) VALUES ('delete-all');
   UPDATE state SET texts = 0;
+`;
+
+/** Adds messages, edits and commits. Activities and their rows are derived again. */
+const VERSION_6_TO_7 = `
+  ${CONVERSATION_TABLES}
+  ${['activities', ...ROW_TABLES].map((table) => `DELETE FROM ${table};`).join(' ')}
+  UPDATE state SET activities = 0;
 `;
 
 /** Changes a schema from one version to a later one. */
@@ -54,9 +66,10 @@ export interface Migration {
  * take the same way.
  */
 export const MIGRATIONS: readonly Migration[] = [
-  { from: 0, to: 6, sql: TABLES },
+  { from: 0, to: 7, sql: TABLES },
   { from: 4, to: 5, sql: VERSION_4_TO_5 },
   { from: 5, to: 6, sql: VERSION_5_TO_6 },
+  { from: 6, to: 7, sql: VERSION_6_TO_7 },
 ];
 
 /** The version that this package writes. */

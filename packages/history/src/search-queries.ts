@@ -30,6 +30,11 @@ export interface SearchQuery {
   readonly tool?: string | undefined;
   /** Folders. The agent works in one of them, or below it. */
   readonly folders?: readonly string[] | undefined;
+  /**
+   * Paths of files or folders, or whole parts of paths, such as `src/cart.ts`. The Event has the
+   * input of a call that edits one of them. The call may have failed: see `outcomes`.
+   */
+  readonly changed?: readonly string[] | undefined;
   /** Outcomes of the call, or of the turn if the Event belongs to no call. */
   readonly outcomes?: readonly string[] | undefined;
   /** Earliest `time`, in milliseconds since 1970. */
@@ -109,6 +114,13 @@ const newestBetween = (column: string): string =>
 const ALL = `FROM events WHERE ${newestBetween('recency')}`;
 /** `CROSS JOIN` makes SQLite start with the index of words. */
 const MATCHING = `FROM texts CROSS JOIN events ON recency = texts.rowid WHERE texts MATCH ? AND ${newestBetween('texts.rowid')}`;
+/**
+ * Events with an edit of a path that contains one of some {@link toPathParts}. `?` is their list.
+ */
+const EDITS = `SELECT event, sessionId FROM edits CROSS JOIN json_each(?)
+  WHERE instr('/' || replace(edits.path, '\\', '/') || '/', value) > 0`;
+/** `+` makes SQLite start with the edits, which are far fewer than the Events. */
+const EDITING = `FROM events WHERE (id, +session) IN (${EDITS}) AND ${newestBetween('+recency')}`;
 /**
  * `+` keeps SQLite from searching by session, which reads all its calls. It uses the indexes of the
  * two ids instead.
@@ -200,6 +212,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
  * lower end of a range of recencies. `match` is the query for the index of words.
  */
 function selectCandidates(query: SearchQuery, match: string | undefined): Conditions {
+  const changed = toPathParts(query);
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({
     'session = ?': query.sessionId,
@@ -207,13 +220,25 @@ function selectCandidates(query: SearchQuery, match: string | undefined): Condit
     'time >= ?': query.since,
     'time < ?': query.until,
     [inFolder]: query.folders,
+    [`(id, session) IN (${EDITS})`]: match === undefined ? undefined : changed,
   });
   // In WHERE, conditions that few Events meet could make one statement read the whole log. With
   // `iif`, Events that fail them count for the LIMIT too.
   const select = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL), sender`;
-  return match === undefined
-    ? { sql: `${select} ${ALL} LIMIT ${STEP_EVENTS}`, values: where.values }
-    : { sql: `${select} ${MATCHING} LIMIT ${STEP_EVENTS}`, values: [...where.values, match] };
+  const from = (source: string, ...values: readonly string[]): Conditions => ({
+    sql: `${select} ${source} LIMIT ${STEP_EVENTS}`,
+    values: [...where.values, ...values],
+  });
+  if (match !== undefined) return from(MATCHING, match);
+  return changed === undefined ? from(ALL) : from(EDITING, JSON.stringify(changed));
+}
+
+/**
+ * Returns the paths in `changed` with `/` as their separator, and at both ends. A path with such
+ * ends contains them only as whole parts.
+ */
+export function toPathParts({ changed }: SearchQuery): readonly string[] | undefined {
+  return changed?.map((path) => `/${path}/`.replace(/[\\/]+/g, '/'));
 }
 
 /** Returns the recency that is `STEP_ENTRIES` Events below `before`, and at least `floor`. */

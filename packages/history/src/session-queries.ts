@@ -1,4 +1,13 @@
-import type { Call, Request, SessionActivity, Turn, Usage } from '@aepkit/activity';
+import type {
+  Call,
+  Commit,
+  Edit,
+  Message,
+  Request,
+  SessionActivity,
+  Turn,
+  Usage,
+} from '@aepkit/activity';
 import type { LogOffset } from '@aepkit/hub';
 
 import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
@@ -196,6 +205,9 @@ export interface Rows {
   readonly calls: Readonly<Call>;
   readonly requests: Readonly<Request>;
   readonly usages: Readonly<Usage>;
+  readonly messages: Readonly<Message>;
+  readonly edits: Readonly<Edit>;
+  readonly commits: Readonly<Commit>;
 }
 
 /** A row with the {@link SessionSummary.sessionId} of its session. */
@@ -238,6 +250,9 @@ export const TIME_COLUMNS = {
   calls: 'startedAt',
   requests: 'askedAt',
   usages: 'time',
+  messages: 'time',
+  edits: 'time',
+  commits: 'time',
 } as const;
 
 /** See {@link History.rows}. */

@@ -27,6 +27,25 @@ async function found(history: History, query: SearchQuery): Promise<string[]> {
 }
 
 describe('search', () => {
+  it('search finds the calls that edit a path, by whole parts of it', async () => {
+    await using store = await testStore();
+    const write = (seq: number, id: string, file_path: string): WireEvent =>
+      at(seq, {
+        id,
+        type: 'tool.requested',
+        data: { tool: { name: 'Write' }, args: { file_path, content: `by ${seq}` } },
+      });
+    await store.history.append([
+      write(0, 'a "é"', '/shop/src/cart.ts'),
+      write(1, 'b', 'C:\\shop\\src\\my-cart.ts'),
+      prompt(2, 'src/cart.ts'),
+    ]);
+    expect(await found(store.history, { changed: ['cart.ts'] })).toEqual(['a "é"']);
+    expect(await found(store.history, { changed: ['/shop/src/'] })).toEqual(['b', 'a "é"']);
+    expect(await found(store.history, { changed: ['src'], text: 'my-' })).toEqual(['b']);
+    expect(await found(store.history, { changed: ['lib'], text: 'cart' })).toEqual([]);
+  });
+
   it('search finds words in any case and order, parts of words, and quoted words that follow each other', async () => {
     await using store = await testStore();
     await store.history.append([

@@ -86,7 +86,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       mkdirSync(temporary, { mode: 0o700 });
       for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
       t.model = await startModel();
-      const ownEnv = await agent.configure({ home, project, modelUrl: t.model.url });
+      const { isTrusted } = scenario;
+      const ownEnv = await agent.configure({ home, project, modelUrl: t.model.url, isTrusted });
       agentEnv = { ...env, ...ownEnv };
       writeFileSync(notifications, '');
       aep.configure({
@@ -97,7 +98,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       if (!scenario.withoutHooks) await installHooks();
       trace.start(agent);
       await scenario.prepare?.(t);
-      await t.startAgent({ mode: scenario.mode });
+      await t.startAgent({ mode: scenario.mode, isTrusted });
     },
 
     async close() {

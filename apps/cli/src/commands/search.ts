@@ -1,7 +1,13 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { shortenPaths } from '@aepkit/activity';
 import type { Hit, Session } from '@aepkit/api';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import {
+  CliError,
+  EXIT,
   filterCommand,
   type FlagsOf,
   positive,
@@ -15,12 +21,13 @@ import { clip, column, escapeText, formatTime, paint, print, say, shortId } from
 /** `aep search`. */
 export const searchCommand = filterCommand('search')
   .description(
-    'Find words in prompts, commands, output, answers, errors and questions. The latest results come first.',
+    'Find words in prompts, commands, output, answers, thinking, errors and questions. The latest results come first.',
   )
   .argument(
-    '<words...>',
+    '[words...]',
     'Words, or parts of words. Put quotes around words that follow each other, and -- before a word that begins with -',
   )
+  .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')
   .option(
@@ -35,6 +42,7 @@ export const searchCommand = filterCommand('search')
       'path',
       'output',
       'answer',
+      'thinking',
       'error',
       'question',
     ]),
@@ -45,7 +53,7 @@ export const searchCommand = filterCommand('search')
   .option('--json', 'Print each result as a JSON object')
   .addHelpText(
     'after',
-    '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed',
+    '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed\n          aep search --changed src/cart.ts',
   );
 searchCommand.action(search);
 
@@ -79,10 +87,15 @@ async function search(
   flags: FlagsOf<typeof searchCommand>,
 ): Promise<void> {
   const { tool, outcome, place, since, until } = flags;
+  const changed = flags.changed === undefined ? undefined : toChangedPath(flags.changed);
+  if (words.length === 0 && changed === undefined) {
+    throw new CliError('name the words to find, or a file with --changed', EXIT.usage);
+  }
   const history = new HistoryClient(flags);
   const session = flags.session && (await findWholeIds(history, flags.session));
   const query = {
-    text: words.map(quotePhrase).join(' '),
+    text: words.length === 0 ? undefined : words.map(quotePhrase).join(' '),
+    changed,
     filter: toFilter(session === undefined ? flags : { ...flags, session }),
     folder: folderNames(flags.folder),
     tool,
@@ -110,6 +123,12 @@ async function search(
   if (left === flags.limit && flags.json !== true) {
     say(`aep: found nothing. ${await adviseOnNoResults(history)}`);
   }
+}
+
+/** A path that leads to a file from here means that file. Any other can be in any project. */
+function toChangedPath(path: string): string {
+  if (path === '') throw new CliError('--changed must not be empty', EXIT.usage);
+  return existsSync(path) || /^\.\.?[\\/]/.test(path) ? resolve(path) : path;
 }
 
 /** Throws for an unknown id, which would otherwise look like a search without results. */
@@ -146,7 +165,8 @@ function hitLine(hit: Hit, session: Session | undefined): string {
     paint.dim(column(shortId(session?.session ?? ''), 13)),
     clip(escapeText(where), 24),
   ];
-  return `${cells.join('  ')}: ${highlightMatches(hit)}`;
+  const text = hit.text ?? shortenPaths(call?.text ?? '', session?.folder ?? null);
+  return `${cells.join('  ')}: ${highlightMatches({ ...hit, text })}`;
 }
 
 function highlightMatches({ text = '', matches = [] }: Hit): string {

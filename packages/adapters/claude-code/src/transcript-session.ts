@@ -1,7 +1,10 @@
 import {
   addedPromptEvent,
+  type AgentMessage,
   branchEvent,
   firstString,
+  hasText,
+  messageEvent,
   messageText,
   modelEvent,
   nameEvent,
@@ -27,6 +30,7 @@ import {
   readTokens,
   type UserInput,
 } from './transcript-line.js';
+import { findReport, findThinking } from './transcript-messages.js';
 
 /**
  * Maximum number of calls without a result, and of answers without an end, that a session
@@ -81,8 +85,8 @@ export class TranscriptSession {
    * said.
    */
   #isCopy = false;
-  /** The latest text of the agent, unless it has used a tool since. */
-  #lastMessage: { readonly time: number; readonly text: string } | undefined;
+  /** The latest text of the agent, while it may still become the answer of the turn. */
+  #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** Names of the tools, by id of the call. */
   readonly #calls = new BoundedMap<string>(MAX_OPEN);
   /**
@@ -118,6 +122,7 @@ export class TranscriptSession {
     const { type, uuid, message } = line;
     if (type === 'system') return this.#readSystem(line, time);
     if (type === 'attachment') return this.#readAttachment(line, time);
+    if (type === 'queue-operation') return this.#reportMessage(findReport(line, time), time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
     if (type === 'assistant') return this.#readResponse(line, message, time);
     if (type !== 'user') return undefined;
@@ -186,7 +191,7 @@ export class TranscriptSession {
   }
 
   #cancelTurn(time: number): readonly TranscriptStep[] {
-    const steps = this.#countResponses();
+    const steps = [...this.#countResponses(), ...this.#reportLastMessage()];
     if (!this.#isTurnOpen) return steps;
     this.#isTurnOpen = false;
     const event = { type: 'run.cancelled', data: { by: 'user' } } as const;
@@ -286,7 +291,11 @@ export class TranscriptSession {
       return [];
     }
     if (line.isApiErrorMessage === true) {
-      const steps = [...this.#startTurn({ model: undefined }), ...this.#countResponses()];
+      const steps = [
+        ...this.#startTurn({ model: undefined }),
+        ...this.#countResponses(),
+        ...this.#reportLastMessage(),
+      ];
       this.#isTurnOpen = false;
       return [
         ...steps,
@@ -308,10 +317,9 @@ export class TranscriptSession {
       ...this.#changeModel(message, time),
       ...this.#countResponses(message.id),
       ...this.#readTokens(message, time),
+      ...this.#readMessages(line, message, time),
       ...this.#useTools(blocks, line, time),
     ];
-    if (blocks.some(({ type }) => type === 'tool_use')) this.#lastMessage = undefined;
-    else if (text !== undefined) this.#lastMessage = { time, text };
 
     // An answer can take several lines. Wait for the one with the text, which becomes the summary.
     const isLast =
@@ -319,6 +327,31 @@ export class TranscriptSession {
       message.stop_reason !== 'tool_use' &&
       message.stop_reason !== 'pause_turn';
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
+  }
+
+  /** Reports thinking at once. A text waits until it is clear that it is not the answer. */
+  #readMessages(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
+    const text = messageText(message.content);
+    const steps = text === undefined ? [] : [...this.#reportLastMessage()];
+    steps.push(...this.#reportMessage(findThinking(line), time));
+    if (text !== undefined) this.#lastMessage = { id: firstString(line, 'uuid') ?? '', time, text };
+
+    const usesTool =
+      message.stop_reason === 'tool_use' ||
+      objects(message.content).some(({ type }) => type === 'tool_use');
+    return usesTool ? [...steps, ...this.#reportLastMessage()] : steps;
+  }
+
+  #reportLastMessage(): readonly TranscriptStep[] {
+    const last = this.#lastMessage;
+    this.#lastMessage = undefined;
+    return last === undefined ? [] : this.#reportMessage(last, last.time);
+  }
+
+  #reportMessage(message: AgentMessage | undefined, time: number): readonly TranscriptStep[] {
+    if (message === undefined || !hasText(message) || !this.#isStarted) return [];
+    const event = messageEvent(AGENT, message);
+    return [this.#step('Message', { id: `message ${message.id}`, time, event })];
   }
 
   /**

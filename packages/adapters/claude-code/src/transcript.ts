@@ -36,7 +36,6 @@ const IGNORED = new Set([
   'permission-mode',
   'pr-link',
   'progress',
-  'queue-operation',
   'summary',
   'tag',
   'task-summary',

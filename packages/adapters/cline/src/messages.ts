@@ -7,6 +7,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
+  thinkingText,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
@@ -22,7 +23,7 @@ export function findPrompt(message: unknown): string | undefined {
   return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
 }
 
-/** Reports the tokens and tool calls of an answer of the model. */
+/** Reports the tokens, texts and tool calls of an answer of the model. */
 export function readResponse(calls: SessionCalls, message: unknown): void {
   const metrics = own(message, 'metrics');
   calls.usage(ownString(message, 'id'), {
@@ -33,10 +34,14 @@ export function readResponse(calls: SessionCalls, message: unknown): void {
     cacheWrite: ownCount(metrics, 'cacheWriteTokens'),
   });
   const parts = objects(own(message, 'content'));
+  const messageId = ownString(message, 'id') ?? '';
+  calls.message({ id: `${messageId}.thinking`, kind: 'reasoning', text: thinkingText(parts) });
+  calls.said(messageId, messageText(parts));
+
+  const tools = parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use');
   // `answered` does not end the turn. It notes that the turn has finished if nothing follows.
-  // `startCall` below marks the turn as unfinished again.
-  calls.answered(messageText(parts));
-  for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
+  if (tools.length === 0) calls.answered(messageText(parts));
+  for (const part of tools) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
     const name = ownString(part, 'toolName') ?? ownString(part, 'name');
     calls.startCall(id, name, part.input);

@@ -1,5 +1,5 @@
 // Reads tool calls and tokens from single lines of a Codex transcript.
-import { own, ownCount, ownString } from '@aepkit/adapter-kit';
+import { objects, own, ownCount, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -47,6 +47,14 @@ export function parseToolUse(item: JsonValue | undefined): ToolUse | undefined {
   return { name: `${server.replace(/_+$/, '')}__${name}`, input };
 }
 
+/** Returns the reasoning in an item, as far as it is not encrypted. Empty for other items. */
+export function parseReasoning(item: JsonValue | undefined): string {
+  if (ownString(item, 'type') !== 'reasoning') return '';
+  return [...objects(own(item, 'summary')), ...objects(own(item, 'content'))]
+    .flatMap((part) => ownString(part, 'text') ?? [])
+    .join('\n\n');
+}
+
 /** Hooks report the command without the shell that runs it: `ls` for `["bash", "-lc", "ls"]`. */
 function unwrapCommand(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
@@ -78,11 +86,15 @@ export function parseOutcome(item: JsonValue | undefined): CallOutcome {
 const EXIT_REPORT =
   /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
+/** A patch that has changed nothing has no exit code. */
+const NOT_APPLIED = /^(?:apply_patch verification failed|patch rejected|unsupported call:)/;
+
 /** Returns how a call ended, from the output for the model. */
 export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' {
   const success = own(output, 'success');
   if (typeof success === 'boolean') return success ? 'success' : 'error';
   const text = typeof output === 'string' ? output : (ownString(output, 'content') ?? '');
+  if (NOT_APPLIED.test(text)) return 'error';
   const report = text.startsWith('{"output":') ? parseIfJson(text) : undefined;
   const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(report, 'metadata'), 'exit_code');
   if (code === undefined) return 'unknown';

@@ -1,9 +1,12 @@
 // Turns the lines of a transcript into steps: the hook calls that would have reported the same.
 import {
   addedPromptEvent,
+  type AgentMessage,
   branchEvent,
   errorEvent,
+  hasText,
   type HookEvent,
+  messageEvent,
   modelEvent,
   objects,
   OTHER_ANSWER,
@@ -31,6 +34,7 @@ import {
   type CallOutcome,
   isRejection,
   parseOutcome,
+  parseReasoning,
   parseStatus,
   parseTokens,
   parseToolUse,
@@ -102,6 +106,9 @@ class Reader implements TranscriptReader {
   /** Whether the turn had a prompt, and has no end yet. */
   #isTurnOpen = false;
   #prompts = 0;
+  /** Number of the latest message in its turn. Older versions give messages no ids. */
+  #messages = { run: '', count: 0 };
+  /** The latest text of the agent, while it may still become the answer of the turn. */
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
   readonly #calls = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
   /** Tokens of the session so far, as Codex last reported them. */
@@ -216,7 +223,10 @@ class Reader implements TranscriptReader {
       case 'thread_settings_applied':
         return this.#changeModel(ownString(own(payload, 'thread_settings'), 'model'), time);
       case 'response_item':
-        return this.#readToolItem(payload, time);
+        return [
+          ...this.#reportMessage({ kind: 'reasoning', text: parseReasoning(payload) }, time),
+          ...this.#readToolItem(payload, time),
+        ];
       case 'token_usage_record':
         return this.#readUsage(payload, time);
       case 'compacted':
@@ -237,7 +247,7 @@ class Reader implements TranscriptReader {
         return this.#readTotals(own(payload, 'info'), time);
       case 'turn_aborted':
         this.#turn = { isOpen: false, since: time };
-        return this.#endTurn(time, 'Interrupt');
+        return [...this.#reportLastMessage(), ...this.#endTurn(time, 'Interrupt')];
       case 'task_complete':
       case 'turn_complete':
         this.#turn = { isOpen: false, since: time };
@@ -262,7 +272,14 @@ class Reader implements TranscriptReader {
       .map((part) => ownString(part, 'text') ?? '')
       .join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
-    if (type === 'AgentMessage') return this.#rememberMessage(text, time);
+    if (type === 'AgentMessage') {
+      const steps = this.#rememberMessage(text, time);
+      const isAnswer = ownString(item, 'phase') !== 'commentary';
+      return isAnswer ? steps : [...steps, ...this.#reportLastMessage()];
+    }
+    if (type === 'Plan') {
+      return this.#reportMessage({ kind: 'plan', text: ownString(item, 'text') }, time);
+    }
     for (const subagent of [own(item, 'receiver_thread_ids')].flat()) {
       if (typeof subagent === 'string') this.#subagents.set(subagent, true);
     }
@@ -339,17 +356,44 @@ class Reader implements TranscriptReader {
   }
 
   #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
-    if (text !== undefined) this.#lastMessage = { time, text };
-    return [];
+    if (text === undefined) return [];
+    // Some versions write a message in two forms.
+    const steps = text === this.#lastMessage?.text ? [] : this.#reportLastMessage();
+    this.#lastMessage = { time, text };
+    return steps;
+  }
+
+  #reportLastMessage(): readonly TranscriptStep[] {
+    const last = this.#lastMessage;
+    this.#lastMessage = undefined;
+    return last === undefined ? [] : this.#reportMessage({ text: last.text }, last.time);
+  }
+
+  /** Of a subagent, only the report counts. */
+  #reportMessage(message: Omit<AgentMessage, 'id'>, time: number): readonly TranscriptStep[] {
+    if (!hasText(message) || message.subagent !== this.#subagent) return [];
+    const run = [this.#run, this.#subagent].filter(Boolean).join('.');
+    const count = run === this.#messages.run ? this.#messages.count + 1 : 1;
+    this.#messages = { run, count };
+    const id = `${run}.${count}`;
+    const event = messageEvent(AGENT, { ...message, id });
+    return [this.#step('Message', { id: `message ${id}`, time, event })];
   }
 
   #finishTurn(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const message = ownString(own(event, 'error'), 'message');
     const summary = ownString(event, 'last_agent_message') ?? this.#lastMessage?.text;
+    if (this.#subagent !== undefined) {
+      this.#lastMessage = undefined;
+      return this.#reportMessage({ kind: 'report', text: summary, subagent: this.#subagent }, time);
+    }
+    // A failed turn has no answer, so its last text is a message.
+    const said = message === undefined ? [] : this.#reportLastMessage();
     const steps = this.#endTurn(time, 'Stop', createTurnEnd(summary, message));
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
     return [
+      ...said,
       ...steps,
       this.#step('Status', {
         id: `error ${String(this.#run)}`,
@@ -373,11 +417,11 @@ class Reader implements TranscriptReader {
     if (call === undefined) return this.#endCall(id, own(item, 'output'), time);
 
     this.#calls.set(id, call);
-    this.#lastMessage = undefined;
     const members = this.#describeCall(id, call);
     // The mapping of the hook can open a request, but nobody can answer a past question.
     const event: HookEvent = { type: 'tool.requested', tool: { ...call, call: id } };
     return [
+      ...this.#reportLastMessage(),
       this.#step('PreToolUse', { id: `call ${String(this.#run)} ${id}`, time, members, event }),
     ];
   }

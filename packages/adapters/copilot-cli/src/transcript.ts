@@ -72,10 +72,14 @@ type DataReader = (calls: SessionCalls, data: unknown, id: string) => void;
 const READERS: Readonly<Record<string, DataReader>> = {
   // `steer` starts a turn with a prompt that may have been typed while the agent worked.
   'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
-  'assistant.message'(calls, data) {
-    if (objects(own(data, 'toolRequests')).length === 0) {
-      calls.answered(ownString(data, 'content'));
-    }
+  'assistant.message'(calls, data, id) {
+    const text = ownString(data, 'content');
+    const isAnswer = objects(own(data, 'toolRequests')).length === 0;
+    const thinking = ownString(data, 'reasoningText');
+    calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinking });
+    // No hook has the answer.
+    calls.message({ id, text, isAnswer });
+    if (isAnswer) calls.answered(text);
   },
   // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
   // of a subagent.

@@ -1,8 +1,11 @@
 // Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A
 // record is one message in such a file.
 import {
+  type AgentMessage,
   errorEvent,
+  hasText,
   type HookEvent,
+  messageEvent,
   messageText,
   objects,
   own,
@@ -84,7 +87,7 @@ class Reader implements TranscriptReader {
   #cwd: string | undefined;
   #run: string | undefined;
   /** The latest text of the agent, unless it has used a tool since. */
-  #lastMessage: { readonly time: number; readonly text: string } | undefined;
+  #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** Records that were read, by id. `counted`: its tokens were reported, too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
@@ -150,9 +153,9 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id)) return [];
     this.#records.set(id, 'seen');
     const text = messageText(own(record, 'content')) ?? '';
-    if (BROKE_OFF.test(text)) this.#lastMessage = undefined;
+    const said = BROKE_OFF.test(text) ? this.#reportLastMessage() : [];
     const message = API_ERROR.exec(text)?.[1];
-    if (message === undefined || this.#run === undefined) return [];
+    if (message === undefined || this.#run === undefined) return said;
     const end: HookEvent = {
       type: 'run.failed',
       data: { reason: 'error', error: { message } },
@@ -160,6 +163,7 @@ class Reader implements TranscriptReader {
     };
     // Hooks report this turn as finished, so the error also gets a step of its own.
     return [
+      ...said,
       this.#step('AfterAgent', { id: `end ${this.#run}`, time, event: end }),
       this.#step('Status', { id: `error ${this.#run}`, time, event: errorEvent(AGENT, message) }),
     ];
@@ -204,14 +208,39 @@ class Reader implements TranscriptReader {
     if (this.#isSubagent) return steps;
 
     const calls = objects(own(record, 'toolCalls'));
-    if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];
-    if (isNew) {
-      const text = messageText(own(record, 'content'));
-      const outputTokens = ownCount(own(record, 'tokens'), 'output');
-      const isFinal = text !== undefined && !announcesCall(text, outputTokens);
-      this.#lastMessage = isFinal ? { time, text } : undefined;
-    }
-    return steps;
+    const said = isNew ? this.#readMessages(record, id, time) : [];
+    return [...steps, ...said, ...calls.flatMap((call) => this.#readCall(call, time))];
+  }
+
+  /** Hooks leave out the answer, so a text that may be the answer is reported at once. */
+  #readMessages(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+    const thoughts = objects(own(record, 'thoughts')).map(toThought).join('\n\n');
+    const text = messageText(own(record, 'content')) ?? '';
+    const isAnswer =
+      text !== '' &&
+      objects(own(record, 'toolCalls')).length === 0 &&
+      !announcesCall(text, ownCount(own(record, 'tokens'), 'output'));
+
+    const earlier = this.#reportLastMessage();
+    if (isAnswer) this.#lastMessage = { id, time, text };
+    return [
+      ...earlier,
+      ...this.#reportMessage({ id: `${id}.thinking`, kind: 'reasoning', text: thoughts }, time),
+      ...this.#reportMessage({ id, text, isAnswer }, time),
+    ];
+  }
+
+  /** Reports a text again that was not the answer after all. It has the same id, so one counts. */
+  #reportLastMessage(): readonly TranscriptStep[] {
+    const last = this.#lastMessage;
+    this.#lastMessage = undefined;
+    return last === undefined ? [] : this.#reportMessage(last, last.time);
+  }
+
+  #reportMessage(message: AgentMessage, time: number): readonly TranscriptStep[] {
+    if (!hasText(message)) return [];
+    const event = messageEvent(AGENT, message);
+    return [this.#step('Message', { id: `message ${message.id}`, time, event })];
   }
 
   #countTokens(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
@@ -236,12 +265,12 @@ class Reader implements TranscriptReader {
     const status = ownString(call, 'status');
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
-    this.#lastMessage = undefined;
+    const said = this.#reportLastMessage();
 
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
     const start = this.#step('BeforeTool', { id: `call ${id}`, time, members: tool });
     // A denied call has no result. `AfterAgent` ends it, as with hooks.
-    if (status === 'cancelled') return [start];
+    if (status === 'cancelled') return [...said, start];
 
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
@@ -249,6 +278,7 @@ class Reader implements TranscriptReader {
       status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
     const endedAt = ownTime(call) || time;
     return [
+      ...said,
       start,
       this.#step('AfterTool', {
         id: `result ${id}`,
@@ -265,6 +295,12 @@ class Reader implements TranscriptReader {
     const common = { session_id: this.#session, hook_event_name: hook, run: this.#run };
     return transcriptStep(common, parts);
   }
+}
+
+function toThought(thought: JsonValue): string {
+  const subject = ownString(thought, 'subject') ?? '';
+  const description = ownString(thought, 'description') ?? '';
+  return subject === '' ? description : `**${subject}** ${description}`;
 }
 
 /**

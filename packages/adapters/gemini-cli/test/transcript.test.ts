@@ -127,7 +127,7 @@ it('the recorded turn of an agent that was killed during a call has its tokens, 
   const lines = readFileSync(new URL('../killed-during-call.jsonl', root), 'utf8')
     .trimEnd()
     .split('\n');
-  expect(hooksOf('s.jsonl', lines)).toEqual(['SessionStart', 'BeforeAgent', 'Answer']);
+  expect(hooksOf('s.jsonl', lines)).toEqual(['SessionStart', 'BeforeAgent', 'Answer', 'Message']);
 });
 
 it.each([
@@ -158,6 +158,7 @@ it('a session of an older version, which is one JSON document, gives turns, call
     'BeforeAgent',
     'BeforeTool',
     'Answer',
+    'Message',
     'AfterAgent',
   ]);
 });

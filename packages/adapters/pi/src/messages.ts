@@ -6,6 +6,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
+  thinkingText,
 } from '@aepkit/adapter-kit';
 
 /**
@@ -45,14 +46,18 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
     cacheWrite,
   });
 
+  const content = own(message, 'content');
+  calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinkingText(content) });
+  calls.said(id, messageText(content));
+
   const reason = ownString(message, 'stopReason');
-  const tools = objects(own(message, 'content')).filter(({ type }) => type === 'toolCall');
+  const tools = objects(content).filter(({ type }) => type === 'toolCall');
   if (reason === 'error') {
     calls.failed(ownString(message, 'errorMessage'));
   } else if (reason === 'aborted') {
     calls.unfinished();
   } else if (tools.length === 0) {
-    calls.answered(messageText(own(message, 'content')));
+    calls.answered(messageText(content));
   } else {
     for (const tool of tools) {
       calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);

@@ -8,9 +8,10 @@ import {
   type SessionCalls,
   type SessionHeader,
   sessionReader,
+  thinkingText,
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
 
@@ -46,13 +47,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       calls.startTurn(id, messageText(parts));
       return true;
     case 'assistant':
-      calls.answered(messageText(parts));
-      // `answered` has noted that the turn may end here. `startCall` takes that back, unless the
-      // part has no call.
-      for (const { functionCall: call } of parts) {
-        calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
-      }
-      if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
+      readResponse(calls, id, parts);
       return true;
     case 'tool_result':
       for (const { functionResponse } of parts) {
@@ -65,6 +60,18 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
     default:
       return false;
   }
+}
+
+function readResponse(calls: SessionCalls, id: string, parts: readonly JsonObject[]): void {
+  calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinkingText(parts) });
+  calls.said(id, messageText(parts));
+  const tools = parts.flatMap(({ functionCall }) => functionCall ?? []);
+  for (const call of tools) {
+    calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
+  }
+  if (tools.length > 0) return;
+  calls.answered(messageText(parts));
+  calls.endTurn();
 }
 
 function readResult(calls: SessionCalls, result: unknown, status: string | undefined): void {

@@ -52,7 +52,7 @@ export const CONVERSATION_ITEM = Type.Union(
     }),
     item('call', { call: CALL, count: NUMBER, ms: NUMBER, request: nullable(REQUEST) }),
     item('todos', { summary: METADATA, todos: Type.Array(TODO) }),
-    item('plan', { ...TEXT, call: CALL, request: nullable(REQUEST) }),
+    item('plan', { ...TEXT, call: nullable(CALL), request: nullable(REQUEST) }),
     item('subagent', { ...TEXT, title: CONTENT, call: CALL, count: NUMBER, ms: NUMBER_OR_NULL }),
     item('question', {
       questions: Type.Array(Type.Object({ question: CONTENT, answer: CONTENT })),

@@ -16,7 +16,7 @@ export const HIT = Type.Object({
   turn: Type.Optional(TURN),
   call: Type.Optional(CALL),
   place: Type.Optional(
-    Type.Enum(['prompt', 'command', 'path', 'output', 'answer', 'error', 'question']),
+    Type.Enum(['prompt', 'command', 'path', 'output', 'answer', 'thinking', 'error', 'question']),
   ),
   text: Type.Optional(Type.String()),
   matches: Type.Optional(Type.Array(Type.Tuple([NUMBER, NUMBER]))),
@@ -73,9 +73,11 @@ const CONDITIONS = {
   agent: string('name of an agent'),
   tool: string('name of a tool'),
   folder: folders('folder of the session, or one above it; needs a token'),
-  changed: string(
-    'path of a file or folder, or its last parts: finds the calls that changed it; needs a token',
-  ),
+  changed: Type.String({
+    description:
+      'path of a file or folder, or a part such as `src/cart.ts`: finds the calls that changed it; needs a token',
+    minLength: 1,
+  }),
   outcome: list('outcomes of the call, or of the turn', Type.String()),
   place: string('where the words are, such as `prompt`, `command` or `error`; needs a token'),
   since: integer('earliest time'),

@@ -35,15 +35,26 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
 }
 
 function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQuery {
-  const { sessionId, folder, outcome, place, filter: filterText, ...query } = conditions;
+  const { sessionId, folder, changed, outcome, place, filter: filterText, ...query } = conditions;
   const filter = readFilter(filterText);
-  if ((query.text ?? folder ?? place) !== undefined) requireContentRight(caller);
+  if ((query.text ?? folder ?? changed ?? place) !== undefined) requireContentRight(caller);
 
   const matches = (event: AepEvent): boolean =>
     filter?.matches(event) !== false &&
     (place === undefined || place === findSearchText(event)?.place);
   const folders = expandFolders(folder);
-  return { ...query, sessionId, folders, outcomes: outcome, matches };
+  if (changed === undefined) return { ...query, sessionId, folders, outcomes: outcome, matches };
+
+  // A session can have either form of a path in the home folder.
+  const paths = expandFolders([withTilde(changed.replace(/^\.[\\/]/, ''))]);
+  return {
+    ...query,
+    sessionId,
+    folders,
+    changed: paths,
+    outcomes: outcome ?? ['completed'],
+    matches,
+  };
 }
 
 /** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */

@@ -1,16 +1,15 @@
 // The bar at the top of a session in the page: its calls and waits on one axis.
 import { computeStatus } from '@aepkit/activity';
 import type { Timeline } from '@aepkit/api';
-import type { HistoryReader, RowQuery, StoredRow } from '@aepkit/history';
-import { Slices } from '@aepkit/utils/slices';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
 
+import { readAll } from './read-rows.js';
 import { findSummary } from './views.js';
 
 /** Bars across the width of an overview. The page stretches them, so any number would do. */
 const BARS = 345;
 /** Maximum width of one pause on the axis, as a fraction of the time that the agent worked. */
 const PAUSE_FRACTION = 0.08;
-const PAGE_ROWS = 1000;
 
 type Span = readonly [from: number, to: number];
 type Point = readonly [time: number, x: number];
@@ -145,27 +144,4 @@ function withoutWaits([turnStart, turnEnd]: Span, waits: readonly Span[]): Span[
     from = Math.max(from, end);
   }
   return [...parts, [from, turnEnd]];
-}
-
-type DrawnTable = 'turns' | 'calls' | 'requests';
-
-/** Returns all rows of one session that meet a query. Its columns must include `number`. */
-export async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(
-  history: HistoryReader,
-  table: Table,
-  query: RowQuery<Column | 'number'>,
-) {
-  const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
-  const slices = new Slices();
-  for (;;) {
-    const page = await history.rows(table, {
-      ...query,
-      after: rows.at(-1)?.number ?? query.after,
-      limit: PAGE_ROWS,
-    });
-    rows.push(...page);
-    if (page.length < PAGE_ROWS) return rows;
-    // Hook calls and other requests must not wait for a long session.
-    await slices.next();
-  }
 }

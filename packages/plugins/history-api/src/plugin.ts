@@ -7,6 +7,7 @@ import { HISTORY, mapHistoryError } from '@aepkit/storage';
 import { afterCatchingUp } from './catch-up.js';
 import { changeRoutes } from './change-routes.js';
 import { chartRoutes } from './chart-routes.js';
+import { conversationRoutes } from './conversation/conversation-routes.js';
 import { decideRequest, type GivenDecision } from './decisions.js';
 import { deletionRoutes } from './deletion-routes.js';
 import { exportRoute } from './export-route.js';
@@ -68,6 +69,7 @@ export const historyApiPlugin = definePlugin({
 export function readingRoutes(api: AddRoute, history: HistoryReader): void {
   sessionRoutes(api, history);
   rowRoutes(api, history);
+  conversationRoutes(api, history);
   findRoutes(api, history);
   trendRoutes(api, history);
   chartRoutes(api, history);

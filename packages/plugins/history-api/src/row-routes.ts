@@ -1,11 +1,10 @@
 import type { Principal } from '@aepkit/access';
-import { viewCall, viewTurn } from '@aepkit/activity';
+import { findInput, findResult, viewCall, viewTurn } from '@aepkit/activity';
 import { type CallDetails, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 import { BoundedMap } from '@aepkit/utils';
-import { RouteError } from '@aepkit/utils/http';
 
 import { readOutline, type TurnOutline } from './turn-outline.js';
 import {
@@ -16,7 +15,14 @@ import {
   indexOfRow,
   withCalls,
 } from './turn-rows.js';
-import { findEvent, findStatus, findSummary, viewEvent, viewRequest } from './views.js';
+import {
+  findEvent,
+  findStatus,
+  findSummary,
+  unknownCall,
+  viewEvent,
+  viewRequest,
+} from './views.js';
 
 /** Turns whose calls stay in memory. */
 const MAX_OUTLINES = 8;
@@ -90,13 +96,11 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/calls/{call}'], async (parameters, caller) => {
     const { sessionId, call: number } = parameters;
     const [call] = await history.rows('calls', { sessionId, after: number - 1, limit: 1 });
-    if (call?.number !== number) {
-      throw new RouteError(404, 'unknown-call', 'the session has no such call');
-    }
+    if (call?.number !== number) throw unknownCall();
 
     const { start, end } = await readCallEvents(history, call, caller);
-    const input = readPayload(start, 'args') ?? null;
-    const result = readPayload(end, 'result');
+    const input = findInput(start?.data) ?? null;
+    const result = findResult(end?.data);
 
     const missing: ('input' | 'output')[] = [];
     if (input === null) missing.push('input');
@@ -120,11 +124,6 @@ async function readCallEvents(history: HistoryReader, call: StoredRow<'calls'>, 
   };
   const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
   return { start, end };
-}
-
-/** Returns a member of a payload, or else its redacted form. */
-function readPayload(event: AepEvent | undefined, name: 'args' | 'result'): unknown {
-  return event?.data?.[name] ?? event?.data?.[`${name}_redacted`];
 }
 
 function sliceOutput(

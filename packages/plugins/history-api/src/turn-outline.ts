@@ -2,7 +2,7 @@
 import type { SessionActivity } from '@aepkit/activity';
 import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
-import { readAll } from './overview.js';
+import { readAll } from './read-rows.js';
 
 const COLUMNS = [
   'number',

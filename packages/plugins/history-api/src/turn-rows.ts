@@ -3,6 +3,7 @@ import { type SessionStatus, viewCall } from '@aepkit/activity';
 import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
+import { readNumbered } from './read-rows.js';
 import { type CallOutline, inputKey, type TurnOutline } from './turn-outline.js';
 import { findEvent, SETTLED, unknownEvent, viewRequest } from './views.js';
 
@@ -200,7 +201,7 @@ interface RowTarget {
  */
 export async function findTarget(
   history: HistoryReader,
-  { sessionId, turn, event }: { sessionId: number; turn: number; event: string },
+  { sessionId, turn, event }: { sessionId: number; turn?: number; event: string },
 ): Promise<RowTarget> {
   const stored = await findEvent(history, sessionId, event);
   if (stored === undefined) throw unknownEvent();
@@ -250,7 +251,7 @@ export async function withCalls(
   rows: readonly TurnRow[],
   { sessionId, outline, status }: RowSource,
 ): Promise<TurnRow[]> {
-  const calls = await readCalls(history, sessionId, rows.flatMap(listCallNumbers));
+  const calls = await readNumbered(history, 'calls', { sessionId }, rows.flatMap(listCallNumbers));
 
   return rows.map((row) => {
     if (row.kind === 'fold') {
@@ -269,19 +270,4 @@ export async function withCalls(
 function listCallNumbers(row: TurnRow): number[] {
   if (row.kind === 'fold') return Array.from({ length: MIN_FOLD }, (_, i) => row.number + i);
   return row.kind === 'call' ? [row.number] : [];
-}
-
-/** Returns calls by their numbers. */
-async function readCalls(history: HistoryReader, sessionId: number, numbers: readonly number[]) {
-  // Numbers that follow each other need one query. In a sorted list, they have the same
-  // `number - index`.
-  const sorted = new Set(numbers.toSorted((a, b) => a - b));
-  const runs = Map.groupBy(sorted, (number, index) => number - index);
-
-  const pages = await Promise.all(
-    Array.from(runs.values(), (run) =>
-      history.rows('calls', { sessionId, after: Math.min(...run) - 1, limit: run.length }),
-    ),
-  );
-  return new Map(pages.flat().map((call) => [call.number, call]));
 }

@@ -136,3 +136,8 @@ export function unknownSession(): RouteError {
 export function unknownEvent(): RouteError {
   return new RouteError(404, 'unknown-event', 'the session has no such Event');
 }
+
+/** Returns the error for a call that a session does not have. */
+export function unknownCall(): RouteError {
+  return new RouteError(404, 'unknown-call', 'the session has no such call');
+}

@@ -13,8 +13,9 @@ export const claude = {
   flagsForAnswers: [],
   program: /claude$/,
 
-  configure({ home, project, modelUrl }) {
+  configure({ home, project, modelUrl, isTrusted }) {
     const permissions = { allow: ['Bash(sh build.sh)', 'Bash(echo *)'] };
+    if (isTrusted) permissions.allow.push('Bash', 'Edit', 'Write');
     writeJson(join(home, '.claude/settings.json'), { permissions, spinnerTipsEnabled: false });
     writeJson(join(home, '.claude.json'), {
       hasCompletedOnboarding: true,
@@ -25,6 +26,7 @@ export const claude = {
     return {
       ANTHROPIC_API_KEY: 'test-key',
       ANTHROPIC_BASE_URL: modelUrl,
+      CLAUDE_CODE_ENABLE_TODO_TOOLS: '1',
       CLAUDE_CODE_TMPDIR: join(home, 'tmp'),
       CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: '1',
       CLAUDE_CODE_DISABLE_OFFICIAL_MARKETPLACE_AUTOINSTALL: '1',

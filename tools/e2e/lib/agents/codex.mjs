@@ -26,6 +26,7 @@ export const codex = {
         'model_provider = "mock"',
         'check_for_update_on_startup = false',
         'analytics.enabled = false',
+        'tools.update_plan.enabled = true',
         'tui.animations = false',
         'tui.screen_reader_detection_done = true',
         '[features]',
@@ -46,14 +47,14 @@ export const codex = {
   },
 
   // Without --no-daemon, turns run in a shared server, which outlives the terminal.
-  command: ({ resume }) => [
+  command: ({ resume, isTrusted }) => [
     ...(resume ? ['codex', 'resume', resume] : ['codex']),
     '--no-daemon',
     '--dangerously-bypass-hook-trust',
     '--ask-for-approval',
     'on-request',
     '--sandbox',
-    'workspace-write',
+    isTrusted ? 'danger-full-access' : 'workspace-write',
   ],
 
   oneShot: ['codex', 'exec', '--skip-git-repo-check', '--dangerously-bypass-hook-trust'],

@@ -13,7 +13,8 @@ export const opencode = {
   flagsForAnswers: [],
   program: /opencode(\.exe)?$/,
 
-  configure({ home, modelUrl }) {
+  configure({ home, modelUrl, isTrusted }) {
+    const others = isTrusted ? 'allow' : 'ask';
     writeJson(join(home, '.config/opencode/opencode.json'), {
       autoupdate: false,
       share: 'disabled',
@@ -28,7 +29,10 @@ export const opencode = {
           models: { 'mock-model': { limit: { context: 100_000, output: 4096 } } },
         },
       },
-      permission: { edit: 'ask', bash: { '*': 'ask', 'sh build.sh': 'allow', 'echo *': 'allow' } },
+      permission: {
+        edit: others,
+        bash: { '*': others, 'sh build.sh': 'allow', 'echo *': 'allow' },
+      },
     });
     // Animations and the built-in list of models cost more processor time than a whole turn.
     writeJson(join(home, '.local/state/opencode/kv.json'), { animations_enabled: false });

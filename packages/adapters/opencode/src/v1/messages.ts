@@ -1,5 +1,12 @@
 // Reads the messages of OpenCode 1, both for the plugin and for transcripts.
-import { messageText, objects, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
+import {
+  messageText,
+  objects,
+  own,
+  ownCount,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { endCall, readTokens } from '../results.js';
@@ -29,12 +36,27 @@ export function endTool(calls: SessionCalls, part: unknown): void {
   });
 }
 
+/** Returns whether a part of a response is a text or reasoning that the model has finished. */
+export function isFinishedText(part: unknown): boolean {
+  const type = ownString(part, 'type');
+  return (type === 'text' || type === 'reasoning') && ownCount(own(part, 'time'), 'end') > 0;
+}
+
+/** Reports a part for which {@link isFinishedText} is true. */
+export function readText(calls: SessionCalls, part: unknown): void {
+  const id = ownString(part, 'id') ?? '';
+  if (ownString(part, 'type') === 'text') calls.said(id, textIn([part]));
+  else calls.message({ id, kind: 'reasoning', text: ownString(part, 'text') });
+}
+
 /** State of a turn that the end of a response needs. */
 export interface TurnState {
   /** Latest text of the model. */
   text?: string | undefined;
   /** Id of the latest message in which a person has asked for a compaction. */
   compactCommand?: string | undefined;
+  /** Id of the latest message with the summary of a compaction. It is not for the person. */
+  summary?: string | undefined;
 }
 
 /** Reports the tokens of a complete response, and notes what it means for the turn. */

@@ -9,7 +9,9 @@ import {
   endResponse,
   endTool,
   isCompactCommand,
+  isFinishedText,
   noteError,
+  readText,
   textIn,
   type TurnState,
 } from './messages.js';
@@ -65,7 +67,7 @@ class Project {
   readonly #sessions: Sessions<TurnState>;
   /** Prompts that were typed while the agent worked, by id of their message. */
   readonly #queued = new BoundedMap<string>(MAX_ITEMS);
-  /** Ids of the responses of the model that have been reported. */
+  /** Ids of the responses of the model, and of their texts, that have been reported. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
   /** Handlers of events, by type. */
   readonly #handlers: Readonly<Record<string, Handler>> = {
@@ -147,7 +149,8 @@ class Project {
     this.#sessions.endAll();
   }
 
-  #readPart({ calls, state }: Session<TurnState>, part: unknown): void {
+  #readPart(session: Session<TurnState>, part: unknown): void {
+    const { calls, state } = session;
     if (ownString(part, 'type') === 'tool') {
       endTool(calls, part);
     } else if (isCompactCommand(part) && !calls.isWorking) {
@@ -156,7 +159,17 @@ class Project {
     } else if (own(part, 'time') !== undefined) {
       // Only the parts of an answer have a time. Those of a prompt are not text of the model.
       state.text = textIn([part]) ?? state.text;
+      this.#readText(session, part);
     }
+  }
+
+  #readText({ calls, subagent, state }: Session<TurnState>, part: unknown): void {
+    const id = ownString(part, 'id') ?? '';
+    const isSummary = ownString(part, 'messageID') === state.summary;
+    if (!isFinishedText(part) || isSummary || this.#reported.has(id)) return;
+    this.#reported.set(id, true);
+    // The end of a text can come after the start of the next call, so its start counts.
+    readText(calls.at(ownCount(own(part, 'time'), 'start'), subagent), part);
   }
 
   #readMessage({ calls, state }: Session<TurnState>, info: unknown): void {
@@ -169,6 +182,7 @@ class Project {
     }
 
     const id = ownString(info, 'id') ?? '';
+    if (own(info, 'summary') === true) state.summary = id;
     const isComplete = ownCount(own(info, 'time'), 'completed') > 0;
     if (!isComplete || this.#reported.has(id)) return;
     this.#reported.set(id, true);

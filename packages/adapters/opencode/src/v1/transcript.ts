@@ -11,7 +11,15 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 
 import { COMPACT_PROMPT } from '../results.js';
-import { endResponse, endTool, isCompactCommand, textIn, type TurnState } from './messages.js';
+import {
+  endResponse,
+  endTool,
+  isCompactCommand,
+  isFinishedText,
+  readText,
+  textIn,
+  type TurnState,
+} from './messages.js';
 
 /**
  * A row for each session without a parent. The others are subagents: `LINES` reads them with their
@@ -35,7 +43,7 @@ const LINES = `
     'session', root.id, 'cwd', root.directory, 'title', root.title, 'version', root.version,
     'model', message.data ->> '$.model.modelID', 'time', message.time_created, 'subagent', nullif(message.session_id, root.id),
     'info', json_set(message.data, '$.id', message.id),
-    'parts', (SELECT json_group_array(json(data) ORDER BY id) FROM part WHERE message_id = message.id)
+    'parts', (SELECT json_group_array(json_set(data, '$.id', id) ORDER BY id) FROM part WHERE message_id = message.id)
   ) AS line
   FROM root, message
   WHERE message.session_id IN family AND message.time_created >= root.time_created
@@ -66,7 +74,9 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
     if (prompt !== undefined) at(info, 'created').startTurn(id, prompt);
     return true;
   }
-  for (const part of parts.filter(({ type }) => type === 'tool')) {
+  for (const part of parts) {
+    if (isFinishedText(part) && own(info, 'summary') !== true) readText(at(part, 'start'), part);
+    if (part.type !== 'tool') continue;
     at(part.state, 'start').startCall(
       ownString(part, 'callID'),
       ownString(part, 'tool'),
@@ -74,7 +84,7 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
     );
     endTool(at(part.state, 'end'), part);
   }
-  turn.text = text;
+  turn.text = textIn(parts.filter(({ type }) => type === 'text').slice(-1));
   if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(at(info, 'completed'), info, turn);
   return true;
 }

@@ -85,7 +85,10 @@ class Project {
     'session.step.started': startStep,
     'session.text.ended': ({ state }, data) => {
       state.text = ownString(data, 'text');
+      state.turns.endText('text', state.text);
     },
+    'session.reasoning.ended': ({ state }, data) =>
+      state.turns.endText('reasoning', ownString(data, 'text')),
     'session.step.ended': endStep,
     'session.step.failed': endStep,
     'session.tool.input.started': (_, data) => {
@@ -164,10 +167,9 @@ class Project {
     const item = own(data, 'item');
     const type = ownString(item, 'type');
     const payload = own(item, 'payload');
-    if (type === 'synthetic') state.turns.notice(payload);
-    if (type === 'user') {
-      this.#prompts.set(ownString(data, 'inboxID') ?? '', ownString(payload, 'text') ?? '');
-    }
+    const id = ownString(data, 'inboxID') ?? '';
+    if (type === 'synthetic') state.turns.notice(id, payload);
+    if (type === 'user') this.#prompts.set(id, ownString(payload, 'text') ?? '');
   }
 
   #deliver({ id: session, calls, subagent, state }: Session<State>, data: unknown): void {

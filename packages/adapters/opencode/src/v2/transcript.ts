@@ -9,7 +9,7 @@ import {
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 import { type Step, Turns } from './turns.js';
 
@@ -67,7 +67,7 @@ function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime):
       turns.prompt(id, ownString(message, 'text'));
       break;
     case 'synthetic':
-      turns.notice(message);
+      turns.notice(id, message);
       break;
     case 'assistant':
       readStep(turns, step, at);
@@ -88,18 +88,29 @@ function readStep(turns: Turns, step: Step, at: SetTime): void {
   const message = step.end;
   const content = objects(own(message, 'content'));
   turns.startStep(step.id ?? '');
-  for (const tool of content.filter(({ type }) => type === 'tool')) {
-    const id = ownString(tool, 'id');
-    at(tool, 'created').startCall(id, ownString(tool, 'name'), own(tool.state, 'input'));
-    at(tool, 'completed');
-    const status = ownString(tool.state, 'status');
-    if (status === 'completed' || status === 'error') turns.endTool(id, tool.state);
+  const isComplete = ownCount(own(message, 'time'), 'completed') > 0;
+  for (const part of content) {
+    const { type } = part;
+    if (type === 'tool') readTool(turns, part, at);
+    // The model may still be writing the last part.
+    const isFinished = isComplete || part !== content.at(-1);
+    if (isFinished && (type === 'text' || type === 'reasoning')) {
+      turns.endText(type, ownString(part, 'text'));
+    }
   }
-  if (ownCount(own(message, 'time'), 'completed') === 0) return;
+  if (!isComplete) return;
 
   at(message, 'completed');
   const text = messageText(content.filter(({ type }) => type === 'text').slice(-1));
   turns.endStep({ ...step, text });
   // If a person rejects a call, OpenCode stops without a message `idle`.
   if (ownString(own(message, 'error'), 'type') === 'aborted') turns.idle('interrupted');
+}
+
+function readTool(turns: Turns, tool: JsonObject, at: SetTime): void {
+  const id = ownString(tool, 'id');
+  at(tool, 'created').startCall(id, ownString(tool, 'name'), own(tool.state, 'input'));
+  at(tool, 'completed');
+  const status = ownString(tool.state, 'status');
+  if (status === 'completed' || status === 'error') turns.endTool(id, tool.state);
 }

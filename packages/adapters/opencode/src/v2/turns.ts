@@ -1,9 +1,12 @@
 // Makes turns of the messages of OpenCode 2, both for the plugin and for transcripts.
-import { messageText, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
+import { hasText, messageText, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
 import { COMPACT_PROMPT, endCall, readTokens } from '../results.js';
 import { MAX_ITEMS } from '../sessions.js';
+
+/** The tag in which OpenCode passes the report of a subagent to the model. */
+const REPORT_TAGS = /^<subagent [^\n]*>\n|\n<\/subagent>$/g;
 
 /** A response of the model, or a compaction. */
 export interface Step {
@@ -24,6 +27,8 @@ export class Turns {
   readonly #background = new BoundedMap<true>(MAX_ITEMS);
   /** Description of the latest notice that no step has followed. */
   #notice: string | undefined;
+  /** The open response, and the number of its texts. They have no ids of their own. */
+  #step = { id: '', texts: 0 };
   #isCompacting = false;
   #isIdle = true;
 
@@ -39,17 +44,31 @@ export class Turns {
   }
 
   /** OpenCode has a notice for the model, such as the result of a subagent. */
-  notice(message: unknown): void {
+  notice(id: string, message: unknown): void {
     this.#notice = ownString(message, 'description');
-    this.#background.delete(ownString(own(message, 'metadata'), 'childID') ?? '');
+    const subagent = ownString(own(message, 'metadata'), 'childID');
+    if (subagent === undefined) return;
+    this.#background.delete(subagent);
+    const text = ownString(message, 'text')?.replace(REPORT_TAGS, '');
+    this.#calls.message({ id, kind: 'report', text, subagent });
   }
 
   /** The model starts a response. If no turn is open, a notice has made it continue. */
   startStep(id: string): void {
     if (!this.#calls.isWorking) this.#calls.startNoticeTurn(id, this.#notice);
     this.#calls.continued(id);
+    this.#step = { id, texts: 0 };
     this.#notice = undefined;
     this.#isIdle = false;
+  }
+
+  /** The model has finished a text, or some reasoning. */
+  endText(type: 'text' | 'reasoning', text: string | undefined): void {
+    if (!hasText({ text })) return;
+    this.#step.texts += 1;
+    const id = `${this.#step.id}.${this.#step.texts}`;
+    if (type === 'text') this.#calls.said(id, text);
+    else this.#calls.message({ id, kind: 'reasoning', text });
   }
 
   /** A tool call has ended. `state` has its `content`, `metadata` and `error`. */

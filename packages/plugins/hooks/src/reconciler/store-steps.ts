@@ -13,7 +13,7 @@ import type { SavedSession } from './saved-sessions.js';
 
 /** Ends of the types that no hook reports, or not for every agent. */
 const UNREPORTED =
-  /\.(?:run\.(?:usage|answer|error)|tool\.status|message\.submitted|session\.(?:branch|model|named))$/;
+  /\.(?:run\.(?:usage|answer|error)|tool\.status|message\.(?:submitted|replied)|session\.(?:branch|model|named))$/;
 
 /**
  * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
@@ -34,11 +34,13 @@ export async function storeUnreported(
   if (known === undefined) return;
 
   const fresh: AepEvent[] = [];
+  const seen = new Set<string>();
   for (const { event } of toEvents(adapter, unreported, levels) ?? []) {
     // A resumed session keeps its name.
     const isPast = timeMs(event.time) < known.firstTime && !event.type.endsWith('.session.named');
     if (event.session !== session || isPast) continue;
-    if (await parts.history.has(undefined, event.id)) continue;
+    if (seen.has(event.id) || (await parts.history.has(undefined, event.id))) continue;
+    seen.add(event.id);
     if (await isReportedPrompt(parts.history, event)) continue;
     fresh.push(run === undefined ? await assignRunByTime(parts.history, event) : event);
   }

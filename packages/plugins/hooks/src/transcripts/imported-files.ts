@@ -5,6 +5,9 @@ import { type Transcript } from '@aepkit/agents/transcripts';
 import { importedFile } from '@aepkit/storage/data-folder';
 import { replaceFile } from '@aepkit/utils/files';
 
+/** Raise this when readers find more in the same files. All files then count as new. */
+const READER_VERSION = 2;
+
 /**
  * Transcripts that were imported as they are now, so that the next import skips them. It is
  * harmless to lose this list.
@@ -47,7 +50,11 @@ export async function loadImportedFiles(folder: string, project: string | undefi
  * not remain after the session is deleted.
  */
 function hashFile({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
-  return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
+  return hash(
+    'sha256',
+    JSON.stringify([path, bytes, modifiedAt, project, READER_VERSION]),
+    'base64url',
+  );
 }
 
 /**

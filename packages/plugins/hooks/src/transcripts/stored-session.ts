@@ -1,4 +1,10 @@
-import { ADDED_PROMPT, CONTINUED, isIdempotencyKey, OTHER_ANSWER } from '@aepkit/adapter-kit';
+import {
+  ADDED_PROMPT,
+  CONTINUED,
+  isIdempotencyKey,
+  OTHER_ANSWER,
+  REPLIED,
+} from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
@@ -23,7 +29,14 @@ const TYPES = [
   'tool.failed',
   'tool.denied',
 ];
-const VENDOR_TYPES = ['tool.unfinished', 'run.usage', 'session.named', ADDED_PROMPT, CONTINUED];
+const VENDOR_TYPES = [
+  'tool.unfinished',
+  'run.usage',
+  'session.named',
+  ADDED_PROMPT,
+  REPLIED,
+  CONTINUED,
+];
 
 /** Returns whether an Event was made from a line of a transcript. */
 export function isImported({ id }: AepEvent): boolean {
@@ -94,15 +107,16 @@ export class StoredSession {
     if (this.#last === undefined && !events.some(({ type }) => type === 'session.started')) {
       return undefined;
     }
-    const found: AepEvent[] = [];
+    // A reader can report the same step twice.
+    const found = new Map<string, AepEvent>();
     for (const event of events) {
       const linked = this.#withStoredLinks(event);
       // A transcript can repeat lines of another session, so the id is looked up in all sources.
       if (!this.#isLeftOut(linked) && !(await this.#history.has(undefined, event.id))) {
-        found.push(linked);
+        found.set(event.id, linked);
       }
     }
-    return found;
+    return [...found.values()];
   }
 
   /**
@@ -184,6 +198,8 @@ export class StoredSession {
       this.#same.set(id, reported);
       return true;
     }
+    // If the import adds the end of the turn, that has the answer.
+    if (event.data?.is_answer === true && !this.#reported.has(`end ${run}`)) return true;
     if (run === undefined) return false;
 
     // Hooks have not ended this turn yet, so they may still report this Event.
@@ -224,7 +240,8 @@ function toCallSignature({ data }: AepEvent): string | undefined {
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
-function toMeaning({ type, run = '', time, data }: AepEvent): string | undefined {
+function toMeaning({ type, run = '', subject, time, data }: AepEvent): string | undefined {
+  if (type.endsWith(`.${REPLIED}`)) return `message ${subject}`;
   if (type === 'session.started') return 'session';
   // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;

@@ -1,0 +1,101 @@
+// A conversation as lines for a terminal.
+import { formatCallDuration, formatCost, formatCount } from '@aepkit/activity';
+import type { Call, ChangedFiles, ConversationItem, Cost, Todo, Turn } from '@aepkit/api';
+import { describeItem, type LineStyle } from '@aepkit/api/client';
+
+import { clip, column, escapeText, formatTime, oneLine, paint } from './terminal.js';
+
+/** Errors of single calls are cut to this width. */
+const MAX_ERROR_COLUMNS = 300;
+const STYLE: LineStyle = { code: oneLine, plain: oneLine };
+const TODO_MARKS: Readonly<Record<Todo['status'], string>> = {
+  pending: '[ ]',
+  'in-progress': '[>]',
+  completed: '[x]',
+  cancelled: '[-]',
+};
+
+/** Returns the line that begins a turn. */
+export function turnHeading(
+  { startedAt, outcome, number, calls, failedCalls }: Turn,
+  cost: Cost | undefined,
+): string {
+  const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
+  // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent.
+  // Print "about" only if that part is at least a cent.
+  const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
+  const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
+  const state = outcome === 'unfinished' ? 'no end reported' : outcome;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
+}
+
+/** Returns the lines of an item. Without `showsThinking`, thinking has only its first words. */
+export function itemLines(item: ConversationItem, showsThinking: boolean): string[] {
+  const line = describeItem(item, STYLE);
+  const step = (text: string): string => paint.dim(`  · ${text}`);
+  switch (item.kind) {
+    case 'prompt':
+      return textLines(item.text, '  > ').map(paint.bold);
+    case 'text':
+      return textLines(item.text, '  ');
+    case 'thinking':
+      return showsThinking
+        ? [step('Thinking'), ...textLines(item.text, '    ').map(paint.dim)]
+        : [step(`Thinking: ${clip(line, 80)}`)];
+    case 'todos':
+      return [step(line), ...item.todos.map(todoLine)];
+    case 'plan':
+    case 'subagent':
+      return [step(line), ...textLines(item.text, '    | ')];
+    case 'call':
+      return [item.call.outcome === 'failed' ? paint.red(`  × ${line}`) : step(line)];
+    case 'end':
+      return [item.outcome === 'failed' ? paint.red(`  × ${line}`) : step(line)];
+    default:
+      return line === '' ? [] : [step(line)];
+  }
+}
+
+/** Returns a call with its time, outcome and duration, and below it why it failed. */
+export function callLines({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string[] {
+  const length = ms === null ? '' : formatCallDuration(ms);
+  const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
+  // The Swedish format is 08:00:00.
+  const time = new Date(startedAt).toLocaleTimeString('sv-SE');
+  const cells = [time, mark, column(length, 10), oneLine(tool), clip(oneLine(text ?? ''), 80)];
+  const line = `    ${cells.join('  ')}`.trimEnd();
+
+  const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
+  if (reason === null) return [line];
+  return [line, `              ${paint.red(clip(oneLine(reason), MAX_ERROR_COLUMNS))}`];
+}
+
+/** Returns the changed files, the commits and the pull requests. Nothing if there are none. */
+export function changeLines({ files, total, commits, pullRequests }: ChangedFiles): string[] {
+  const lines = [
+    ...files.map(({ name, change, linesAdded, linesRemoved }) => {
+      const counts = `+${linesAdded} −${linesRemoved}`;
+      return `  ${column(change, 8)}  ${oneLine(name ?? '')}  ${paint.dim(counts)}`;
+    }),
+    ...(total > files.length ? [`  and ${formatCount(total - files.length, 'more file')}`] : []),
+    ...commits.map(({ hash, title }) => `  commit    ${oneLine(`${hash ?? ''} ${title ?? ''}`)}`),
+    ...pullRequests.map(({ url }) => `  pull request  ${oneLine(url ?? '')}`),
+  ];
+  return lines.length === 0 ? [] : ['', paint.bold('Changes'), ...lines];
+}
+
+/** Returns a text of several lines that is safe for a terminal. Line feeds and tabs stay. */
+export function escapeLines(text: string): string {
+  return text.replace(/\r\n/g, '\n').replace(/[^\n\t]+/g, escapeText);
+}
+
+function todoLine({ text, status }: Todo): string {
+  return paint.dim(`    ${TODO_MARKS[status]} ${oneLine(text ?? '')}`);
+}
+
+function textLines(text: string | null, indent: string): string[] {
+  if (text === null || text.trim() === '') return [];
+  return escapeLines(text.trimEnd())
+    .split('\n')
+    .map((line) => (indent + line).trimEnd());
+}

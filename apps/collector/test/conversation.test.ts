@@ -1,0 +1,250 @@
+import { cpSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+import { type Client, createClient, describeItem } from '@aepkit/api/client';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+
+import { type Collector, startCollector } from '../src/index.js';
+import { asOwner, ndjson, post } from './support.js';
+
+const CONVERSATION = 'GET /api/sessions/{sessionId}/conversation';
+const START = Date.now() - 600_000;
+
+let home: TempDir;
+let collector: Collector;
+let api: Client;
+
+beforeAll(async () => {
+  home = await tempDir();
+  vi.stubEnv('CLAUDE_CONFIG_DIR', home.file('claude'));
+  collector = await startCollector({ port: 0, data: home.file('data'), capture: 'redacted' });
+  const { authorization } = await asOwner(collector);
+  api = createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
+});
+
+afterAll(async () => {
+  await collector.close();
+  vi.unstubAllEnvs();
+  await home.remove();
+});
+
+type Step = readonly [type: string, data: object, more?: object];
+
+const say = (text: string, data = {}, more = {}): Step => [
+  'x.a.message.replied',
+  { text, ...data },
+  more,
+];
+const ask = (name: string, args: object, data = {}): Step => [
+  'tool.requested',
+  { tool: { name, call_id: name }, args, args_digest: 'a'.repeat(32), ...data },
+];
+const done = (name: string, result: unknown = ''): Step => [
+  'tool.completed',
+  { tool: { name, call_id: name }, result },
+];
+const fail = (name: string): Step => [
+  'tool.failed',
+  { tool: { name, call_id: name }, error: { message: 'no rule' } },
+];
+const use = (name: string, args: object, result?: unknown) => [ask(name, args), done(name, result)];
+const second = (n: number) => ({ time: new Date(START + n * 1000).toISOString() });
+
+/** Starts a session in `/shop` with a turn. Its Events are a second apart. */
+async function startSession(session: string, capture: 'full' | 'metadata' = 'full') {
+  let next = 0;
+  const add = async (...steps: readonly Step[]): Promise<void> => {
+    const events = steps.map(([type, data, more]) => {
+      const seq = next++;
+      const id = `${session}-${seq}`;
+      return buildWire({
+        session,
+        run: 'r',
+        id,
+        seq,
+        type,
+        data,
+        capture,
+        ...second(seq),
+        ...more,
+      });
+    });
+    expect((await post(collector.url, ndjson(events))).status).toBe(202);
+  };
+  const hasText = capture === 'full';
+  await add(
+    ['session.started', hasText ? { cwd: '/shop' } : {}],
+    ['run.started', hasText ? { prompt: 'Mend it' } : {}],
+  );
+  const sessionId = await findSessionId(session);
+  return { sessionId, add, read: (query = {}) => readLines(sessionId, query) };
+}
+
+async function findSessionId(prefix: string): Promise<number> {
+  return (await api.call('GET /api/sessions', { prefix })).sessions[0]!.sessionId;
+}
+
+async function readLines(sessionId: number, query = {}): Promise<string[]> {
+  const { items } = await api.call(CONVERSATION, { sessionId, ...query });
+  return items.map(
+    (item) => `${item.kind}: ${describeItem(item, { code: String, plain: String })}`,
+  );
+}
+
+it('a conversation folds calls between texts, and puts a late message at its time', async () => {
+  const { sessionId, add, read } = await startSession('story');
+  await add(...use('Read', { file_path: '/shop/a' }), ask('Grep', { pattern: 'x' }));
+  expect((await read()).slice(1)).toEqual(['calls: Read 1 file', 'call: Running Grep x']);
+
+  await add(
+    done('Grep'),
+    ...use('Edit', { file_path: '/shop/a', old_string: 'x', new_string: 'y' }),
+    ...[1, 2].flatMap(() => [ask('Bash', { command: 'make /shop/all' }), fail('Bash')]),
+    ...use('TodoWrite', { todos: [{ content: 'Test', status: 'pending' }] }),
+    ...use('Agent', { description: 'Audit' }, { isAsync: true, agentId: 'sub' }),
+    ask('Read', {}, { subagent: 'sub' }),
+    done('Read'),
+    ...use('AskUserQuestion', { questions: [{ question: 'Red?' }] }, { answers: { 'Red?': 'No' } }),
+    ['x.a.run.end_proposed', { summary: 'Done.' }],
+    say('Two faults.', { kind: 'report', subagent: 'sub' }),
+    ['run.finished', { summary: 'Done.' }],
+    say('Hm.', { kind: 'reasoning' }, second(2)),
+    say('I look.', {}, second(2)),
+  );
+  expect(await read()).toEqual([
+    'prompt: Mend it',
+    'thinking: Hm.',
+    'text: I look.',
+    'calls: Read 1 file, searched once',
+    'edits: Edited a (+1 −1)',
+    'call: Bash make all failed 2 times: no rule',
+    'todos: Made a to-do list of 1 step',
+    'subagent: Subagent: Audit (1 call, 7 s)',
+    'question: Asked: Red? You answered: No',
+    'text: Done.',
+  ]);
+
+  const fold = await api.call(`${CONVERSATION}/{item}/calls`, { sessionId, item: 'calls-1' });
+  expect(fold.calls).toMatchObject([{ text: 'a' }, { text: 'x' }]);
+  const { hits } = await api.call('GET /api/find', { text: 'Hm', sessionId });
+  expect(hits).toMatchObject([{ place: 'thinking', turn: { number: 1 } }]);
+  expect(await read({ at: hits[0]?.event, count: 1 })).toEqual(['thinking: Hm.']);
+
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  expect(markdown).toMatch(/> \*\*You:\*\* Mend it\n\nI look\.\n\n- Read 1[^]* {2}> Two faults\./);
+  expect(markdown).not.toContain('Hm.');
+});
+
+it('a window opens at the end or at a target, and cuts long texts', async () => {
+  const { sessionId, add, read } = await startSession('long');
+  await add(...Array.from({ length: 30 }, (_, n) => say(`Text ${n}`)));
+  expect(await read({ count: 2 })).toEqual(['text: Text 28', 'text: Text 29']);
+  expect(
+    await api.call(CONVERSATION, { sessionId, item: 'message-9', lead: 1, count: 1, chars: 4 }),
+  ).toMatchObject({
+    total: 31,
+    from: 8,
+    target: 9,
+    items: [{ text: 'Text', chars: 6 }],
+  });
+  await expect(read({ turn: 2 })).rejects.toMatchObject({ code: 'unknown-turn' });
+  await expect(readLines(9999)).rejects.toMatchObject({ code: 'unknown-session' });
+});
+
+it('an Event out of order renumbers a conversation that was read before', async () => {
+  const { add, read } = await startSession('disorder');
+  await add(say('Second', {}, { seq: 5, ...second(5) }));
+  await read();
+  await add(say('First'));
+  expect((await read()).slice(1)).toEqual(['text: First', 'text: Second']);
+});
+
+it('an open block of code does not swallow the rest of the Markdown', async () => {
+  const { sessionId, add } = await startSession('fence');
+  await add(say('````js\n```\na'), say('After'));
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  expect(markdown).toMatch(/\na\n````\n\nAfter\n$/);
+});
+
+it('the changes have only edits that happened, and no lines of a binary file', async () => {
+  const { sessionId, add } = await startSession('changes');
+  await add(
+    ...use('Write', { file_path: 'src/b.ts', content: '1\n2\n3\n' }, { type: 'create' }),
+    ...use('Write', { file_path: 'a.png', content: 'PNG\0\0' }),
+    ask('Write', { file_path: 'src/failed.ts', content: 'x' }),
+    fail('Write'),
+    ...use('Bash', { command: 'git commit -am Tax' }, '[main 1a2b3c4] Tax'),
+  );
+  expect(
+    await api.call('GET /api/sessions/{sessionId}/files', { sessionId, turn: 1 }),
+  ).toMatchObject({
+    files: [{ name: 'a.png' }, { name: 'src/b.ts', path: '/shop/src/b.ts', change: 'added' }],
+    commits: [{ hash: '1a2b3c4', turn: 1 }],
+  });
+  const { edits } = await api.call('GET /api/sessions/{sessionId}/edits', { sessionId, lines: 2 });
+  expect(edits).toMatchObject([
+    { prompt: 'Mend it', lines: 3, hunks: [{ newStart: 1, lines: ['+1', '+2'] }] },
+    { noDiff: 'binary', hunks: [] },
+  ]);
+  expect((await api.call('GET /api/find', { changed: './src' })).hits).toMatchObject([
+    { sessionId, call: { text: 'src/b.ts' } },
+  ]);
+});
+
+it('a caller without a key gets the shape of a conversation, and nothing of its text', async () => {
+  const { sessionId, add } = await startSession('hidden');
+  await add(say('Secret'), ...use('TodoWrite', { todos: [{ content: 'Secret' }] }));
+  expect((await api.call(CONVERSATION, { sessionId })).todos).toHaveLength(1);
+
+  const guest = createClient({ url: collector.url });
+  expect(await guest.call(CONVERSATION, { sessionId })).toMatchObject({
+    textState: 'hidden',
+    todos: [],
+    items: [{ text: null }, { text: null, chars: 0 }, { todos: [] }],
+  });
+  for (const refused of [
+    () => guest.call('GET /api/sessions/{sessionId}/markdown', { sessionId }),
+    () => guest.call('GET /api/sessions/{sessionId}/edits', { sessionId, path: '/shop/a' }),
+    () => guest.call('GET /api/find', { changed: 'a' }),
+  ]) {
+    await expect(refused()).rejects.toMatchObject({ code: 'key-needed' });
+  }
+});
+
+it('a session without text says so', async () => {
+  const { sessionId } = await startSession('bare', 'metadata');
+  expect(await api.call(CONVERSATION, { sessionId })).toMatchObject({ textState: 'not-stored' });
+});
+
+it('a session that was imported without messages gains them from the next import, once', async () => {
+  const adapter = import.meta.resolve('@aepkit/adapter-claude-code/package.json');
+  const recorded = fileURLToPath(new URL('recordings/transcripts', adapter));
+  const runImport = async (into: Client): Promise<void> => {
+    // A new copy counts as a changed file.
+    cpSync(recorded, home.file('claude/projects'), { recursive: true });
+    await into.call('POST /api/import', { body: { from: ['claude-code'] } });
+    const state = async () => (await into.call('GET /api/import')).import?.state;
+    await expect.poll(state, { timeout: 30_000 }).toBe('done');
+  };
+  await runImport(api);
+  const whole = await readLines(await findSessionId('a000'));
+  expect(whole).toContain('text: I run the tests.');
+  const exported = await fetch(`${collector.url}/api/export`, {
+    headers: await asOwner(collector),
+  });
+  const events = (await exported.text()).split('\n');
+  const old = events.filter((line) => /"session":"a000/.test(line) && !line.includes('.replied'));
+
+  await collector.close();
+  collector = await startCollector({ port: 0, data: home.file('old'), capture: 'redacted' });
+  const owner = await asOwner(collector);
+  api = createClient({ url: collector.url, token: owner.authorization.slice('Bearer '.length) });
+  await post(collector.url, old.join('\n'), owner);
+  const sessionId = await findSessionId('a000');
+  expect(await readLines(sessionId)).not.toContain('text: I run the tests.');
+  await runImport(api);
+  await runImport(api);
+  expect(await readLines(sessionId)).toEqual(whole);
+  expect((await api.call('GET /api/find', { text: '"I run the tests"' })).hits).toHaveLength(1);
+}, 60_000);

@@ -1,0 +1,63 @@
+// Finds commits and pull requests in the output of calls. Only output counts, because a command
+// alone does not show that it has worked.
+import type { JsonValue } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
+
+import { memberAt, type Step, stringAt } from './activity.js';
+import { findResultText } from './payloads.js';
+import type { Call, Commit } from './rows.js';
+import { findToolAction } from './tools.js';
+
+/** Maximum number of commits, and of pull requests, from one call. */
+const MAX_PER_CALL = 100;
+
+const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
+/** Git prints `[main 1a2b3c4] Subject`. Gemini CLI puts `Output: ` before the first line. */
+const COMMIT_LINE =
+  /^(?:Output: )?\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)\n]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/gm;
+const CREATES_REQUEST = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
+const REQUEST_TOOL = /create_(?:pull|merge)_request$/;
+const REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10}\b/g;
+/** `gh` names the pull request that the branch has already. */
+const EXISTING_REQUEST = /already exists:\s*https:\S+/g;
+const TITLE_FLAG = /\s(?:--title[\s=]|-t\s)\s*(?:"(?<double>[^"\n]*)"|'(?<single>[^'\n]*)')/;
+
+type Found = Pick<Commit, 'kind' | 'ref' | 'branch' | 'title'>;
+
+/** Adds the commits and pull requests of a call that has ended. It may have failed afterwards. */
+export function addCommits(step: Step, call: Call, result: JsonValue | undefined): void {
+  const command = findToolAction(call.tool) === 'command' ? (call.text ?? '') : '';
+  const readOutput = (): string =>
+    ownString(memberAt(step.data, 'error'), 'message') ?? findResultText(result);
+
+  const found: Found[] = [];
+  if (COMMITS.test(command)) found.push(...findCommits(readOutput()));
+  if (CREATES_REQUEST.test(command)) found.push(...findRequests(readOutput(), command));
+  if (REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
+    found.push(...findRequests(readOutput(), '').slice(0, 1));
+  }
+
+  for (const commit of found) {
+    step.activity.commits += 1;
+    const row = { number: step.activity.commits, call: call.number, time: step.time, ...commit };
+    step.changed({ kind: 'commit', row });
+  }
+}
+
+function findCommits(output: string): Found[] {
+  return [...output.matchAll(COMMIT_LINE)].slice(0, MAX_PER_CALL).map(({ groups }) => ({
+    kind: 'commit',
+    ref: groups?.hash ?? '',
+    branch: stringAt(groups?.branch),
+    title: stringAt(groups?.title?.trim()),
+  }));
+}
+
+function findRequests(output: string, command: string): Found[] {
+  const urls = [...new Set(output.replace(EXISTING_REQUEST, '').match(REQUEST_URL))];
+  const flag = urls.length === 1 ? TITLE_FLAG.exec(command)?.groups : undefined;
+  const title = stringAt(flag?.double ?? flag?.single);
+  return urls
+    .slice(0, MAX_PER_CALL)
+    .map((ref) => ({ kind: 'pull-request', ref, branch: null, title }));
+}

@@ -1,0 +1,60 @@
+// Reads the calls in which an agent asks a person, with the answers in their results.
+import type { JsonValue } from '@aepkit/envelope';
+import { elementsOf, ignoreErrors } from '@aepkit/utils';
+
+import { memberAt, stringAt } from './activity.js';
+import { findResultText, findString } from './payloads.js';
+
+/** Maximum number of questions in one call. */
+const MAX_QUESTIONS = 50;
+
+/** A question of an agent. Both texts are cut after 1,000 characters. */
+export interface AnsweredQuestion {
+  readonly question: string | null;
+  /** Null if the person has not answered. */
+  readonly answer: string | null;
+}
+
+/** Returns the questions in the input of a call, with the answers in its result. */
+export function findQuestions(
+  input: JsonValue | undefined,
+  result: JsonValue | undefined,
+): readonly AnsweredQuestion[] {
+  const text = findResultText(result);
+  const listed = elementsOf(memberAt(input, 'questions')).slice(0, MAX_QUESTIONS);
+  if (listed.length === 0) {
+    const question = stringAt(findString(input, 'question', 'message'));
+    const answer = stringAt(text.replace(/^User (?:responded|selected): /, ''));
+    return question === null ? [] : [{ question, answer }];
+  }
+
+  // Codex and Gemini CLI have JSON in a string.
+  const parsed = ignoreErrors(() => JSON.parse(text) as JsonValue);
+  const answers = memberAt(result, 'answers') ?? memberAt(parsed, 'answers');
+  return listed.map((entry, index) => ({
+    question: stringAt(findString(entry, 'question')),
+    answer: stringAt(findInAnswers(answers, entry, index) ?? findInText(text, entry)),
+  }));
+}
+
+/** An answer is stored under its question, under the id of that, or under its index. */
+function findInAnswers(
+  answers: JsonValue | undefined,
+  entry: unknown,
+  index: number,
+): string | undefined {
+  const names = [findString(entry, 'question'), findString(entry, 'id'), String(index)];
+  const answer = names.map((name) => memberAt(answers, name ?? '')).find(Boolean);
+  if (answer === undefined) return undefined;
+  const choices = [memberAt(answer, 'answers') ?? answer].flat();
+  return choices.filter((choice) => typeof choice === 'string').join(', ');
+}
+
+/** OpenCode writes `"{question}"="{answer}"`, and Qwen Code `**{header}**: {answer}`. */
+function findInText(text: string, entry: unknown): string | undefined {
+  const after = (start: string): string | undefined => text.split(start, 2)[1];
+  return (
+    after(`"${findString(entry, 'question')}"="`)?.split(/"(?:, "|\. |\.?$)/, 1)[0] ??
+    after(`**${findString(entry, 'header')}**: `)?.split('\n', 1)[0]
+  );
+}

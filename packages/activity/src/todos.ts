@@ -1,0 +1,89 @@
+// Reads to-do lists. Most agents send the whole list with each change. Claude Code can also add and
+// change single steps.
+import type { JsonValue } from '@aepkit/envelope';
+import { elementsOf } from '@aepkit/utils';
+
+import { memberAt, stringAt } from './activity.js';
+import { findResultText, findString } from './payloads.js';
+
+/** Maximum number of steps in a list. */
+const MAX_TODOS = 200;
+/** Copilot CLI writes its list in Markdown. */
+const CHECKBOX = /^[ \t]*[-*] \[(?<mark>[ xX])\] (?<text>.+)$/gm;
+const STATUSES = new Map<string | null, Todo['status']>([
+  ['pending', 'pending'],
+  ['in_progress', 'in-progress'],
+  ['completed', 'completed'],
+  ['cancelled', 'cancelled'],
+]);
+
+/** A step in the to-do list of an agent. */
+export interface Todo {
+  /** The agent's name for the step. Null if it only replaces whole lists. */
+  readonly id: string | null;
+  readonly text: string;
+  readonly status: 'pending' | 'in-progress' | 'completed' | 'cancelled';
+}
+
+/** What one call does to a to-do list. */
+export type TodoChange =
+  | { readonly kind: 'replace'; readonly todos: readonly Todo[] }
+  | { readonly kind: 'add'; readonly todo: Todo }
+  | { readonly kind: 'remove'; readonly id: string }
+  | { readonly kind: 'update'; readonly id: string; readonly todo: Partial<Todo> };
+
+/** Returns what a call of a to-do tool does. Undefined if its input has no known form. */
+export function findTodoChange(
+  input: JsonValue | undefined,
+  result: JsonValue | undefined,
+): TodoChange | undefined {
+  const list = memberAt(input, 'todos') ?? memberAt(input, 'plan');
+  if (list !== undefined) return { kind: 'replace', todos: parseList(list).slice(0, MAX_TODOS) };
+
+  const id = stringAt(input, 'taskId');
+  const text = stringAt(input, 'subject');
+  if (id !== null) {
+    if (memberAt(input, 'status') === 'deleted') return { kind: 'remove', id };
+    const status = STATUSES.get(stringAt(input, 'status'));
+    return {
+      kind: 'update',
+      id,
+      todo: { ...(text !== null && { text }), ...(status && { status }) },
+    };
+  }
+  if (text === null) return undefined;
+  const newId =
+    stringAt(result, 'task', 'id') ?? /#(\d+)/.exec(findResultText(result))?.[1] ?? null;
+  return { kind: 'add', todo: { id: newId, text, status: 'pending' } };
+}
+
+/** Returns a list after a change. If all its steps are done, a new step begins a new list. */
+export function applyTodoChange(todos: readonly Todo[], change: TodoChange): readonly Todo[] {
+  switch (change.kind) {
+    case 'replace':
+      return change.todos;
+    case 'add':
+      return todos.every(({ status }) => status === 'completed')
+        ? [change.todo]
+        : [...todos, change.todo].slice(-MAX_TODOS);
+    case 'remove':
+      return todos.filter(({ id }) => id !== change.id);
+    case 'update':
+      return todos.map((todo) => (todo.id === change.id ? { ...todo, ...change.todo } : todo));
+  }
+}
+
+function parseList(list: JsonValue): Todo[] {
+  if (typeof list === 'string') {
+    return Array.from(list.matchAll(CHECKBOX), ({ groups }) => ({
+      id: null,
+      text: stringAt(groups?.text) ?? '',
+      status: groups?.mark === ' ' ? 'pending' : 'completed',
+    }));
+  }
+  return elementsOf(list).map((step) => ({
+    id: null,
+    text: stringAt(findString(step, 'content', 'step', 'description')) ?? '',
+    status: STATUSES.get(stringAt(step as JsonValue, 'status')) ?? 'pending',
+  }));
+}

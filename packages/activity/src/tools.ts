@@ -1,0 +1,38 @@
+// Says what a tool does, from its name. The name is all that each capture level has.
+
+/** What a tool does. `delegate` starts a subagent, and `todo` changes the to-do list. */
+export type ToolAction =
+  | 'read'
+  | 'search'
+  | 'command'
+  | 'web'
+  | 'edit'
+  | 'todo'
+  | 'plan'
+  | 'question'
+  | 'delegate'
+  | 'other';
+
+/** Names of the tools of all agents, in lower case and without `_`. */
+const NAMES: Readonly<Record<Exclude<ToolAction, 'other'>, string>> = {
+  read: 'read readfile readfiles readmanyfiles view viewimage notebookread',
+  search: 'grep glob ls find list listdirectory grepsearch searchfilecontent searchcodebase',
+  command: 'bash shell powershell runshellcommand runcommands execcommand',
+  web: 'webfetch websearch googlewebsearch fetchwebcontent',
+  edit: 'edit multiedit notebookedit editor write writefile replace applypatch patch',
+  todo: 'todowrite writetodos updatetodo updateplan taskcreate taskupdate',
+  plan: 'exitplanmode',
+  question: 'askuserquestion askuser askquestion question requestuserinput',
+  delegate: 'agent task subagent spawnagent invokeagent',
+};
+
+const ACTIONS = new Map(
+  Object.entries(NAMES).flatMap(([action, names]) =>
+    names.split(' ').map((name) => [name, action as ToolAction]),
+  ),
+);
+
+/** Returns what a tool does. Tools of MCP servers and unknown ones are `other`. */
+export function findToolAction(tool: string): ToolAction {
+  return ACTIONS.get(tool.toLowerCase().replaceAll('_', '')) ?? 'other';
+}

@@ -1,0 +1,123 @@
+import { type ConversationItem, ROUTES } from '@aepkit/api';
+import { WHOLE_TEXT_CHARS } from '@aepkit/api/client';
+import type { AddRoute } from '@aepkit/api/server';
+import type { HistoryReader } from '@aepkit/history';
+import { RouteError } from '@aepkit/utils/http';
+
+import { findTarget } from '../turn-rows.js';
+import { requireContentRight, unknownCall, unknownSession, viewSessions } from '../views.js';
+import { editRoutes } from './edit-routes.js';
+import { type Entry, listCalls } from './entries.js';
+import { readItems, viewOwnCall, viewTodos } from './items.js';
+import { toMarkdown } from './markdown.js';
+import { createSessionOpener } from './sessions.js';
+import { readTodos } from './todo-lists.js';
+
+/** A window ends with the item at which its texts reach this many characters. */
+const MAX_WINDOW_CHARS = 8_000_000;
+
+/** Adds the routes for the conversation of a session, and for its changes. */
+export function conversationRoutes(api: AddRoute, history: HistoryReader): void {
+  const open = createSessionOpener(history);
+  editRoutes(api, history, open);
+
+  api(ROUTES['GET /api/sessions/{sessionId}/conversation'], async (input, caller) => {
+    const { sessionId, at, count } = input;
+    const session = await open(sessionId, caller);
+    const { entries, textState } = session;
+    const wanted = at === undefined ? input : await findTarget(history, { sessionId, event: at });
+    const target = findEntry(entries, wanted);
+    const start =
+      target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
+    const from = Math.max(0, start);
+
+    const items: ConversationItem[] = [];
+    let chars = 0;
+    for await (const item of readItems(session, entries.slice(from, from + count), input.chars)) {
+      items.push(item);
+      chars += 'text' in item ? (item.text?.length ?? 0) : 0;
+      if (chars >= MAX_WINDOW_CHARS) break;
+    }
+    const todos = viewTodos((await readTodos(session)).after);
+    return { total: entries.length, from, target, items, todos, textState };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/conversation/{item}/calls'], async (input, caller) => {
+    const { sessionId, item, from, count } = input;
+    const session = await open(sessionId, caller);
+    const entry = session.entries.find(({ id }) => id === item);
+    if (entry === undefined) throw unknownItem();
+
+    const all = listCalls(entry);
+    const numbers = all.slice(from, from + count).map(({ number }) => number);
+    const rows = await session.readRows('calls', numbers);
+    const calls = numbers.flatMap((number) => rows.get(number) ?? []);
+    return { total: all.length, calls: calls.map((call) => viewOwnCall(session, call)) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
+    requireContentRight(caller);
+    const session = await open(sessionId, caller);
+    const [about] = await viewSessions(history, [sessionId], caller);
+    if (about === undefined) throw unknownSession();
+
+    const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);
+    if (turn !== undefined && entries.length === 0) throw unknownTurn();
+    const items = readItems(session, entries, WHOLE_TEXT_CHARS);
+    return { markdown: await toMarkdown(about, items, session.textState) };
+  });
+}
+
+/** Where a window of a conversation begins. */
+interface Target {
+  readonly item?: string | undefined;
+  readonly turn?: number | undefined;
+  readonly call?: number | undefined;
+  /** Id of an Event. */
+  readonly event?: string | undefined;
+  readonly time?: number | undefined;
+}
+
+/**
+ * Returns the index of a target. Undefined if it names nothing. Throws RouteError `unknown-item`,
+ * `unknown-turn` or `unknown-call`.
+ */
+function findEntry(
+  entries: readonly Entry[],
+  { item, turn, call, event, time }: Target,
+): number | undefined {
+  const find = (matches: (entry: Entry) => boolean, error: () => RouteError): number => {
+    const index = entries.findIndex(matches);
+    if (index < 0) throw error();
+    return index;
+  };
+  if (item !== undefined) return find(({ id }) => id === item, unknownItem);
+  if (turn !== undefined) return find((entry) => entry.turn === turn, unknownTurn);
+  if (call !== undefined) return find((entry) => hasCall(entry, call), unknownCall);
+  if (time === undefined) return undefined;
+
+  const exact = entries.findIndex((entry) => event !== undefined && findEvent(entry) === event);
+  if (exact >= 0) return exact;
+  const last = entries.findLastIndex((entry) => entry.time <= time);
+  return Math.max(0, last);
+}
+
+function hasCall(entry: Entry, call: number): boolean {
+  if (!('calls' in entry)) return false;
+  return entry.calls[0].number === call || listCalls(entry).some(({ number }) => number === call);
+}
+
+/** Returns the id of the Event that has the text of an entry. */
+function findEvent(entry: Entry): string | null | undefined {
+  if ('calls' in entry) return entry.work?.report?.event;
+  return 'event' in entry.row ? entry.row.event : entry.row.startEvent;
+}
+
+function unknownItem(): RouteError {
+  const detail = 'the conversation has no such item. Load it again: items change while agents work';
+  return new RouteError(404, 'unknown-item', detail);
+}
+
+function unknownTurn(): RouteError {
+  return new RouteError(404, 'unknown-turn', 'the session has no such turn');
+}

@@ -1,0 +1,206 @@
+// Turns entries into the items of the API. Only here are the texts read from their Events.
+import {
+  findMessageText,
+  findQuestions,
+  findSubagentReport,
+  findSubagentTask,
+  shortenPaths,
+  type Todo,
+  viewCall,
+} from '@aepkit/activity';
+import type { Call, ConversationItem } from '@aepkit/api';
+import type { StoredRow } from '@aepkit/history';
+import { own, ownString } from '@aepkit/utils';
+import { Slices } from '@aepkit/utils/slices';
+
+import { viewRequest } from '../views.js';
+import { sumByFile, sumLines } from './changed-files.js';
+import type { CallsEntry, Entry } from './entries.js';
+import type { CallRow, TurnRow } from './session-rows.js';
+import type { OpenSession } from './sessions.js';
+import { summarizeCalls, summarizeTodos } from './summaries.js';
+import { readTodos } from './todo-lists.js';
+
+/** Number of entries whose Events are read at the same time. */
+const BATCH_ENTRIES = 25;
+/** Number of files that an item names. */
+const MAX_FILES = 20;
+const COMPACTED = 'The agent has replaced the conversation so far by a summary';
+
+type WithoutPlace<Item> = Item extends unknown ? Omit<Item, 'id' | 'time' | 'turn'> : never;
+type ItemBody = WithoutPlace<ConversationItem>;
+
+/** Yields the items of some entries. `chars` is the maximum length of each text. */
+export async function* readItems(
+  session: OpenSession,
+  entries: readonly Entry[],
+  chars: number,
+): AsyncGenerator<ConversationItem> {
+  const reader = new ItemReader(session, chars);
+  const slices = new Slices();
+  for (let start = 0; start < entries.length; start += BATCH_ENTRIES) {
+    const batch = entries.slice(start, start + BATCH_ENTRIES);
+    yield* await Promise.all(batch.map((entry) => reader.read(entry)));
+    await slices.next();
+  }
+}
+
+/** Returns a call for the API, with paths that are relative to the folder of its session. */
+export function viewOwnCall({ rows, status }: OpenSession, call: StoredRow<'calls'>): Call {
+  const text = call.text === null ? null : shortenPaths(call.text, rows.activity.folder);
+  return { ...viewCall(call, status), text };
+}
+
+/** Returns steps of a to-do list for the API. */
+export function viewTodos(todos: readonly Todo[]): { text: string; status: Todo['status'] }[] {
+  return todos.map(({ text, status }) => ({ text, status }));
+}
+
+class ItemReader {
+  readonly #session: OpenSession;
+  readonly #chars: number;
+  #editsByCall: ReadonlyMap<number, readonly StoredRow<'edits'>[]> | undefined;
+
+  constructor(session: OpenSession, chars: number) {
+    this.#session = session;
+    this.#chars = chars;
+  }
+
+  async read(entry: Entry): Promise<ConversationItem> {
+    const { id, time, turn } = entry;
+    return { id, time, turn, ...(await this.#readBody(entry)) };
+  }
+
+  async #readBody(entry: Entry): Promise<ItemBody> {
+    switch (entry.kind) {
+      case 'start':
+        return await this.#readStart(entry.row);
+      case 'end':
+        return await this.#readEnd(entry.row);
+      case 'message':
+        return await this.#readMessage(entry.row);
+      case 'request': {
+        const { text: question, answer } = entry.row;
+        const request = viewRequest(entry.row);
+        return { kind: 'question', questions: [{ question, answer }], request };
+      }
+      case 'calls': {
+        const { calls } = entry;
+        return {
+          kind: 'calls',
+          summary: summarizeCalls(calls),
+          count: calls.length,
+          ms: sumMs(calls),
+        };
+      }
+      case 'edits':
+        return this.#sumEdits(entry);
+      case 'todos': {
+        const lists = await readTodos(this.#session, entry);
+        return { kind: 'todos', summary: summarizeTodos(lists), todos: viewTodos(lists.after) };
+      }
+      default:
+        return await this.#readCall(entry);
+    }
+  }
+
+  async #readStart({ startEvent }: TurnRow): Promise<ItemBody> {
+    const data = await this.#session.readData(startEvent);
+    const kind = data?.trigger === 'agent' ? 'notice' : 'prompt';
+    return { kind, ...this.#cut(ownString(data, 'prompt')), startsTurn: true };
+  }
+
+  async #readEnd({ number, outcome }: TurnRow): Promise<ItemBody> {
+    const turn = (await this.#session.readRows('turns', [number])).get(number);
+    const data = await this.#session.readData(turn?.endEvent ?? null);
+    const error = ownString(own(data, 'error'), 'message');
+    const known = outcome === 'failed' || outcome === 'cancelled' ? outcome : 'unfinished';
+    return { kind: 'end', ...this.#cut(error), outcome: known };
+  }
+
+  async #readMessage({ kind, event }: StoredRow<'messages'>): Promise<ItemBody> {
+    if (kind === 'compaction') {
+      return { kind: 'notice', ...this.#cut(COMPACTED), startsTurn: false };
+    }
+    const text = this.#cut(findMessageText(await this.#session.readData(event)));
+    if (kind === 'prompt') return { kind, ...text, startsTurn: false };
+    if (kind === 'plan') return { kind, ...text, call: null, request: null };
+    // The start of this subagent is unknown, so its report has no other place.
+    if (kind === 'report') return { kind: 'notice', ...text, startsTurn: false };
+    return { kind: kind === 'thinking' ? kind : 'text', ...text };
+  }
+
+  #sumEdits({ calls, request }: CallsEntry): ItemBody {
+    const { edits: all, activity } = this.#session.rows;
+    this.#editsByCall ??= Map.groupBy(all.values(), ({ call }) => call);
+    const edits = calls.flatMap(({ number }) => this.#editsByCall?.get(number) ?? []);
+    const files = sumByFile(edits, activity.folder);
+    return {
+      kind: 'edits',
+      count: calls.length,
+      files: files.slice(0, MAX_FILES),
+      fileCount: files.length,
+      ...sumLines(edits),
+      request: request === undefined ? null : viewRequest(request),
+    };
+  }
+
+  /** Of a call that has failed several times, the last try counts. */
+  async #readCall(entry: CallsEntry): Promise<ItemBody> {
+    const { number } = entry.calls.at(-1) ?? entry.calls[0];
+    const row = (await this.#session.readRows('calls', [number])).get(number);
+    // The history is reading the session again, or has deleted it.
+    if (row === undefined) return { kind: 'notice', ...this.#cut(undefined), startsTurn: false };
+
+    const call = viewOwnCall(this.#session, row);
+    const request = entry.request === undefined ? null : viewRequest(entry.request);
+    if (entry.kind === 'call') {
+      return { kind: 'call', call, count: entry.calls.length, ms: sumMs(entry.calls), request };
+    }
+
+    const { input, result } = await this.#session.readPayload(row);
+    if (entry.kind === 'question') {
+      return { kind: 'question', questions: findQuestions(input, result), request };
+    }
+    if (entry.kind === 'plan') {
+      // A person can edit the plan before they approve it.
+      const plan = ownString(result, 'plan') ?? ownString(input, 'plan');
+      return { kind: 'plan', ...this.#cut(plan), call, request };
+    }
+    const title = findSubagentTask(input);
+    return {
+      kind: 'subagent',
+      title,
+      call,
+      ...(await this.#readWork(entry, findSubagentReport(result))),
+    };
+  }
+
+  /** @param result the report in the result of the call. A subagent in the background has none */
+  async #readWork({ calls: [call], work }: CallsEntry, result: string | undefined) {
+    const { calls = [], report } = work ?? {};
+    if (report === undefined) {
+      return {
+        ...this.#cut(result),
+        count: calls.length,
+        ms: result === undefined ? null : call.ms,
+      };
+    }
+    const text = findMessageText(await this.#session.readData(report.event));
+    return {
+      ...this.#cut(text),
+      count: calls.length,
+      ms: Math.max(0, report.time - call.startedAt),
+    };
+  }
+
+  #cut(text: string | undefined): { text: string | null; chars: number } {
+    if (text === undefined) return { text: null, chars: 0 };
+    // A cut must not leave half a character.
+    return { text: text.slice(0, this.#chars).replace(/[\uD800-\uDBFF]$/, ''), chars: text.length };
+  }
+}
+
+function sumMs(calls: readonly CallRow[]): number {
+  return calls.reduce((sum, { ms }) => sum + (ms ?? 0), 0);
+}

@@ -1,0 +1,114 @@
+// The rows of a whole session, with the columns that decide the shape of its conversation. They
+// stay in memory, so a request for a live session reads only what has changed.
+import type { SessionActivity } from '@aepkit/activity';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
+
+import { readAll, readNumbered } from '../read-rows.js';
+
+const CALL_COLUMNS = [
+  'number',
+  'turn',
+  'tool',
+  'subagent',
+  'outcome',
+  'startedAt',
+  'ms',
+  'inputDigest',
+] as const;
+const TURN_COLUMNS = ['number', 'startedAt', 'endedAt', 'outcome', 'startEvent'] as const;
+
+/** A call, without its texts. */
+export type CallRow = Pick<StoredRow<'calls'>, (typeof CALL_COLUMNS)[number]>;
+/** A turn, without its texts. */
+export type TurnRow = Pick<StoredRow<'turns'>, (typeof TURN_COLUMNS)[number]>;
+
+/** The rows of a session when it had this `activity`. Maps are by `number`, in that order. */
+export interface SessionRows {
+  readonly sessionId: number;
+  readonly activity: SessionActivity;
+  /** By their start. An import can add a turn before those with lower numbers. */
+  readonly turns: readonly TurnRow[];
+  readonly requests: readonly StoredRow<'requests'>[];
+  readonly calls: ReadonlyMap<number, CallRow>;
+  readonly messages: ReadonlyMap<number, StoredRow<'messages'>>;
+  readonly edits: ReadonlyMap<number, StoredRow<'edits'>>;
+}
+
+type Session = Pick<SessionRows, 'sessionId' | 'activity'>;
+
+/**
+ * Returns the rows of a session. Those in `earlier` that cannot have changed are not read again.
+ */
+export async function readSessionRows(
+  history: HistoryReader,
+  { sessionId, activity }: Session,
+  earlier?: SessionRows,
+): Promise<SessionRows> {
+  const before = earlier?.activity;
+  // A transcript may still report that an unclear call has failed.
+  const unclearCalls = before?.unclearCalls.map(([_id, number]) => number) ?? [];
+  const openCalls = before?.openCalls.map(({ number }) => number) ?? [];
+  const openEdits = before?.openEdits.map(({ number }) => number) ?? [];
+
+  const [turns, requests, calls, messages, edits] = await Promise.all([
+    readAll(history, 'turns', { sessionId, columns: TURN_COLUMNS }),
+    readAll(history, 'requests', { sessionId }),
+    readOn(history, 'calls', {
+      query: { sessionId, columns: CALL_COLUMNS },
+      known: earlier?.calls,
+      open: [...openCalls, ...unclearCalls],
+      last: activity.calls,
+    }),
+    readOn(history, 'messages', {
+      query: { sessionId },
+      known: earlier?.messages,
+      open: [],
+      last: activity.messages,
+    }),
+    readOn(history, 'edits', {
+      query: { sessionId },
+      known: earlier?.edits,
+      open: openEdits,
+      last: activity.edits,
+    }),
+  ]);
+  turns.sort((a, b) => a.startedAt - b.startedAt);
+  return { sessionId, activity, turns, requests, calls, messages, edits };
+}
+
+type GrowingTable = 'calls' | 'messages' | 'edits';
+type Row<Table extends GrowingTable, Column extends keyof StoredRow<Table>> = Pick<
+  StoredRow<Table>,
+  Column | 'number'
+>;
+
+interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Table>> {
+  readonly query: { readonly sessionId: number; readonly columns?: readonly (Column | 'number')[] };
+  readonly known: ReadonlyMap<number, Row<Table, Column>> | undefined;
+  /** Numbers of known rows that may have changed. */
+  readonly open: readonly number[];
+  /** Number of the last row to return. The activity does not say which later ones are open. */
+  readonly last: number;
+}
+
+async function readOn<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
+  history: HistoryReader,
+  table: Table,
+  { query, known, open, last }: Progress<Table, Column>,
+): Promise<ReadonlyMap<number, Row<Table, Column>>> {
+  const rows = new Map(known);
+  let closed = rows.size;
+  while (open.includes(closed)) closed -= 1;
+  const again = await readNumbered(history, table, query, rows.size === 0 ? [] : [closed, ...open]);
+
+  // An Event that arrives out of order gives the rows new numbers. Then a closed row differs.
+  if (JSON.stringify(again.get(closed)) !== JSON.stringify(rows.get(closed))) rows.clear();
+  for (const [number, row] of again) {
+    if (rows.has(number)) rows.set(number, row);
+  }
+
+  for (const row of await readAll(history, table, { ...query, after: rows.size })) {
+    if (row.number <= last) rows.set(row.number, row);
+  }
+  return rows;
+}

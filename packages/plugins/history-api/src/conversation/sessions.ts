@@ -1,0 +1,90 @@
+// Opens a session for the routes of its conversation and its changes.
+import type { Principal } from '@aepkit/access';
+import { findInput, findResult, type SessionStatus, type TodoChange } from '@aepkit/activity';
+import type { Conversation } from '@aepkit/api';
+import { mayReadContent } from '@aepkit/api/server';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
+import { BoundedMap } from '@aepkit/utils';
+
+import { readNumbered } from '../read-rows.js';
+import { findStatus, findSummary, unknownSession } from '../views.js';
+import { buildEntries, type Entry } from './entries.js';
+import { readSessionRows, type SessionRows } from './session-rows.js';
+
+/** Sessions whose rows stay in memory. */
+const MAX_SESSIONS = 8;
+
+/** What stays in memory of a session. It is the same for all callers. */
+interface Cached {
+  readonly revision: number;
+  readonly rows: SessionRows;
+  readonly entries: readonly Entry[];
+  /** What calls have done to the to-do list, by the number and the start of each. */
+  readonly todoChanges: Map<string, TodoChange | undefined>;
+}
+
+/** The whole input and result of a call. Undefined if they are not stored, or hidden. */
+export interface CallPayload {
+  readonly input: JsonValue | undefined;
+  readonly result: JsonValue | undefined;
+}
+
+/** A session, as one caller may read it. */
+export interface OpenSession extends Cached {
+  readonly status: SessionStatus;
+  readonly textState: Conversation['textState'];
+  /** Returns the data of an Event. Undefined for a caller who may not read content. */
+  readData(event: string | null): Promise<JsonObject | undefined>;
+  readPayload(call: StoredRow<'calls'>): Promise<CallPayload>;
+  /** Returns whole rows, by their numbers. */
+  readRows<Table extends 'calls' | 'turns'>(
+    table: Table,
+    numbers: readonly number[],
+  ): Promise<ReadonlyMap<number, StoredRow<Table>>>;
+}
+
+/** Opens a session. Rejects with RouteError `unknown-session`. */
+export type SessionOpener = (sessionId: number, caller: Principal) => Promise<OpenSession>;
+
+/** Creates a {@link SessionOpener} with its own cache. */
+export function createSessionOpener(history: HistoryReader): SessionOpener {
+  const cache = new BoundedMap<Cached>(MAX_SESSIONS);
+
+  return async (sessionId, caller) => {
+    const summary = await findSummary(history, sessionId);
+    if (summary?.activity === undefined) {
+      cache.delete(String(sessionId));
+      throw unknownSession();
+    }
+    const { activity, revision, source } = summary;
+
+    let cached = cache.get(String(sessionId));
+    if (cached?.revision !== revision) {
+      const rows = await readSessionRows(history, { sessionId, activity }, cached?.rows);
+      const todoChanges = cached?.todoChanges ?? new Map<string, TodoChange | undefined>();
+      cached = { revision, rows, entries: buildEntries(rows), todoChanges };
+    }
+    cache.set(String(sessionId), cached);
+
+    // The schema of a response hides strings. Without this check, the lengths of texts and the
+    // shapes of lists would remain.
+    const mayRead = mayReadContent(caller);
+    const readData = async (id: string | null): Promise<JsonObject | undefined> =>
+      id === null || !mayRead ? undefined : (await history.event(source, id))?.event.data;
+    const whenStored = mayRead ? 'shown' : 'hidden';
+
+    return {
+      ...cached,
+      status: findStatus(summary),
+      textState: activity.hasText ? whenStored : 'not-stored',
+      readData,
+      async readPayload({ startEvent, endEvent }) {
+        const [start, end] = await Promise.all([readData(startEvent), readData(endEvent)]);
+        return { input: findInput(start), result: findResult(end) };
+      },
+      readRows: (table, numbers) =>
+        readNumbered(history, table, { sessionId }, numbers) as Promise<Map<number, never>>,
+    };
+  };
+}

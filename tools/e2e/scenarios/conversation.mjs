@@ -1,0 +1,161 @@
+// What an agent says, thinks, plans and changes, as the conversation of its session.
+import { execFileSync } from 'node:child_process';
+
+import { FINISHED } from '../lib/steps.mjs';
+
+const THINKING = 'The price may be a quince.';
+const REMARK = 'I build the kumquat first.';
+const REPORT = 'The audit found a medlar.';
+const ANSWER = 'All is **mended**.';
+const COMMIT = 'git add cart.js && git commit -m "Mend the price"';
+
+/** By agent: calls that change the line `two` of cart.js and add tax.js, and a to-do list. */
+const TOOLS = {
+  claude: (t) => ({
+    edits: [
+      [{ name: 'Read', input: { file_path: t.path('cart.js') } }],
+      [
+        {
+          name: 'Edit',
+          input: { file_path: t.path('cart.js'), old_string: 'two', new_string: '2' },
+        },
+      ],
+      [{ name: 'Write', input: { file_path: t.path('tax.js'), content: 'tax\n' } }],
+    ],
+    todos: [
+      [{ name: 'TaskCreate', input: { subject: 'Mend the price', description: 'In the cart' } }],
+      [{ name: 'TaskUpdate', input: { taskId: '1', status: 'in_progress' } }],
+    ],
+    delegate: { name: 'Agent', input: { description: 'Audit', prompt: 'Audit the cart' } },
+  }),
+  codex: () => ({
+    edits: [
+      [
+        {
+          name: 'apply_patch',
+          input: patch('*** Update File: cart.js', '@@', ' one', '-two', '+2'),
+        },
+      ],
+      [{ name: 'apply_patch', input: patch('*** Add File: tax.js', '+tax') }],
+    ],
+    todos: [
+      [
+        {
+          name: 'update_plan',
+          input: { plan: [{ step: 'Mend the price', status: 'in_progress' }] },
+        },
+      ],
+    ],
+  }),
+  opencode2: (t) => ({
+    edits: [
+      [{ name: 'read', input: { path: t.path('cart.js') } }],
+      [t.agent.edit(t.path('cart.js'), { oldString: 'two', newString: '2' })],
+      [{ name: 'write', input: { path: t.path('tax.js'), content: 'tax\n' } }],
+    ],
+    todos: [],
+    delegate: t.agent.delegate('Audit the cart'),
+  }),
+};
+
+export const scenarios = [
+  {
+    name: 'conversation',
+    agents: Object.keys(TOOLS),
+    expects:
+      'Thinking, texts, to-do list, edits, commit and report are there once, also after an import.',
+    isTrusted: true,
+    prepare(t) {
+      t.write('cart.js', 'one\ntwo');
+      const git = (...words) => execFileSync('git', words, { cwd: t.path('.'), stdio: 'ignore' });
+      git('init', '--initial-branch', 'main');
+      git('config', 'user.name', 'Dev');
+      git('config', 'user.email', 'dev@example.com');
+    },
+    async run(t) {
+      const { edits, todos, delegate } = TOOLS[t.agent.name](t);
+      t.model.script('Audit the cart', [{ calls: [t.agent.run('echo audit')] }, { text: REPORT }]);
+      await t.say('Mend the shop', [
+        { thinking: THINKING, text: REMARK, calls: [t.agent.run('sh build.sh')] },
+        ...[...todos, ...edits, [t.agent.run(COMMIT)]].map((calls) => ({ calls })),
+        { text: ANSWER },
+      ]);
+
+      await t.started('build.sh');
+      const start = [
+        { kind: 'prompt', text: 'Mend the shop' },
+        { kind: 'thinking', text: THINKING },
+        { kind: 'text', text: REMARK },
+      ];
+      const running = { kind: 'call', call: { text: 'sh build.sh', outcome: 'running' } };
+      await t.expect('during the call', () => readItems(t), [...start, running]);
+      t.finish('build.sh');
+
+      await t.idle('mended');
+      await t.agree('at the end', FINISHED);
+      const list = { kind: 'todos', todos: [{ text: 'Mend the price', status: 'in-progress' }] };
+      const said = [
+        ...start,
+        ...(todos.length === 0 ? [] : [list]),
+        { kind: 'edits', fileCount: 2, linesAdded: 2, linesRemoved: 1 },
+        { kind: 'text', text: ANSWER },
+      ];
+      const withoutCalls = async () => (await readItems(t)).filter(({ kind }) => kind !== 'calls');
+      await t.expect('the conversation', withoutCalls, said);
+      await checkChanges(t);
+
+      if (delegate !== undefined) {
+        await t.say('Ask for help', [{ calls: [delegate] }, { text: 'It is asked.' }]);
+        const subagents = async () =>
+          (await readItems(t)).filter(({ kind }) => kind === 'subagent');
+        await t.expect('the subagent', subagents, [{ title: 'Audit', count: 1, text: REPORT }]);
+        await t.agree('after the subagent', { state: 'your-turn' });
+      }
+
+      const before = await readItems(t);
+      const { code } = await t.aep.run('import', '--from', t.agent.aepName);
+      t.expectNow('aep import', code, 0);
+      await t.expect('after an import', () => readItems(t), before);
+      for (const word of ['quince', 'kumquat', 'mended']) await t.finds(word);
+      const { stdout } = await t.aep.run('show', await t.sessionId());
+      t.expectNow(
+        'aep show',
+        stdout,
+        /> Mend the shop\n.*quince.\n {2}I build the kumquat[^]*Edited cart\.js, tax\.js/,
+      );
+    },
+  },
+];
+
+function patch(...lines) {
+  return ['*** Begin Patch', ...lines, '*** End Patch'].join('\n');
+}
+
+async function callSession(t, route, query) {
+  const [session] = await t.aep.sessions();
+  const input = { sessionId: session?.sessionId, ...query };
+  return session && t.aep.call(`GET /api/sessions/{sessionId}/${route}`, input);
+}
+
+async function readItems(t) {
+  return (await callSession(t, 'conversation'))?.items ?? [];
+}
+
+async function checkChanges(t) {
+  await t.expect('the changes', () => callSession(t, 'files'), {
+    files: [
+      { name: 'cart.js', change: 'modified', linesAdded: 1, linesRemoved: 1 },
+      { name: 'tax.js', change: 'added', linesAdded: 1, linesRemoved: 0 },
+    ],
+    commits: [{ branch: 'main', title: 'Mend the price' }],
+  });
+  const { edits } = await callSession(t, 'edits');
+  const lines = edits.flatMap(({ hunks }) => hunks.flatMap((hunk) => hunk.lines));
+  t.expectNow(
+    'the diffs',
+    lines.filter((line) => !line.startsWith(' ')),
+    ['-two', '+2', '+tax'],
+  );
+  const hits = await t.aep.rows('search', '--changed', 'tax.js');
+  t.expectNow('aep search --changed', hits, [{ call: { text: /tax\.js$/ } }]);
+}
