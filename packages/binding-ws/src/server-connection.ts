@@ -162,7 +162,7 @@ export class ServerConnection implements WireListener {
   }
 
   #handleHello({ versions, role, identity, capabilities }: HelloFrame): void {
-    const { agent, instance } = identity ?? {};
+    const { agent, instance, card } = identity ?? {};
     const { id, principal } = this.#init;
     const version = selectVersion(versions, this.#options.hub.info().versions);
     if (version === undefined) {
@@ -174,7 +174,7 @@ export class ServerConnection implements WireListener {
         id,
         principal,
         role,
-        ...defined({ agent, instance, capabilities }),
+        ...defined({ agent, instance, card, capabilities }),
         ...this.#commandWriter(),
       });
     }

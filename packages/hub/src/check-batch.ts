@@ -30,6 +30,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
     bytes += wire.json.length;
   }
 
+  for (const policy of hub.policies) policy.check(events, from);
   checkRoom(hub, from.principal, bytes);
   return bytes;
 }

@@ -1,3 +1,4 @@
+import type { Principal } from '@aepkit/access';
 import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/utils';
 
 import type {
@@ -7,7 +8,7 @@ import type {
   DeliveryBatch,
   Sink,
 } from './contracts.js';
-import { joinBatches, sourcePositionOf } from './delivery.js';
+import { joinBatches, type SharedBatch, sourcePositionOf } from './delivery.js';
 import type { Exhausted, ReplayFrom } from './event-log.js';
 import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
 import type { Counters, HubState } from './hub-state.js';
@@ -52,6 +53,9 @@ const KEEP_UP_DIVISOR = 4;
  *
  * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the
  * history of its own session, whichever subscription that is for (AEP-0003 §6.5).
+ *
+ * **A batch that needs redaction waits like one for a full sink.** Its redaction starts when it is
+ * the next to be written, so a consumer causes no more work than it reads.
  */
 export abstract class ConsumerQueue implements Consumer {
   // Fields that an ordinary delivery reads come first. With thousands of connections, each cache
@@ -99,6 +103,9 @@ export abstract class ConsumerQueue implements Consumer {
     this.segments = [this.#last];
   }
 
+  /** The consumer. */
+  abstract readonly principal: Principal;
+
   /** Closes the connection from this side. */
   abstract end(reason: CloseReason, error?: unknown): void;
 
@@ -126,12 +133,16 @@ export abstract class ConsumerQueue implements Consumer {
         (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.hub.options.maxQueueBytes);
       this.#hasDrained = false;
     }
-    if (this.#isIdle) {
+    if (this.#isIdle && queued.batch.isReady) {
       this.#write(queued.batch);
       this.#recordDelivered(queued);
       return;
     }
     this.#last.push(queued);
+    if (this.#isIdle) {
+      this.#isIdle = false;
+      void this.#pump();
+    }
     if (!this.#acceptsWholeCommit) this.#enforceLimit();
   }
 
@@ -225,6 +236,8 @@ export abstract class ConsumerQueue implements Consumer {
         const [segment = this.#last] = this.segments;
         if (this.#isFull) {
           await this.#drain();
+        } else if (segment.type === 'live' && segment.first?.isReady === false) {
+          await this.#redact(segment.first);
         } else if (segment.type === 'live') {
           const hasMore = this.#advance(segment);
           if (!hasMore) break;
@@ -256,7 +269,7 @@ export abstract class ConsumerQueue implements Consumer {
       segment.needsCatchUp = false;
       segment.from = upTo;
     } else if (!segment.isEmpty) {
-      this.#send(segment.take(this.hub.options.replayWriteBytes));
+      this.#send(segment.take(this.hub.options.replayWriteBytes, ({ isReady }) => isReady));
     } else if (segment !== this.#last) {
       this.segments.shift();
     } else {
@@ -275,7 +288,8 @@ export abstract class ConsumerQueue implements Consumer {
     const asked = segment.type === 'replay' ? segment.wanted[0] : undefined;
     const isStopped = (): boolean => this.isClosed || segment.wanted.every(({ closed }) => closed);
     try {
-      for await (const step of readReplay(this.hub.options, segment)) {
+      for await (const step of readReplay(this.hub, segment)) {
+        if (step.type === 'events' && !step.batch.isReady) await this.#redact(step.batch);
         if (isStopped()) break;
         this.#sendStep(step, asked);
         while (this.#isFull && !this.isClosed) await this.#drain();
@@ -385,6 +399,11 @@ export abstract class ConsumerQueue implements Consumer {
       this.#counters.dropped += dropped;
     }
     if (excess() > 0) this.end('slow-consumer');
+  }
+
+  async #redact(batch: SharedBatch): Promise<void> {
+    await this.hub.redaction?.prepare(batch, this.principal);
+    this.#hasDrained = true;
   }
 
   async #drain(): Promise<void> {

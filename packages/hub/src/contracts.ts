@@ -106,6 +106,8 @@ export interface PeerConnection {
   readonly role: 'emitter' | 'consumer' | 'both';
   readonly agent?: string;
   readonly instance?: string;
+  /** `identity.card` of its `hello`, not verified (AEP-0003 §8.3). */
+  readonly card?: unknown;
   /** `capabilities` of its `hello`, unchanged. */
   readonly capabilities?: unknown;
   /**
@@ -126,6 +128,19 @@ export interface PeerConnection {
    * this if two connections claim a session (AEP-0004 §4.5).
    */
   probe?(): void;
+}
+
+/** A rule of one deployment for who may send which Events. It applies to every binding. */
+export interface Policy {
+  /**
+   * Throws a `HubError` to reject a batch. After `overloaded`, the sender or its binding tries
+   * again.
+   */
+  check(events: readonly WireEvent[], from: Ingress): void;
+  /** Called when a peer has connected. Must not throw. */
+  hello?(peer: PeerConnection): void;
+  /** Called when a peer has disconnected. Must not throw. */
+  closed?(peer: PeerConnection): void;
 }
 
 /** The command was passed to its target, the connection with this id. The hub then stores it. */

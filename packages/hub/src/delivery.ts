@@ -26,7 +26,11 @@ export interface SourcePosition extends Position {
  * this form.
  */
 export class SharedDelivery implements Delivery {
-  readonly event: WireEvent;
+  event: WireEvent;
+  /** The `full` Event, until its redacted copy has replaced `event`, which is at `metadata`. */
+  original: WireEvent | undefined;
+  /** Resolves when the redaction has ended. Undefined until a consumer is about to need it. */
+  redacting: Promise<void> | undefined;
   /**
    * Whether the log can deliver the Event again. If so, a queue may drop it, and catch up from the
    * log later.
@@ -53,8 +57,14 @@ export class SharedDelivery implements Delivery {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES;
+    this.#bytes ??= Buffer.byteLength((this.original ?? this.event).json) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
+  }
+
+  /** Ends the redaction. Without a copy, the Event stays at `metadata`. */
+  finish(copy: WireEvent | undefined): void {
+    this.event = copy ?? this.event;
+    this.original = undefined;
   }
 
   /**
@@ -89,6 +99,7 @@ export class SharedDelivery implements Delivery {
 export class SharedBatch implements DeliveryBatch {
   readonly deliveries: readonly SharedDelivery[];
   #bytes: number | undefined;
+  #isReady = false;
   #latest: readonly SourcePosition[] | undefined;
   #essential: SharedBatch | undefined;
   #notInLog: SharedBatch | undefined;
@@ -103,6 +114,12 @@ export class SharedBatch implements DeliveryBatch {
   get bytes(): number {
     this.#bytes ??= this.deliveries.reduce((sum, { bytes }) => sum + bytes, 0);
     return this.#bytes;
+  }
+
+  /** Whether it can be written: none of its Events waits for redaction. */
+  get isReady(): boolean {
+    this.#isReady ||= this.deliveries.every(({ original }) => original === undefined);
+    return this.#isReady;
   }
 
   /** The highest position of every `(source, session)` in it. */

@@ -3,10 +3,11 @@ import type { Principal } from '@aepkit/access';
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, resolveLimits } from '@aepkit/utils';
 
-import type { Commands, PeerConnection } from './contracts.js';
+import type { Commands, PeerConnection, Policy } from './contracts.js';
 import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
+import type { Redaction } from './redaction.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
 const DEFAULT_LIMITS = {
@@ -140,6 +141,8 @@ export interface HubState {
   readonly counters: Counters;
   readonly uncommitted: UncommittedBytes;
   readonly fanout: Fanout;
+  readonly policies: Policy[];
+  redaction?: Redaction;
   /**
    * Offset after the latest batch that was passed to the fan-out. Later Events have not been handed
    * to any consumer.

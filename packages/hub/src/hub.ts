@@ -8,10 +8,12 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { gate } from '@aepkit/taxonomy';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
 import { checkBatch, rejectedCommand } from './check-batch.js';
 import type {
+  Ceiling,
   CloseReason,
   Connection,
   ConnectOptions,
@@ -19,11 +21,12 @@ import type {
   IngestReceipt,
   Ingress,
   PeerConnection,
+  Policy,
   Refused,
   Routed,
 } from './contracts.js';
 import { HubError } from './errors.js';
-import { type CommittedBatch, type Exhausted, memoryLog } from './event-log.js';
+import { type Admission, type CommittedBatch, type Exhausted, memoryLog } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
 import {
@@ -36,6 +39,7 @@ import {
   notifyCommands,
   resolveOptions,
 } from './hub-state.js';
+import { Redaction, type RedactionOptions } from './redaction.js';
 import { type Sender, toSender } from './sender.js';
 import { UncommittedBytes } from './uncommitted-bytes.js';
 
@@ -69,6 +73,7 @@ export class Hub {
       counters,
       uncommitted: new UncommittedBytes(resolved.maxUncommittedBytes),
       fanout: new Fanout(),
+      policies: [],
       offset: options.log.offset(),
       closing: undefined,
     };
@@ -102,8 +107,7 @@ export class Hub {
       // command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, from.principal, bytes);
 
-      const append = (): Promise<IngestReceipt> =>
-        this.#append(this.#toStored(events, from), sender, peer);
+      const append = (): Promise<IngestReceipt> => this.#append(events, from, sender, peer);
       const receipt =
         events.length === 0
           ? Promise.resolve({ admissions: [] })
@@ -123,6 +127,35 @@ export class Hub {
    */
   storeCommandsAs(lower: (command: WireEvent) => WireEvent): void {
     this.#lowerCommand = lower;
+  }
+
+  /**
+   * Sets the redaction pipeline (AEP-0003 §6.4). Without one, a consumer with the ceiling
+   * `redacted` gets `full` Events at `metadata`. At ingest, only the batches of one sender keep
+   * their order.
+   */
+  redactWith(options: RedactionOptions): void {
+    this.#state.redaction = new Redaction(options);
+    this.#state.fanout.redacts = true;
+  }
+
+  /**
+   * Returns Events as fan-out would deliver them at a ceiling, for a binding that reads the log
+   * itself. It does not check what `caller` may read.
+   */
+  async lower(
+    events: readonly WireEvent[],
+    ceiling: Ceiling,
+    caller: Principal,
+  ): Promise<readonly WireEvent[]> {
+    const redaction = ceiling === 'redacted' ? this.#state.redaction : undefined;
+    const redacted = await redaction?.redactAll(events, caller).catch(() => undefined);
+    return redacted ?? events.map((wire) => gate(wire, ceiling ?? 'full'));
+  }
+
+  /** Adds a rule that every batch must pass. Call it before peers connect. */
+  addPolicy(policy: Policy): void {
+    this.#state.policies.push(policy);
   }
 
   /**
@@ -147,9 +180,11 @@ export class Hub {
       id,
       onClose: () => {
         if (this.#connections.delete(id)) this.#connectionBudget.release(principal);
+        this.#notifyPolicies('closed', options.peer);
       },
     });
     this.#connections.set(id, connection);
+    this.#notifyPolicies('hello', options.peer);
     notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));
     return connection;
   }
@@ -217,11 +252,29 @@ export class Hub {
     return this.#state.closing;
   }
 
-  /** A command comes alone. One from an upstream is a copy of what that endpoint has stored. */
-  #toStored(events: readonly WireEvent[], { via }: Ingress): readonly WireEvent[] {
+  #notifyPolicies(change: 'hello' | 'closed', peer: PeerConnection | undefined): void {
+    if (peer === undefined) return;
+    for (const policy of this.#state.policies) policy[change]?.(peer);
+  }
+
+  /** Passes a batch to the log, in the form in which it is stored. */
+  #write(
+    events: readonly WireEvent[],
+    from: Ingress,
+    sender: Sender,
+  ): Promise<readonly Admission[]> {
+    const { options, redaction } = this.#state;
+    const append = (stored: readonly WireEvent[]) => options.log.append(stored, sender);
     const [first] = events;
-    if (first === undefined || via === 'link' || !isCommand(first.event.type)) return events;
-    return [this.#lowerCommand?.(first) ?? first];
+    // A command comes alone. One from an upstream is a copy of what that endpoint has stored.
+    if (first !== undefined && from.via !== 'link' && isCommand(first.event.type)) {
+      const command = this.#lowerCommand?.(first) ?? first;
+      // Its target has it already. If it waited for the pipeline, its ack could be stored first.
+      return append([redaction?.isAtIngest === true ? gate(command, 'redacted') : command]);
+    }
+    return redaction?.isAtIngest === true
+      ? redaction.store(events, from.principal, append)
+      : append(events);
   }
 
   #createConnectionId(): string {
@@ -256,11 +309,12 @@ export class Hub {
   /** Appends a batch. If its sessions are taken, the claims that it has made end. */
   async #append(
     events: readonly WireEvent[],
+    from: Ingress,
     sender: Sender,
     peer: PeerConnection | undefined,
   ): Promise<IngestReceipt> {
     try {
-      return { admissions: await this.#state.options.log.append(events, sender) };
+      return { admissions: await this.#write(events, from, sender) };
     } catch (error) {
       for (const session of error instanceof HubError ? error.sessions : []) {
         notifyCommands(this.#state, peer, (commands, each) => commands.unclaim?.(each, session));

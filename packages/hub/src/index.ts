@@ -23,6 +23,7 @@ export type {
   IngestReceipt,
   Ingress,
   PeerConnection,
+  Policy,
   Refused,
   RosterEntry,
   Routed,
@@ -42,3 +43,4 @@ export type {
   ReplayHint,
 } from './event-log.js';
 export type { HubIncident, HubOptions, HubStats } from './hub-state.js';
+export type { RedactionOptions } from './redaction.js';

@@ -2,12 +2,14 @@
 // that are read from the log.
 import { setImmediate } from 'node:timers/promises';
 
+import type { WireEvent } from '@aepkit/envelope';
 import { Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
 import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
-import { type LiveSubscription, lower, type QueuedBatch, widest } from './fanout.js';
-import type { ResolvedOptions } from './hub-state.js';
+import { CEILINGS, type LiveSubscription, lower, type QueuedBatch, widest } from './fanout.js';
+import type { HubState } from './hub-state.js';
+import { needsPipeline } from './redaction.js';
 
 /** One part of a consumer's queue. */
 export type Segment = LiveSegment | ReplaySegment;
@@ -55,6 +57,11 @@ export class LiveSegment {
     return this.bytes === 0;
   }
 
+  /** The batch that is sent next. */
+  get first(): SharedBatch | undefined {
+    return (this.#thinned.first ?? this.#batches.first)?.batch;
+  }
+
   push(queued: QueuedBatch): void {
     const kept = this.needsCatchUp ? withBatch(queued, queued.batch.notInLog) : queued;
     if (kept === undefined) return;
@@ -62,14 +69,18 @@ export class LiveSegment {
     this.bytes += kept.batch.bytes;
   }
 
-  /** Takes batches from the front: at least one, and more while they stay within `maxBytes`. */
-  take(maxBytes: number): readonly QueuedBatch[] {
+  /**
+   * Takes batches from the front: at least one, and more while they stay within `maxBytes`. It
+   * stops before a batch that `accepts` rejects.
+   */
+  take(maxBytes: number, accepts?: (batch: SharedBatch) => boolean): readonly QueuedBatch[] {
     const taken: QueuedBatch[] = [];
     const before = this.bytes;
     for (const batches of [this.#thinned, this.#batches]) {
       for (let queued = batches.first; queued !== undefined; queued = batches.first) {
         const takenBytes = before - this.bytes;
         if (taken.length > 0 && takenBytes + queued.batch.bytes > maxBytes) return taken;
+        if (accepts?.(queued.batch) === false) return taken;
         batches.shift();
         taken.push(queued);
         this.bytes -= queued.batch.bytes;
@@ -157,7 +168,7 @@ export type ReplayStep =
  * also if the filters reject most Events. Throws the errors of the log.
  */
 export async function* readReplay(
-  options: ResolvedOptions,
+  { options, fanout }: Pick<HubState, 'options' | 'fanout'>,
   { from, upTo, wanted }: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
@@ -191,7 +202,7 @@ export async function* readReplay(
         ? wanted
         : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
       if (matching.length > 0) {
-        deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), 'admitted'));
+        deliveries.push(toDelivery(step.event, widest(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
       }
       // Events that no filter wants count as well, so a batch can be empty. Characters stand in for
@@ -204,6 +215,12 @@ export async function* readReplay(
     }
   }
   yield take();
+}
+
+function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {
+  const delivery = new SharedDelivery(lower(stored, rank), 'admitted');
+  if (redacts && needsPipeline(stored, CEILINGS[rank])) delivery.original = stored;
+  return delivery;
 }
 
 function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {

@@ -1,0 +1,105 @@
+// A hub with a redaction pipeline is a redacting re-emitter (AEP-0001 §8.2(e), AEP-0003 §6.4). The
+// pipeline is asynchronous, so that it can run in a thread. This file keeps the order meanwhile.
+import type { Principal } from '@aepkit/access';
+import { senderOf } from '@aepkit/access/principal';
+import { captureOf, type WireEvent } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+
+import type { Ceiling } from './contracts.js';
+import type { SharedBatch, SharedDelivery } from './delivery.js';
+
+/** Options of `Hub.redactWith`. */
+export interface RedactionOptions {
+  /**
+   * `fan-out`: the log stores `full` Events unchanged, and consumers with the ceiling `redacted`
+   * get redacted copies. `ingest`: the log stores only the copies. Older Events are still redacted
+   * at fan-out.
+   */
+  readonly at: 'ingest' | 'fan-out';
+  /**
+   * Returns a copy of each `full` Event at the level `redacted` or below, in the same order. If it
+   * rejects, a sender gets `unavailable`, and a consumer gets the Events at `metadata`.
+   *
+   * @param caller the sender or consumer who waits for the result
+   */
+  readonly redact: (
+    events: readonly WireEvent[],
+    caller: Principal,
+  ) => Promise<readonly WireEvent[]>;
+}
+
+/** Returns whether only a pipeline can lower an Event to a ceiling without losing its text. */
+export function needsPipeline(wire: WireEvent, ceiling: Ceiling): boolean {
+  return ceiling === 'redacted' && captureOf(wire.event) === 'full';
+}
+
+/** Runs the pipeline for senders and consumers. */
+export class Redaction {
+  readonly isAtIngest: boolean;
+  readonly #redact: RedactionOptions['redact'];
+  /** By sender: resolves when its latest batch has reached the log. */
+  readonly #latest = new Map<string, Promise<unknown>>();
+
+  constructor({ at, redact }: RedactionOptions) {
+    this.isAtIngest = at === 'ingest';
+    this.#redact = redact;
+  }
+
+  /**
+   * Passes a batch without verbatim content to `append`. The batches of one sender keep their
+   * order, and wait for no other sender.
+   */
+  async store<T>(
+    events: readonly WireEvent[],
+    caller: Principal,
+    append: (events: readonly WireEvent[]) => Promise<T>,
+  ): Promise<T> {
+    // Content above the level that an Event states would pass the pipeline by.
+    const honest = events.map((wire) => gate(wire, captureOf(wire.event)));
+    const sender = senderOf(caller);
+    const earlier = this.#latest.get(sender);
+    if (earlier === undefined && !honest.some((wire) => needsPipeline(wire, 'redacted'))) {
+      return await append(honest);
+    }
+
+    const { promise: appended, resolve } = Promise.withResolvers<undefined>();
+    this.#latest.set(sender, appended);
+    let commit: Promise<T>;
+    try {
+      await earlier;
+      commit = append(await this.redactAll(honest, caller));
+    } finally {
+      if (this.#latest.get(sender) === appended) this.#latest.delete(sender);
+      resolve(undefined);
+    }
+    return await commit;
+  }
+
+  /** Returns the Events at the ceiling `redacted`. Rejects with the error of the pipeline. */
+  async redactAll(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
+    const full = events.filter((wire) => needsPipeline(wire, 'redacted'));
+    const copies = full.length === 0 ? [] : await this.#redact(full, caller);
+    const copyOf = new Map(full.map((wire, index) => [wire, copies[index]]));
+    // The gate also stops what a faulty pipeline has left at `full`.
+    return events.map((wire) => gate(copyOf.get(wire) ?? wire, 'redacted'));
+  }
+
+  /**
+   * Resolves when the batch is ready to be written. Each Event is redacted once, however many
+   * consumers share it. Never rejects.
+   */
+  async prepare({ deliveries }: SharedBatch, caller: Principal): Promise<void> {
+    const fresh = deliveries.filter(
+      ({ original, redacting }) => original !== undefined && redacting === undefined,
+    );
+    const redacting = this.#replace(fresh, caller);
+    for (const delivery of fresh) delivery.redacting = redacting;
+    for (const each of new Set(deliveries.map((delivery) => delivery.redacting))) await each;
+  }
+
+  async #replace(deliveries: readonly SharedDelivery[], caller: Principal): Promise<void> {
+    const originals = deliveries.map(({ original, event }) => original ?? event);
+    const copies = await this.redactAll(originals, caller).catch(() => undefined);
+    for (const [index, delivery] of deliveries.entries()) delivery.finish(copies?.[index]);
+  }
+}
