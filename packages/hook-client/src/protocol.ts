@@ -1,7 +1,11 @@
 // Entry `@aepkit/hook-client/protocol`: everything on which a hook command and a collector have to
 // agree.
 export { STOPPING } from './protocol/approval.js';
-export { captureOptions, type CaptureSettings } from './protocol/capture-options.js';
+export {
+  captureOptions,
+  type CaptureSettings,
+  redactorOptions,
+} from './protocol/capture-options.js';
 export {
   type CommandSettings,
   pickStartVariables,

@@ -8,7 +8,7 @@ import {
   resolveCeilings,
 } from '@aepkit/adapter-kit';
 import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
-import { createRedactor } from '@aepkit/redaction';
+import { createRedactor, type RedactorOptions } from '@aepkit/redaction';
 
 /** Settings for capture levels and redaction, from the collector or the environment of a hook. */
 export interface CaptureSettings {
@@ -38,14 +38,19 @@ export interface CaptureSettings {
 export function captureOptions(
   ...all: readonly [CaptureSettings, ...CaptureSettings[]]
 ): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
-  const redactor = createRedactor({
+  const redactor = createRedactor(redactorOptions(...all));
+  return { ...all.map(parseCeilings).reduce(lowerCeilings), redactor };
+}
+
+/** Returns the options of redaction. Throws the error of the file system for `redact-file`. */
+export function redactorOptions(...all: readonly CaptureSettings[]): RedactorOptions {
+  return {
     // `names` takes the secret values themselves, not the names of variables.
     names: all.flatMap(readSecrets),
     homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
     pii: all.some((settings) => settings['redact-pii']),
     tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),
-  });
-  return { ...all.map(parseCeilings).reduce(lowerCeilings), redactor };
+  };
 }
 
 function readSecrets({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {

@@ -1,9 +1,10 @@
 // To follow one hook call, start in `route.ts`.
 import { AGENTS } from '@aepkit/agents';
-import type { CommandSettings } from '@aepkit/hook-client/protocol';
+import { type CommandSettings, redactorOptions } from '@aepkit/hook-client/protocol';
 import type { Installation } from '@aepkit/installation';
 import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
+import { REDACTOR_OPTIONS } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { agentsRoute } from './agents-route.js';
@@ -38,11 +39,15 @@ export const hooksPlugin = definePlugin({
     data: DATA_FOLDER,
     program: optional(PROGRAM),
   },
+  provides: [REDACTOR_OPTIONS],
   check(values) {
     loadCapture(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
   },
   async setup(host, values, { api, history, data, program }) {
+    let redaction = redactorOptions(values);
+    host.provide(REDACTOR_OPTIONS, () => redaction);
+
     // One process has to number all hook calls of a session, so collectors that share a database
     // accept no hook calls.
     if (values.store !== undefined) {
@@ -69,7 +74,10 @@ export const hooksPlugin = definePlugin({
 
     return {
       start: (url) => server.start(url),
-      reload: (changed) => server.reload(changed),
+      async reload(changed) {
+        await server.reload(changed);
+        redaction = redactorOptions(changed);
+      },
       stop: () => server.stop(),
     };
   },

@@ -1,0 +1,85 @@
+import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
+import { SHOWN_IN, shownIn } from '@aepkit/preview';
+import { gate, lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
+import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
+
+/** Room for the members that are added after the payload was cut to size, in bytes. */
+const RESERVED_BYTES = 64;
+/** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
+const HIDDEN = /\[REDACTED:|…/;
+
+/** The parts of `JSON` that keep the digits of a number. Node has them since version 21. */
+const exactJson = JSON as unknown as {
+  parse(
+    text: string,
+    revive: (name: string, value: unknown, context: { source: string }) => unknown,
+  ): unknown;
+  rawJSON(text: string): unknown;
+  isRawJSON(value: unknown): value is { readonly rawJSON: string };
+};
+
+/**
+ * Returns the JSON text of a `full` Event at the level `redacted` (AEP-0001 §8.2(e)). Verbatim
+ * members become their redacted twins, such as `args_redacted`. Attributes keep their text, and
+ * numbers keep their digits. The level is `metadata` if no text is left, or if the pipeline fails.
+ *
+ * @param maxBytes maximum size of the result. Long strings are cut to fit
+ */
+export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: number): string {
+  const { type, agent, subject, data } = wire.event;
+  // Without a schema, nobody knows which members need `full`. The gate then removes the payload.
+  const mechanical = gate(wire, 'redacted');
+  if (data === undefined || mechanical.event.data === undefined) return mechanical.json;
+
+  const lowered = lowerData(type, data, 'redacted', {
+    agent,
+    subject,
+    redactor,
+    maxBytes: maxBytes - utf8Length(gate(wire, 'none').json) - RESERVED_BYTES,
+  });
+  const payload = withShownIn(wire.event, lowered);
+  const editor = new JsonEditor(wire.json);
+  editor.filter('{', (name) => {
+    if (name === 'capture') editor.replace(JSON.stringify(lowered.capture));
+    if (name === 'data') editor.replace(JSON.stringify(withDigits(payload, readDigits(wire))));
+    return true;
+  });
+  return editor.result();
+}
+
+/** Nobody allows what they cannot see. So a question must say if redaction has hidden a part. */
+function withShownIn(
+  { type, data }: AepEvent,
+  { capture, data: redacted = {} }: LoweredData,
+): JsonObject {
+  if (type !== 'attention.requested' || shownIn(data) === 'preview') return redacted;
+  const before = ownString(data, 'prompt') ?? '';
+  const after = ownString(redacted, 'prompt') ?? '';
+  const isHidden = after !== before && (capture !== 'redacted' || HIDDEN.test(after));
+  return isHidden ? { ...redacted, [SHOWN_IN]: 'terminal' } : redacted;
+}
+
+/** Returns the payload with each number as its original text. */
+function readDigits({ json }: WireEvent): unknown {
+  const event = exactJson.parse(json, (_, value, { source }) =>
+    typeof value === 'number' ? exactJson.rawJSON(source) : value,
+  );
+  return own(event, 'data');
+}
+
+/** Puts the original text of each number back. Beyond 2^53, parsing has rounded it. */
+function withDigits(value: JsonValue, original: unknown): unknown {
+  if (typeof value === 'number') {
+    const isSame = exactJson.isRawJSON(original) && Number(original.rawJSON) === value;
+    return isSame ? original : value;
+  }
+  if (Array.isArray(value)) {
+    return elementsOf(value).map((item, index) => withDigits(item, elementsOf(original)[index]));
+  }
+  if (!isObject(value)) return value;
+  const members = Object.entries(value).map(([name, member]) => {
+    const twin = own(original, name) ?? own(original, name.replace(/_redacted$/, ''));
+    return [name, withDigits(member, twin)];
+  });
+  return Object.fromEntries(members);
+}
