@@ -17,7 +17,7 @@ type IsHarmless = (flags: Flags, args: readonly string[]) => boolean;
 /** Commands that agents may always run. An entry includes its subcommands. */
 const OPEN_COMMANDS: readonly string[] = [
   ...['status', 'sessions', 'show', 'search', 'usage', 'roster', 'help', 'completion'],
-  ...['emit', 'demo', 'validate', 'conformance', 'weida inspect', 'hook'],
+  ...['emit', 'demo', 'validate', 'conformance', 'identity verify', 'weida inspect', 'hook'],
   ...['hooks status', 'service status', 'spool status', 'token list', 'token senders'],
 ];
 

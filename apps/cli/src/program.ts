@@ -63,6 +63,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     emit: async () => (await import('./commands/emit.js')).emitCommand,
     validate: async () => (await import('./commands/validate.js')).validateCommand,
     conformance: async () => (await import('./commands/conformance.js')).conformanceCommand,
+    identity: async () => (await import('./commands/identity.js')).identityCommand,
     weida: async () => (await import('./commands/weida.js')).weidaCommand,
     relay: async () => (await import('./commands/relay.js')).relayCommand,
     config: async () => (await import('./commands/config.js')).configCommand,

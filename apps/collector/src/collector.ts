@@ -20,8 +20,10 @@ import { browserKeysPlugin } from '@aepkit/plugin-browser-keys';
 import { followPlugin } from '@aepkit/plugin-follow';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
 import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
+import { identityPlugin } from '@aepkit/plugin-identity';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
+import { redactPlugin } from '@aepkit/plugin-redact';
 import { retentionPlugin } from '@aepkit/plugin-retention';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
@@ -44,6 +46,8 @@ export const COLLECTOR = {
     // Plugins stop in reverse order. So the uplink still sends the last Events of those below.
     uplinkPlugin,
     hooksPlugin,
+    redactPlugin,
+    identityPlugin,
     notifyPlugin,
     upstreamPlugin,
     followPlugin,

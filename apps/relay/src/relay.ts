@@ -3,6 +3,8 @@ import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { type Endpoint, type GivenValues, startEndpoint } from '@aepkit/endpoint';
 import type { Log } from '@aepkit/plugin';
+import { identityPlugin } from '@aepkit/plugin-identity';
+import { redactPlugin } from '@aepkit/plugin-redact';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 
 import { memoryStore } from './memory-store.js';
@@ -11,7 +13,7 @@ import { memoryStore } from './memory-store.js';
 export const RELAY = {
   role: 'relay',
   store: memoryStore,
-  plugins: [httpPlugin, ssePlugin, webSocketPlugin, upstreamPlugin],
+  plugins: [httpPlugin, ssePlugin, webSocketPlugin, redactPlugin, identityPlugin, upstreamPlugin],
 } as const;
 
 /** Settings for {@link startRelay}. */

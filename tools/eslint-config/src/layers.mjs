@@ -29,7 +29,7 @@ const LAYERS = [
   },
   { pure: true, packages: ['adapter-kit'] },
   { pure: true, packages: family('adapters', 'adapter-') },
-  { packages: ['access', 'client', 'config', 'quic', 'spool'] },
+  { packages: ['access', 'client', 'config', 'identity', 'quic', 'spool'] },
   { packages: ['weida'] },
   { packages: ['installation'] },
   { packages: ['agents', 'service'] },
@@ -42,7 +42,7 @@ const LAYERS = [
   { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
   { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
-  { packages: ['storage', 'plugin-upstream', 'plugin-page'] },
+  { packages: ['storage', 'plugin-upstream', 'plugin-page', 'plugin-identity', 'plugin-redact'] },
   { packages: ['plugin-api'] },
   {
     packages: [

@@ -1,0 +1,28 @@
+import { stat, writeFile } from 'node:fs/promises';
+
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { aepIn } from './support.js';
+
+it('aep identity creates a private key, signs a document and verifies it', async () => {
+  await using home = await tempDir();
+  const run = (...args: string[]) => aepIn(home.path).run(['identity', ...args]);
+  const [key, keys, card] = [home.file('acme.key'), home.file('keys'), home.file('card')];
+
+  await writeFile(keys, (await run('keygen', key, '--operator', 'acme')).stdout);
+  expect((await stat(key)).mode & 0o077).toBe(0);
+  expect((await run('keygen', key, '--operator', 'acme')).code).toBe(1);
+
+  const signed = await run('sign', key, '--agent', 'bot', '--accepts', 'control.cancel');
+  await writeFile(card, signed.stdout);
+  expect(JSON.parse((await run('verify', card, '--keys', keys)).stdout)).toMatchObject({
+    agent: 'bot',
+    operator: 'acme',
+    accepts: ['control.cancel'],
+  });
+
+  await writeFile(card, signed.stdout.replace(/[^.]*$/, 'AAAA'));
+  const forged = await run('verify', card, '--keys', keys);
+  expect([forged.code, forged.stderr]).toEqual([1, expect.stringContaining('(bad-signature)')]);
+});

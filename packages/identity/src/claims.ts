@@ -1,0 +1,47 @@
+import { isRfc3339 } from '@aepkit/envelope';
+import { isNonEmptyString, own } from '@aepkit/utils';
+
+import { IdentityError } from './errors.js';
+
+/** Statements of an operator about an agent in an identity document (AEP-0003 §8.3). */
+export interface IdentityClaims {
+  /** `agent` of its Events. */
+  readonly agent: string;
+  /** Who runs the agent, and has signed the document. */
+  readonly operator: string;
+  /** URLs of the agent. */
+  readonly endpoints: readonly string[];
+  /** Types of the commands that the agent accepts. */
+  readonly accepts: readonly string[];
+  /** End of the validity, in RFC 3339. */
+  readonly valid_until: string;
+}
+
+/** Returns the claims of a document. Missing lists are empty. Throws `invalid-card`. */
+export function readClaims(document: unknown): IdentityClaims {
+  const validUntil = readString(document, 'valid_until');
+  if (!isRfc3339(validUntil)) throw invalidClaim('valid_until', 'a time in RFC 3339');
+  return {
+    agent: readString(document, 'agent'),
+    operator: readString(document, 'operator'),
+    endpoints: readList(document, 'endpoints'),
+    accepts: readList(document, 'accepts'),
+    valid_until: validUntil,
+  };
+}
+
+function readString(document: unknown, claim: string): string {
+  const value = own(document, claim);
+  if (isNonEmptyString(value)) return value;
+  throw invalidClaim(claim, 'a string that is not empty');
+}
+
+function readList(document: unknown, claim: string): readonly string[] {
+  const value = own(document, claim) ?? [];
+  if (Array.isArray(value) && value.every(isNonEmptyString)) return value;
+  throw invalidClaim(claim, 'a list of strings');
+}
+
+function invalidClaim(claim: string, expected: string): IdentityError {
+  return new IdentityError('invalid-card', `${claim} of an identity document must be ${expected}`);
+}

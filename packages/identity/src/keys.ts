@@ -1,0 +1,70 @@
+import { ignoreErrors, isNonEmptyString, isObject, own, ownString } from '@aepkit/utils';
+import { type CryptoKey, exportJWK, generateKeyPair, importJWK, type JWK } from 'jose';
+
+import { IdentityError } from './errors.js';
+
+/** With a shared secret, each endpoint that can verify a document could also sign one. */
+const ALGORITHMS: readonly string[] = ['EdDSA', 'Ed25519', 'ES256', 'ES384', 'PS256', 'RS256'];
+
+/** A JSON Web Key (RFC 7517) with the operator for whom it speaks. */
+export interface OperatorKey extends JWK {
+  /** `EdDSA`, `Ed25519`, `ES256`, `ES384`, `PS256` or `RS256`. */
+  readonly alg: string;
+  readonly operator: string;
+}
+
+/** The private key signs documents. Endpoints get the public key. */
+export interface KeyPair {
+  readonly privateKey: OperatorKey;
+  readonly publicKey: OperatorKey;
+}
+
+/** An {@link OperatorKey} that is ready for use. */
+export interface ImportedKey {
+  readonly alg: string;
+  readonly operator: string;
+  readonly key: CryptoKey;
+}
+
+/** Creates Ed25519 keys for an operator. */
+export async function createKeyPair(operator: string): Promise<KeyPair> {
+  const alg = 'EdDSA';
+  const { privateKey, publicKey } = await generateKeyPair(alg, { extractable: true });
+  return {
+    privateKey: { ...(await exportJWK(privateKey)), alg, operator },
+    publicKey: { ...(await exportJWK(publicKey)), alg, operator },
+  };
+}
+
+/**
+ * Returns the keys in a file's content: one key, a JSON Web Key Set, or one key on each line. The
+ * functions that use a key check it.
+ *
+ * @throws {@link IdentityError} `invalid-key`
+ */
+export function parseKeys(text: string): [OperatorKey, ...OperatorKey[]] {
+  // The error of `JSON.parse` would quote the text, which may be a private key.
+  const parse = (json: string): unknown => ignoreErrors((): unknown => JSON.parse(json));
+  const whole = parse(text);
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const keys = whole === undefined ? lines.map(parse) : [own(whole, 'keys') ?? whole].flat();
+  if (keys.length > 0 && keys.every(isObject)) return keys as unknown as [OperatorKey];
+  throw new IdentityError('invalid-key', 'expected a JSON Web Key on each line, or a key set');
+}
+
+/** Checks a key, which usually comes from a file. Rejects with `invalid-key`. */
+export async function importKey(jwk: unknown, type: 'private' | 'public'): Promise<ImportedKey> {
+  const alg = ownString(jwk, 'alg') ?? '';
+  const operator = own(jwk, 'operator');
+  if (!ALGORITHMS.includes(alg) || !isNonEmptyString(operator)) {
+    const message = `a key must have an operator, and one of these as alg: ${ALGORITHMS.join(', ')}`;
+    throw new IdentityError('invalid-key', message);
+  }
+  const key = await importJWK(jwk as JWK, alg).catch((cause: unknown) => {
+    throw new IdentityError('invalid-key', `a key is not a JSON Web Key for ${alg}`, { cause });
+  });
+  if (key instanceof Uint8Array || key.type !== type) {
+    throw new IdentityError('invalid-key', `a ${type} key is needed here`);
+  }
+  return { alg, operator, key };
+}

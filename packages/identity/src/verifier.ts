@@ -1,0 +1,115 @@
+import { canonicalJson, timeMs } from '@aepkit/envelope';
+import { elementsOf, ignoreErrors, isObject, own, ownString } from '@aepkit/utils';
+import { base64url, compactVerify } from 'jose';
+
+import { type IdentityClaims, readClaims } from './claims.js';
+import { IdentityError } from './errors.js';
+import { type ImportedKey, importKey, type OperatorKey } from './keys.js';
+
+/** Maximum length of a document as a compact JWS. */
+const MAX_CARD_CHARS = 16_384;
+/** Signatures of a detached document that are tried. */
+const MAX_SIGNATURES = 4;
+
+/** Statements of the holder of a document, as in its `hello`. */
+export interface Expected {
+  /** The document must be for this agent. Default: any. */
+  readonly agent?: string | undefined;
+  /** The document must list these types of commands. Default: none. */
+  readonly accepts?: readonly string[] | undefined;
+}
+
+/** Checks identity documents against the keys that you trust. */
+export interface Verifier {
+  /**
+   * Returns the claims of a document that a key of its operator has signed, and that is still
+   * valid. `card` is a compact JWS, or the claims with detached `signatures`.
+   *
+   * @throws {@link IdentityError} `invalid-card`, `unknown-operator`, `bad-signature`,
+   *   `card-expired`, `card-mismatch`
+   */
+  verify(card: unknown, expected?: Expected): Promise<IdentityClaims>;
+}
+
+/**
+ * Creates a {@link Verifier}. An operator can have several keys, so that it can replace one.
+ *
+ * @throws {@link IdentityError} `invalid-key`
+ */
+export async function createVerifier(publicKeys: readonly OperatorKey[]): Promise<Verifier> {
+  const keys = await Promise.all(publicKeys.map((jwk) => importKey(jwk, 'public')));
+  return {
+    async verify(card, expected = {}) {
+      const signed = toCompact(card);
+      // Until the signature is checked, the claims only select the keys.
+      const claims = readClaims(readPayload(signed[0]));
+      await checkSignature(signed, keys, claims.operator);
+      if (timeMs(claims.valid_until) <= Date.now()) {
+        throw new IdentityError(
+          'card-expired',
+          'the identity document has expired. Sign a new one',
+        );
+      }
+      checkExpected(claims, expected);
+      return claims;
+    },
+  };
+}
+
+/**
+ * Returns each signature as a compact JWS, all with the same payload. A detached signature covers
+ * the canonical JSON of the other members, as in an A2A AgentCard (RFC 7515 appendix F, RFC 8785).
+ */
+function toCompact(card: unknown): string[] {
+  if (typeof card === 'string') return [card];
+  if (!isObject(card)) return [];
+  const { signatures, ...claims } = card;
+  const payload = base64url.encode(ignoreErrors(() => canonicalJson(claims)) ?? '');
+  return elementsOf(signatures)
+    .slice(0, MAX_SIGNATURES)
+    .map((each) => [ownString(each, 'protected'), payload, ownString(each, 'signature')].join('.'));
+}
+
+function readPayload(jws = ''): unknown {
+  const parts = jws.length > MAX_CARD_CHARS ? [] : jws.split('.');
+  const parse = (): unknown =>
+    JSON.parse(new TextDecoder().decode(base64url.decode(parts[1] ?? '')));
+  const payload = parts.length === 3 ? ignoreErrors(parse) : undefined;
+  if (own(payload, 'agent') !== undefined) return payload;
+  throw new IdentityError(
+    'invalid-card',
+    `an identity document must be a JWS of at most ${MAX_CARD_CHARS} characters that names an agent`,
+  );
+}
+
+async function checkSignature(
+  signed: readonly string[],
+  keys: readonly ImportedKey[],
+  operator: string,
+): Promise<void> {
+  const ownKeys = keys.filter((key) => key.operator === operator);
+  if (ownKeys.length === 0) {
+    const message = 'no trusted key belongs to the operator of the identity document. Add its key';
+    throw new IdentityError('unknown-operator', message);
+  }
+  for (const jws of signed) {
+    for (const { key, alg } of ownKeys) {
+      // The key decides the algorithm, and never the document.
+      const result = await compactVerify(jws, key, { algorithms: [alg] }).catch(() => undefined);
+      if (result !== undefined) return;
+    }
+  }
+  const message = 'no trusted key of its operator has signed the identity document. Sign it again';
+  throw new IdentityError('bad-signature', message);
+}
+
+function checkExpected(claims: IdentityClaims, { agent, accepts = [] }: Expected): void {
+  if (agent !== undefined && agent !== claims.agent) {
+    const message = 'the identity document is for another agent. Sign one for this agent';
+    throw new IdentityError('card-mismatch', message);
+  }
+  if (!accepts.every((type) => claims.accepts.includes(type))) {
+    const message = 'the agent accepts commands that its identity document does not list. Add them';
+    throw new IdentityError('card-mismatch', message);
+  }
+}

@@ -1,0 +1,108 @@
+import { timeMs, type WireEvent } from '@aepkit/envelope';
+import { HubError, type Ingress, type PeerConnection, type Policy } from '@aepkit/hub';
+import {
+  type IdentityClaims,
+  IdentityError,
+  type IdentityErrorCode,
+  type Verifier,
+} from '@aepkit/identity';
+import { defined, elementsOf, own } from '@aepkit/utils';
+
+/** State of the document of a peer. */
+type Verdict =
+  | { readonly result: 'pending' }
+  | { readonly result: 'verified'; readonly claims: IdentityClaims }
+  | { readonly result: IdentityErrorCode; readonly detail: string };
+
+/** A connected peer that has presented a document. Only a verified one has `claims`. */
+export type PeerIdentity = Verdict & Pick<PeerConnection, 'agent' | 'instance'>;
+
+const EXPIRED: Verdict = {
+  result: 'card-expired',
+  detail: 'the identity document has expired. Sign a new one, and connect again',
+};
+const OTHER_AGENT = 'card-mismatch: the identity document is for another agent';
+const NO_CARD = 'connect by WebSocket, and send it as identity.card of the hello';
+
+/**
+ * Verifies the documents of peers. It never rejects a `hello`: the document is not a gate of the
+ * protocol (AEP-0003 §8.3).
+ */
+export class IdentityPolicy implements Policy {
+  /** Number of documents by their result. */
+  readonly counts: Record<string, number> = { verified: 0 };
+  readonly #verifier: Verifier;
+  readonly #required: ReadonlySet<string>;
+  readonly #verdicts = new Map<PeerConnection, Verdict>();
+
+  /** @param required agents that nobody may speak for without a valid document */
+  constructor(verifier: Verifier, required: ReadonlySet<string>) {
+    this.#verifier = verifier;
+    this.#required = required;
+  }
+
+  hello(peer: PeerConnection): void {
+    if (peer.card === undefined || peer.card === null) return;
+    this.#verdicts.set(peer, { result: 'pending' });
+    void this.#verify(peer).then((verdict) => {
+      this.counts[verdict.result] = (this.counts[verdict.result] ?? 0) + 1;
+      if (this.#verdicts.has(peer)) this.#verdicts.set(peer, verdict);
+    });
+  }
+
+  closed(peer: PeerConnection): void {
+    this.#verdicts.delete(peer);
+  }
+
+  check(events: readonly WireEvent[], { connection: peer }: Ingress): void {
+    // The roster shows the name in the `hello` for each session that these Events claim.
+    this.#checkAgent(peer?.agent, peer, 0);
+    for (const [index, { event }] of events.entries()) this.#checkAgent(event.agent, peer, index);
+  }
+
+  /** Returns the connected peers that have presented a document. */
+  list(): PeerIdentity[] {
+    return [...this.#verdicts].map(([{ agent, instance }, verdict]) => ({
+      ...defined({ agent, instance }),
+      ...withExpiry(verdict),
+    }));
+  }
+
+  async #verify({ card, agent, capabilities }: PeerConnection): Promise<Verdict> {
+    const declared = elementsOf(own(own(capabilities, 'control'), 'accepts'));
+    const accepts = declared.filter((type) => typeof type === 'string');
+    try {
+      return { result: 'verified', claims: await this.#verifier.verify(card, { agent, accepts }) };
+    } catch (error) {
+      if (error instanceof IdentityError) return { result: error.code, detail: error.message };
+      return { result: 'invalid-card', detail: 'the identity document cannot be read' };
+    }
+  }
+
+  #checkAgent(agent: string | undefined, peer: PeerConnection | undefined, index: number): void {
+    if (agent === undefined || !this.#required.has(agent)) return;
+    const problem = findProblem(agent, peer && this.#verdicts.get(peer));
+    if (problem === undefined) return;
+    const detail = `the agent ${agent} needs a valid identity document here: ${problem}`;
+    throw new HubError('unauthorized', detail, { index });
+  }
+}
+
+/** Returns why a peer may not speak for an agent. Throws `overloaded` if that is not known yet. */
+function findProblem(agent: string, stored: Verdict | undefined): string | undefined {
+  if (stored === undefined) return NO_CARD;
+  const verdict = withExpiry(stored);
+  // A binding keeps the Events of an overloaded hub in order, and passes them again.
+  if (verdict.result === 'pending') {
+    throw new HubError('overloaded', 'the identity document is being verified. Try again');
+  }
+  if (verdict.result !== 'verified') return `${verdict.result}: ${verdict.detail}`;
+  return verdict.claims.agent === agent ? undefined : OTHER_AGENT;
+}
+
+/** A connection can last longer than its document. */
+function withExpiry(verdict: Verdict): Verdict {
+  const hasExpired =
+    verdict.result === 'verified' && timeMs(verdict.claims.valid_until) <= Date.now();
+  return hasExpired ? EXPIRED : verdict;
+}
