@@ -1,5 +1,6 @@
 // The protocol: the first line is a token, or empty. Then each line is an Event, or `?` and a
 // filter to subscribe. The server sends Events, and comments that start with `#`.
+import { connectionInfo } from '@aepkit/access';
 import { parseEvent } from '@aepkit/envelope';
 
 const FULL_BYTES = 65_536;
@@ -46,12 +47,10 @@ export async function serve(socket, { hub, access }, maxBytes) {
 function authenticate(access, socket, token) {
   // Any web page can send HTTP to this port. Its first line has spaces.
   if (token.includes(' ')) throw new TypeError('the first line must be a token, or empty');
-  const headers = { host: 'localhost', authorization: token ? `Bearer ${token}` : undefined };
-  return access.authenticate({
-    header: (name) => headers[name],
-    encrypted: false,
-    remoteAddress: socket.remoteAddress,
-  });
+  const { remoteAddress } = socket;
+  return access.authenticate(
+    connectionInfo({ token: token || undefined, remoteAddress, encrypted: false }),
+  );
 }
 
 /** The hub writes through a sink. If the socket is full, it waits for `drained`. */

@@ -25,7 +25,13 @@ export {
   toKeylessSender,
   UNKNOWN,
 } from './principal.js';
-export { honoRequestInfo, type RequestInfo, requestInfo } from './request-info.js';
+export {
+  type ConnectionDetails,
+  connectionInfo,
+  honoRequestInfo,
+  type RequestInfo,
+  requestInfo,
+} from './request-info.js';
 export { isLocal } from './request-rules.js';
 export { parseTokenFile, tokenLine } from './token-file.js';
 export {

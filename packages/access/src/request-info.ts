@@ -78,6 +78,34 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
   };
 }
 
+/** A connection of a transport without HTTP headers. */
+export interface ConnectionDetails {
+  /** The token that the caller has sent, if any. */
+  readonly token?: string | undefined;
+  /** IP address of the caller. Without one, it does not count as local. */
+  readonly remoteAddress: string | undefined;
+  /** Whether the connection uses TLS. */
+  readonly encrypted: boolean;
+}
+
+/**
+ * Returns the parts that {@link Access} checks, for a transport such as MQTT. It skips the rules
+ * for `Host` and `Origin`, so never use it for a transport that a web page can speak.
+ *
+ * @example
+ * const { remoteAddress } = socket;
+ * access.admit(connectionInfo({ token, remoteAddress, encrypted: false }), 'emit');
+ */
+export function connectionInfo({
+  token,
+  remoteAddress,
+  encrypted,
+}: ConnectionDetails): RequestInfo {
+  const headers = new Map([['host', 'localhost']]);
+  if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
+  return { header: (name) => headers.get(name), remoteAddress, encrypted };
+}
+
 /** What the servers of Node, Deno and Bun pass to a Hono app as `env`. */
 interface ServerBindings {
   readonly incoming?: NodeRequest;
