@@ -6,8 +6,9 @@ import { CodedError } from '@aepkit/utils';
  * - `unreachable`: the endpoint does not answer. `cause` has the error.
  * - `not-admitted`: the endpoint answers 401 or 403. The token needs the scopes `emit`, `observe`
  *   and `control`.
+ * - `not-advertised`: the plugin of a binding has not added its address to the discovery document.
  */
-export type ConformanceErrorCode = 'unreachable' | 'not-admitted';
+export type ConformanceErrorCode = 'unreachable' | 'not-admitted' | 'not-advertised';
 
 /** Thrown if an endpoint cannot be checked. A check that fails is a result, not an error. */
 export class ConformanceError extends CodedError<ConformanceErrorCode> {

@@ -1,0 +1,132 @@
+// Checks that a binding passes the true caller to the hub, which then enforces its rights.
+import { expectEqual, expectMembers } from '../endpoint/expect.js';
+import type { BindingCheck } from './trial.js';
+
+/** A token with the rate 1 needs more than a minute for this many calls with this many Events. */
+const BURSTS = 5;
+const BURST_EVENTS = 30;
+/** Time for which a client may try to send beyond its rate, in milliseconds. */
+const LIMITED_MS = 500;
+
+/** The checks of tokens, senders and limits. */
+export const ACCESS_CHECKS: readonly BindingCheck[] = [
+  {
+    name: 'authentication',
+    rule: 'A caller with a wrong token, or with none, can neither send nor subscribe',
+    section: 'AEP-0003 §8.1',
+    async run(trial) {
+      for (const name of ['stranger', 'nobody'] as const) {
+        await trial.expectRejected(`an Event of ${name}`, trial.connect(name).send(trial.event()));
+        await trial.expectNoSubscription(`a subscription of ${name}`, trial.connect(name));
+      }
+      await trial.expectStored([]);
+    },
+  },
+  {
+    name: 'scopes',
+    rule: 'Sending needs the scope emit, and subscribing needs observe',
+    section: 'AEP-0003 §8.1',
+    async run(trial) {
+      const reader = trial.connect('reader');
+      const writer = trial.connect('writer');
+      const inbox = await trial.subscribe(reader);
+      await trial.expectRejected('an Event of a reader', reader.send(trial.event()));
+      const event = trial.event();
+      await writer.send(event);
+      await inbox.expect([event]);
+      await trial.expectNoSubscription('a subscription of a writer', writer);
+    },
+  },
+  {
+    name: 'commands',
+    rule: 'A command of a caller without the scope control is rejected',
+    section: 'AEP-0004 §4.1',
+    async run(trial) {
+      const members = { type: 'control.cancel', seq: undefined, data: { scope: 'session' } };
+      await trial.expectRejected('a command', trial.connect().send(trial.event(members)));
+    },
+  },
+  {
+    name: 'restrictions',
+    rule: 'A token for one agent can neither send nor read the Events of others',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect('restricted');
+      await trial.expectRejected('an Event of another agent', client.send(trial.event()));
+      const inbox = await trial.subscribe(client);
+      const hidden = trial.event();
+      const allowed = trial.event({ agent: 'another-agent' });
+      await trial.post([hidden, allowed]);
+      await inbox.expect([allowed]);
+    },
+  },
+  {
+    name: 'senders',
+    rule: 'Only the first sender of a session can add to it',
+    section: 'aepkit',
+    async run(trial) {
+      const first = trial.event();
+      const forged = trial.event();
+      const second = trial.event();
+      await trial.connect().send(first);
+      await trial.expectRejected('an Event of a rival', trial.connect('rival').send(forged));
+      // The session belongs to the token, and not to its connection.
+      await trial.connect().send(second);
+      await trial.expectStored([first, second]);
+    },
+  },
+  {
+    name: 'own-sessions',
+    rule: 'A token that is limited to its own sessions reads no others, stored or live',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect('private');
+      const session = `${trial.session}-own`;
+      await trial.post([trial.event()]);
+      const filter = { session: [trial.session, session] };
+      const inbox = await trial.subscribe(client, { filter, from: 'all' });
+      await trial.post([trial.event()]);
+      const own = trial.event({ session });
+      await client.send(own);
+      await inbox.expect([own]);
+    },
+  },
+  {
+    name: 'rate-limit',
+    rule: 'A token cannot send faster than its rate',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect('hasty');
+      await client.send(trial.event());
+      try {
+        for (let burst = 0; burst < BURSTS; burst += 1) {
+          // A good client waits and tries again, so only a time limit ends its call.
+          await client.send(trial.events(BURST_EVENTS), {
+            signal: AbortSignal.timeout(LIMITED_MS),
+          });
+        }
+      } catch {
+        return;
+      }
+      throw new Error(`a token with the rate 1 has sent ${BURSTS * BURST_EVENTS} Events in a row`);
+    },
+  },
+  {
+    name: 'revocation',
+    rule: 'A revoked token loses its subscription, and cannot send on its open connection',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect('revoked');
+      const inbox = await trial.subscribe(client);
+      const before = trial.event();
+      await client.send(before);
+      await inbox.expect([before]);
+
+      await trial.testbed.revoke('revoked');
+      await trial.expectRejected('an Event of a revoked token', client.send(trial.event()));
+      expectEqual('the Event after the revocation', await inbox.next(), undefined);
+      expectMembers('the last item', inbox.others.at(-1), { type: 'rejected' });
+      await trial.expectStored([before]);
+    },
+  },
+];

@@ -1,0 +1,200 @@
+// Checks that Events get in and out: whole, once, and in order.
+import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
+
+import { expectEqual, expectMembers } from '../endpoint/expect.js';
+import { BUFFER, MAX_EVENT_BYTES } from './testbed.js';
+import type { BindingCheck, Trial } from './trial.js';
+
+/** Returns an Event whose text changes if it is parsed and written again, or split at U+2028. */
+function createAwkwardEvent(trial: Trial): WireEvent {
+  const data = String.raw`{ "n": 9007199254740993, "x": 1.50, "text": "\u0041 ${'\u2028'} 日本 😀" }`;
+  return parseEvent(trial.event({ data: {} }).json.replace('"data":{}', `"data":${data}`));
+}
+
+/** Returns an Event with another text, which a client does not check again. */
+function withText({ event, json }: WireEvent, from: string, to: string): WireEvent {
+  return { event, json: json.replace(from, to) };
+}
+
+/** The checks of sending. */
+export const SEND_CHECKS: readonly BindingCheck[] = [
+  {
+    name: 'send',
+    rule: 'When send resolves, the Events are stored, byte for byte',
+    section: 'AEP-0001 §4.2',
+    async run(trial) {
+      const events = [createAwkwardEvent(trial), ...trial.events(2)];
+      await trial.connect().send(events);
+      await trial.expectStored(events);
+    },
+  },
+  {
+    name: 'order',
+    rule: 'Events arrive in the order of the calls, also if the caller does not wait',
+    section: 'AEP-0001 §7',
+    async run(trial) {
+      const client = trial.connect();
+      const inbox = await trial.subscribe(client);
+      const events = trial.events(20);
+      await Promise.all(events.map((event) => client.send(event)));
+      await inbox.expect(events);
+    },
+  },
+  {
+    name: 'duplicates',
+    rule: 'An Event that is sent twice is stored once, and a subscriber gets it once',
+    section: 'AEP-0003 §5',
+    async run(trial) {
+      const client = trial.connect();
+      const inbox = await trial.subscribe(client);
+      const first = trial.event();
+      const second = trial.event();
+      for (const event of [first, first, second]) await client.send(event);
+      await trial.expectStored([first, second]);
+      await inbox.expect([first, second]);
+    },
+  },
+  {
+    name: 'invalid-event',
+    rule: 'An invalid Event is rejected, and the client still works',
+    section: 'AEP-0003 §3.2',
+    async run(trial) {
+      const client = trial.connect();
+      const invalid = withText(trial.event(), '"notice"', '"no such severity"');
+      await trial.expectRejected('an invalid Event', client.send(invalid));
+      const valid = trial.event();
+      await client.send(valid);
+      await trial.expectStored([valid]);
+    },
+  },
+  {
+    name: 'too-large',
+    rule: 'An Event above max-event-bytes is rejected',
+    section: 'AEP-0003 §3.2',
+    async run(trial) {
+      const large = trial.event({ data: { text: 'x'.repeat(MAX_EVENT_BYTES) } });
+      await trial.expectRejected('a large Event', trial.connect().send(large));
+      await trial.expectStored([]);
+    },
+  },
+];
+
+/** The checks of subscribing. */
+export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
+  {
+    name: 'subscribe',
+    rule: 'A subscriber gets the new Events that match its filter, byte for byte',
+    section: 'AEP-0003 §6',
+    async run(trial) {
+      const subject = 'a/b+c#d &e=%20';
+      await trial.post([trial.event({ subject })]);
+      const filter = { session: trial.session, subject: [subject, 'last'] };
+      const inbox = await trial.subscribe(trial.connect(), { filter });
+      const wanted = trial.event({ subject });
+      const other = trial.event({ subject: 'other' });
+      const last = parseEvent(createAwkwardEvent(trial).json.replace('{', '{"subject":"last",'));
+      await trial.post([wanted, other, last]);
+      await inbox.expect([wanted, last]);
+    },
+  },
+  {
+    name: 'invalid-filter',
+    rule: 'An invalid filter is rejected, and never ignored',
+    section: 'AEP-0003 §6.5',
+    async run(trial) {
+      await trial.expectNoSubscription('a filter on data', trial.connect(), {
+        filter: '{"data":1}',
+      });
+    },
+  },
+  {
+    name: 'ceiling',
+    rule: 'A subscriber gets no content above its capture ceiling, stored or live',
+    section: 'AEP-0003 §6.4',
+    async run(trial) {
+      const full = { type: 'run.started', capture: 'full', data: { prompt: 'private' } };
+      await trial.post([trial.event(full)]);
+      const inbox = await trial.subscribe(trial.connect(), { from: 'all', capture: 'metadata' });
+      await trial.post([trial.event(full)]);
+      for (const subject of ['the stored Event', 'the live Event']) {
+        expectMembers(subject, (await inbox.next())?.event, { capture: 'metadata', data: {} });
+      }
+    },
+  },
+  {
+    name: 'replay',
+    rule: 'A replay starts after the given position, and live Events follow it',
+    section: 'AEP-0003 §7',
+    async run(trial) {
+      const stored = trial.events(3);
+      await trial.post(stored);
+      const from = [{ session: trial.session, epoch: 0, seq: 0 }];
+      const afterFirst = await trial.subscribe(trial.connect(), { from });
+      const all = await trial.subscribe(trial.connect(), { from: 'all' });
+      const live = trial.event();
+      await trial.post([live]);
+      await afterFirst.expect([...stored.slice(1), live]);
+      await all.expect([...stored, live]);
+    },
+  },
+  {
+    name: 'gap',
+    rule: 'A subscriber is told if the Events after its position are gone',
+    section: 'AEP-0003 §5',
+    async run(trial) {
+      const events = trial.events(BUFFER + 5);
+      await trial.post(events);
+      const from = [{ session: trial.session, epoch: 0, seq: 0 }];
+      const inbox = await trial.subscribe(trial.connect(), { from });
+      await inbox.expect(events.slice(5, 6));
+      const gap = inbox.others.find(({ type }) => type === 'gap');
+      expectMembers('the gap', gap, { reason: 'exhausted', earliest: { epoch: 0, seq: 5 } });
+    },
+  },
+  {
+    name: 'slow-reader',
+    rule: 'A subscriber that stops reading for a while loses no notice',
+    section: 'AEP-0003 §8.4',
+    async run(trial) {
+      const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
+      // About 10 MB: more than the queue in the hub, and the buffers of most sockets.
+      const events = trial.events(160, { data: { text: 'x'.repeat(MAX_EVENT_BYTES - 1024) } });
+      for (let at = 0; at < events.length; at += 8) await trial.post(events.slice(at, at + 8));
+      await inbox.expect(events);
+    },
+  },
+  {
+    name: 'restart',
+    rule: 'After a restart of the endpoint, a client sends again, and misses no Event',
+    section: 'AEP-0003 §7',
+    async run(trial) {
+      const client = trial.connect();
+      const inbox = await trial.subscribe(client);
+      const before = trial.event();
+      const after = trial.event();
+      await client.send(before);
+      await inbox.expect([before]);
+      await trial.testbed.restart();
+      await client.send(after);
+      await inbox.expect([after]);
+    },
+  },
+  {
+    name: 'close',
+    rule: 'A signal and close end a subscription without an error, and a closed client sends nothing',
+    section: '@aepkit/client',
+    async run(trial) {
+      const client = trial.connect();
+      const stop = new AbortController();
+      const aborted = await trial.subscribe(client, { signal: stop.signal });
+      const closed = await trial.subscribe(client);
+      stop.abort();
+      expectEqual('the Event after the signal', await aborted.next(), undefined);
+      await client.close();
+      expectEqual('the Event after close', await closed.next(), undefined);
+      const error = await client.send(trial.event()).catch((thrown: unknown) => thrown);
+      expectEqual('code of send after close', ownString(error, 'code'), 'closed');
+    },
+  },
+];

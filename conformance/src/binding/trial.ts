@@ -1,0 +1,173 @@
+import type { Client, ClientErrorCode, ResumeItem, SubscribeOptions } from '@aepkit/client/resume';
+import { createId, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
+import { bearer } from '@aepkit/utils/http';
+
+import { expectEqual, type Message } from '../endpoint/expect.js';
+import { AGENT, type Check } from '../endpoint/probe.js';
+import { type CallerName, type Testbed, WITNESS } from './testbed.js';
+
+/** One rule for bindings. `run` throws if the binding breaks it. */
+export interface BindingCheck extends Omit<Check, 'run'> {
+  readonly run: (trial: Trial) => Promise<void>;
+}
+
+/** Codes which say that the endpoint has rejected a call, and that a retry is useless. */
+const FINAL_CODES: readonly string[] = [
+  'unauthorized',
+  'forbidden',
+  'invalid-event',
+  'too-large',
+  'rejected',
+] satisfies ClientErrorCode[];
+
+/**
+ * The clients and the session of one check. It compares what a client says with what plain HTTP
+ * requests see, so that a mistake of the client cannot hide one of its server.
+ */
+export class Trial {
+  readonly session: string = `conformance-${createId()}`;
+  readonly testbed: Testbed;
+  /** The step that the check waits for. It explains a timeout. */
+  waitingFor = 'the client';
+  readonly #clients: Client[] = [];
+  #seq = 0;
+
+  constructor(testbed: Testbed) {
+    this.testbed = testbed;
+  }
+
+  /** Creates a client. `nobody` has no token, and `stranger` an unknown one. */
+  connect(name: CallerName | 'stranger' | 'nobody' = 'member'): Client {
+    const token = name === 'nobody' ? undefined : this.testbed.token(name);
+    const caller = { token, minBackoffMs: 20, maxBackoffMs: 500 };
+    const client = this.testbed.binding.connect(this.testbed.address, caller);
+    this.#clients.push(client);
+    return client;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#clients.map((client) => client.close()));
+  }
+
+  /** Returns the next Event of the session. It is a `notice`, which no endpoint may drop. */
+  event(members: Message = {}): WireEvent {
+    const { session } = this;
+    const event = {
+      aep: '0.1',
+      id: createId(),
+      source: `aep://conformance/agent/${AGENT}/session/${session}`,
+      agent: AGENT,
+      session,
+      seq: this.#seq,
+      type: 'x.aepkit.check.sent',
+      time: new Date().toISOString(),
+      severity: 'notice',
+      ...members,
+    };
+    this.#seq += 1;
+    return parseEvent(JSON.stringify(event));
+  }
+
+  events(count: number, members?: Message): WireEvent[] {
+    return Array.from({ length: count }, () => this.event(members));
+  }
+
+  /** Stores Events over HTTP. */
+  async post(events: readonly WireEvent[]): Promise<void> {
+    const response = await fetch(`${this.testbed.url}/events`, {
+      method: 'POST',
+      headers: { ...this.#headers, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
+      body: events.map(({ json }) => json).join('\n'),
+    });
+    await response.arrayBuffer();
+    expectEqual('status of POST /events', response.status, 202);
+  }
+
+  /** Throws unless the collector has stored exactly these Events of the session, byte for byte. */
+  async expectStored(
+    events: readonly WireEvent[],
+    filter: Message = { session: this.session },
+  ): Promise<void> {
+    const query = new URLSearchParams({ from: 'all', live: '0', filter: JSON.stringify(filter) });
+    const url = `${this.testbed.url}/stream?${query.toString()}`;
+    const lines = (await (await fetch(url, { headers: this.#headers })).text()).split('\n');
+    const stored = lines.filter((line) => line.startsWith('data: ')).map((line) => line.slice(6));
+    expectEqual(
+      'stored Events',
+      stored,
+      events.map(({ json }) => json),
+    );
+  }
+
+  /** Subscribes, by default to the session, and waits until the endpoint has accepted that. */
+  async subscribe(client: Client, options: SubscribeOptions = {}): Promise<Inbox> {
+    const subscription = client.subscribe({ filter: { session: this.session }, ...options });
+    this.waitingFor = 'the subscription to open';
+    expectEqual('opened', await subscription.opened, true);
+    return new Inbox(subscription.items(), this);
+  }
+
+  /** Throws unless the call rejects with a final code. */
+  async expectRejected(subject: string, call: Promise<unknown>): Promise<void> {
+    this.waitingFor = `the rejection of ${subject}`;
+    const outcome = await call.then(
+      () => 'success',
+      (error: unknown) => ownString(error, 'code') ?? String(error),
+    );
+    if (FINAL_CODES.includes(outcome)) return;
+    throw new Error(
+      `${subject}: expected one of the codes ${FINAL_CODES.join(', ')}, got ${outcome}`,
+    );
+  }
+
+  /** Throws unless a subscription is rejected. */
+  async expectNoSubscription(
+    subject: string,
+    client: Client,
+    options: SubscribeOptions = {},
+  ): Promise<void> {
+    const subscription = client.subscribe(options);
+    this.waitingFor = `the rejection of ${subject}`;
+    expectEqual(`opened of ${subject}`, await subscription.opened, false);
+    await this.expectRejected(subject, subscription[Symbol.asyncIterator]().next());
+  }
+
+  /** A connection that is kept open would be dead after a restart. */
+  get #headers(): Record<string, string> {
+    return { ...bearer(this.testbed.token(WITNESS)), connection: 'close' };
+  }
+}
+
+/** Reads the items of a subscription. */
+export class Inbox {
+  /** The items so far that were not Events. */
+  readonly others: ResumeItem[] = [];
+  readonly #items: AsyncIterator<ResumeItem, void>;
+  readonly #trial: Trial;
+
+  constructor(items: AsyncIterator<ResumeItem, void>, trial: Trial) {
+    this.#items = items;
+    this.#trial = trial;
+  }
+
+  /** Returns the next Event, or undefined at the end of the subscription. */
+  async next(): Promise<WireEvent | undefined> {
+    this.#trial.waitingFor = 'the next Event, or the end of the subscription';
+    for (;;) {
+      const { done, value } = await this.#items.next();
+      if (done === true) return undefined;
+      if (value.type === 'event') return value.event;
+      this.others.push(value);
+    }
+  }
+
+  /** Throws unless these Events come next, byte for byte. */
+  async expect(events: readonly WireEvent[]): Promise<void> {
+    for (const { event, json } of events) {
+      const next = await this.next();
+      expectEqual('seq of the next Event', next?.event.seq, event.seq);
+      expectEqual('text of the next Event', next?.json, json);
+    }
+  }
+}
