@@ -39,7 +39,7 @@ const LAYERS = [
   { packages: ['control', 'plugin'] },
   { packages: ['history'] },
   { packages: ['history-postgres'] },
-  { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
+  { packages: ['binding-jsonl', 'binding-http', 'binding-mqtt', 'binding-sse', 'binding-ws'] },
   { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
   { packages: ['storage', 'plugin-upstream', 'plugin-page', 'plugin-identity', 'plugin-redact'] },

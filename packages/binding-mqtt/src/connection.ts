@@ -1,0 +1,215 @@
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+
+import { connectionInfo, type RequestInfo } from '@aepkit/access';
+import type { FairBudget } from '@aepkit/access/fair-budget';
+import type { EndpointValues } from '@aepkit/config';
+import { type Connection, HubError } from '@aepkit/hub';
+import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
+import { type Host, RouteError, toBatchLimits } from '@aepkit/plugin';
+import { defined, serial } from '@aepkit/utils';
+import { Aedes, type AuthenticateError, type PublishPacket } from 'aedes';
+
+import { Outbox } from './outbox.js';
+import {
+  EVENTS_TOPIC,
+  MESSAGE_BYTES,
+  parseStreamTopic,
+  STATUS_TOPIC,
+  STREAM_TOPIC,
+} from './protocol.js';
+
+/** Time for the CONNECT of a new connection, in milliseconds. */
+const CONNECT_MS = 10_000;
+/** Room for the headers of a packet, and for the rest of the read in which it ends, in bytes. */
+const SLACK_BYTES = 196_608;
+/** Return codes of CONNACK. */
+const SERVER_UNAVAILABLE = 3;
+const NOT_AUTHORIZED = 5;
+
+/** The parts that all connections share. */
+export interface Shared {
+  readonly host: Host;
+  readonly values: EndpointValues;
+  /** Divides the connections among the callers. */
+  readonly callers: FairBudget;
+}
+
+/**
+ * Serves one socket until it closes. It gets a broker of its own, because the hub decides who
+ * receives what. In a shared broker, one caller could read the messages of another, or take over
+ * its client id.
+ */
+export async function serve(socket: Socket, shared: Shared): Promise<void> {
+  const broker = await Aedes.createBroker({ connectTimeout: CONNECT_MS, maxInflightInbound: 16 });
+  if (socket.destroyed) {
+    broker.close();
+    return;
+  }
+  const connection = new MqttConnection(socket, new Outbox(broker.handle(socket)), shared);
+  broker.on('ping', () => connection.packetEnded());
+  socket.on('close', () => broker.close());
+
+  broker.authenticate = (_client, _user, password, done) => {
+    const returnCode = connection.authenticate(password?.toString());
+    if (returnCode === undefined) done(null, true);
+    // The type of the code is a `const enum` of aedes, which does not exist at run time.
+    else {
+      done(
+        Object.assign(new Error('rejected'), { returnCode }) as unknown as AuthenticateError,
+        false,
+      );
+    }
+  };
+  // The broker sends PUBACK after `done`. After an error it closes the connection instead.
+  broker.authorizePublish = (_client, packet, done) => {
+    connection.publish(packet).then(() => done(), done);
+  };
+  broker.authorizeSubscribe = (_client, subscription, done) => {
+    void connection.subscribe(subscription.topic).then((isGranted) => {
+      done(null, isGranted ? subscription : null);
+    });
+  };
+  broker.on('unsubscribe', (topics) => connection.unsubscribe(topics));
+}
+
+/** Turns the packets of one client into calls of the hub. */
+class MqttConnection {
+  readonly #socket: Socket;
+  readonly #outbox: Outbox;
+  readonly #shared: Shared;
+  readonly #inOrder = serial();
+  /** Token and address of the caller. Each packet is checked with them, like a request. */
+  #caller: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
+  #stream: { readonly topic: string; readonly connection: Connection } | undefined;
+  /** Maximum size of a message in bytes. It is 0 until the caller is known. */
+  #maxBytes = 0;
+  #packetBytes = 0;
+  #hasFailed = false;
+
+  constructor(socket: Socket, outbox: Outbox, shared: Shared) {
+    this.#socket = socket;
+    this.#outbox = outbox;
+    this.#shared = shared;
+    socket.on('close', () => this.#stream?.connection.close());
+    // The parser of the broker would buffer a packet of up to 256 MiB, even before CONNECT.
+    socket.on('data', ({ length }: Buffer) => {
+      this.#packetBytes += length;
+      if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) socket.destroy();
+    });
+  }
+
+  packetEnded(): void {
+    this.#packetBytes = 0;
+  }
+
+  /** Returns the return code for a caller that is not admitted. */
+  authenticate(token: string | undefined): number | undefined {
+    const { host, values, callers } = this.#shared;
+    const socket = this.#socket;
+    const { remoteAddress } = socket;
+    const caller = connectionInfo({ token, remoteAddress, encrypted: socket instanceof TLSSocket });
+    try {
+      const principal = host.access.authenticate(caller);
+      if (socket.destroyed || !callers.take(principal)) return SERVER_UNAVAILABLE;
+      socket.on('close', () => callers.release(principal));
+    } catch (error) {
+      return this.#reject(error).status === 429 ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
+    }
+    this.#caller = caller;
+    this.#maxBytes = Math.max(MESSAGE_BYTES, values['max-event-bytes']);
+    return undefined;
+  }
+
+  /** Resolves when the Events of a message are stored. After one rejection, it rejects all. */
+  publish(packet: PublishPacket): Promise<void> {
+    this.packetEnded();
+    const message = Buffer.from(packet.payload);
+    // The broker would keep the message, or pass it on.
+    Object.assign(packet, { payload: '', retain: false });
+    return this.#inOrder(async () => {
+      // The client sends the rejected message again. Later ones must not overtake it.
+      if (this.#hasFailed) throw new Error('an earlier message was rejected');
+      await this.#ingest(packet.topic, message).catch(async (error: unknown) => {
+        this.#hasFailed = true;
+        await this.#outbox.sendError(this.#reject(error));
+        throw error;
+      });
+    });
+  }
+
+  /** Returns whether the subscription is granted. Never rejects. */
+  async subscribe(topic: string): Promise<boolean> {
+    this.packetEnded();
+    try {
+      if (topic === STATUS_TOPIC) this.#outbox.wantsStatus = true;
+      else this.#openStream(topic);
+      return true;
+    } catch (error) {
+      await this.#outbox.sendError(this.#reject(error));
+      return false;
+    }
+  }
+
+  unsubscribe(topics: readonly string[]): void {
+    if (topics.includes(STATUS_TOPIC)) this.#outbox.wantsStatus = false;
+    if (this.#stream === undefined || !topics.includes(this.#stream.topic)) return;
+    this.#stream.connection.close();
+    this.#stream = undefined;
+  }
+
+  async #ingest(topic: string, message: Buffer): Promise<void> {
+    const { host, values } = this.#shared;
+    const principal = host.access.admit(this.#caller, 'emit');
+    if (topic !== EVENTS_TOPIC) {
+      throw new RouteError(404, 'unknown-topic', `publish Events to ${EVENTS_TOPIC}`);
+    }
+    if (message.length > this.#maxBytes) {
+      const detail = `the message has more than ${this.#maxBytes} bytes. Send it in parts`;
+      throw new RouteError(413, 'too-large', detail);
+    }
+    const limits = { ...EVENT_LIMITS, ...toBatchLimits(values) };
+    const { events } = await readEvents(message, 'batch', limits);
+    await host.hub.ingest(events, { principal, via: 'post' });
+  }
+
+  #openStream(topic: string): void {
+    const { access, hub } = this.#shared.host;
+    const principal = access.admit(this.#caller, 'observe');
+    const query = parseStreamTopic(topic);
+    if (query === undefined) {
+      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from and capture`;
+      throw new RouteError(404, 'unknown-topic', detail);
+    }
+    if (this.#stream !== undefined) {
+      throw new HubError('limit-exceeded', 'a connection has one stream. Open another connection');
+    }
+    if (this.#socket.destroyed) return;
+
+    const { filter, from, capture } = query;
+    const asText = (text?: string) => (text === undefined ? undefined : { text });
+    const connection = hub.connect({ sink: this.#outbox.sink(topic), principal, positions: false });
+    try {
+      connection.subscribe(
+        defined({ id: 'mqtt', filter: asText(filter), from: asText(from), capture }),
+      );
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+    this.#stream = { topic, connection };
+  }
+
+  /** Returns the error for the client, and counts it. */
+  #reject(error: unknown): RouteError {
+    const { host } = this.#shared;
+    const index = error instanceof HubError ? error.index : undefined;
+    const rejection = toRejection(
+      error,
+      index === undefined ? undefined : { index, line: index + 1 },
+    );
+    host.countRejection(rejection.status);
+    if (rejection.status === 500) host.log.error({ err: error }, 'an MQTT packet failed');
+    return rejection;
+  }
+}

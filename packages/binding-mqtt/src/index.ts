@@ -1,0 +1,74 @@
+// Entry `@aepkit/binding-mqtt`: the binding as a plugin. It uses only public interfaces.
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
+
+import { FairBudget } from '@aepkit/access/fair-budget';
+import { type EndpointValues, integer } from '@aepkit/config';
+import { definePlugin } from '@aepkit/plugin';
+
+import { serve } from './connection.js';
+
+/** Time for the handshake of TLS, in milliseconds. */
+const HANDSHAKE_MS = 10_000;
+/** Open sockets for each of `max-connections`: for the owner, for others, and for new callers. */
+const SOCKETS_PER_CONNECTION = 3;
+
+/** Accepts and delivers Events over MQTT 3.1.1. */
+const mqttPlugin = definePlugin({
+  name: 'mqtt',
+  settings: {
+    'mqtt-port': integer({
+      default: 1883,
+      max: 65_535,
+      help: 'Port for MQTT. Without `tls-cert`, only this machine can reach it. 0 takes a free port.',
+    }),
+  },
+  setup(host, values) {
+    const callers = new FairBudget(values['max-connections']);
+    const sockets = new Set<Socket>();
+    let server: Server | undefined;
+
+    function accept(socket: Socket): void {
+      socket.on('error', () => socket.destroy());
+      serve(socket, { host, values, callers }).catch((error: unknown) => {
+        host.log.error({ err: error }, 'an MQTT connection failed');
+        socket.destroy();
+      });
+    }
+
+    return {
+      async start(url) {
+        const tls = await readTls(values);
+        server = tls === undefined ? createServer(accept) : createTlsServer(tls, accept);
+        server.maxConnections = SOCKETS_PER_CONNECTION * values['max-connections'];
+        server.on('connection', (socket) => {
+          sockets.add(socket.setNoDelay().on('close', () => sockets.delete(socket)));
+        });
+
+        // Tokens and Events must not leave this machine without TLS (AEP-0003 §8.1).
+        const address = tls === undefined ? '127.0.0.1' : values.host;
+        await once(server.listen(values['mqtt-port'], address), 'listening');
+        server.on('error', (error) => host.log.error({ err: error }, 'the MQTT server failed'));
+
+        const { port } = server.address() as AddressInfo;
+        const { hostname } = new URL(values['public-url'][0] ?? url);
+        const origin = tls === undefined ? `mqtt://${address}` : `mqtts://${hostname}`;
+        host.advertise('mqtt', `${origin}:${port}`);
+      },
+      close() {
+        server?.close();
+        for (const socket of sockets) socket.destroy();
+      },
+    };
+  },
+});
+
+// The setting `plugins` loads the default export of a package.
+export { mqttPlugin as default };
+
+async function readTls({ 'tls-cert': cert, 'tls-key': key }: EndpointValues) {
+  if (cert === undefined || key === undefined) return undefined;
+  return { cert: await readFile(cert), key: await readFile(key), handshakeTimeout: HANDSHAKE_MS };
+}

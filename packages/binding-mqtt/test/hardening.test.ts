@@ -1,0 +1,117 @@
+// The kit cannot check ordinary MQTT clients, or hostile ones.
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { connect as connectTcp } from 'node:net';
+
+import { type CollectorSettings, startCollector } from '@aepkit/collector';
+import { buildWire, selfSigned, tempDir } from '@aepkit/testkit';
+import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+
+import plugin from '../src/index.js';
+
+const dir = await tempDir();
+const start = (name: string, settings: CollectorSettings = {}) =>
+  startCollector({ port: 0, data: dir.file(name), plugins: [plugin], 'mqtt-port': 0, ...settings });
+const collector = await start('data', { 'max-connections': 40 });
+const ofPlugins = collector.stats().connections;
+const discovery = await (await fetch(`${collector.url}/events`)).json();
+const url = (discovery as { endpoints: { mqtt: string } }).endpoints.mqtt;
+afterAll(async () => {
+  await collector.close();
+  await dir.remove();
+});
+
+/** Connects a plain client, which collects its messages. It waits for a free connection. */
+async function open(options: IClientOptions = {}, address = url) {
+  let client!: MqttClient;
+  await expect
+    .poll(async () => {
+      client = await connectAsync(address, { reconnectPeriod: 0, ...options }, false);
+    })
+    .toBeUndefined();
+  const messages: Record<string, unknown>[] = [];
+  client.on('message', (_, payload) => messages.push(JSON.parse(payload.toString()) as never));
+  onTestFinished(() => void client.end(true));
+  return { client, messages };
+}
+
+const event = (session: string) =>
+  buildWire({ id: session, session, capture: 'full', type: 'run.started', data: { prompt: 'hi' } });
+
+it('a plain client gets Events only through the hub, even with the id of another client', async () => {
+  const reader = await open({ clientId: 'same' });
+  for (const topic of ['#', '$SYS/#', 'aep/events', 'aep/stream/#', 'aep/stream/fliter=%7B%7D']) {
+    await expect(reader.client.subscribeAsync(topic)).rejects.toThrow();
+  }
+  await reader.client.subscribeAsync('aep/stream/filter={"session":"plain"}');
+
+  const writer = await open({ clientId: 'same' });
+  await writer.client.publishAsync('aep/events', event('plain').json, { qos: 2, retain: true });
+  // A caller without a token reads no text.
+  await expect.poll(() => reader.messages).toMatchObject([{ id: 'plain', capture: 'metadata' }]);
+});
+
+it('a rejected message gets its reason and no PUBACK, and later messages do not overtake it', async () => {
+  const { client, messages } = await open();
+  await client.subscribeAsync('aep/status');
+  const before = collector.stats().ingested;
+  client.publish('aep/events', `${event('first').json}\n{"torn`, { qos: 1 });
+  client.publish('aep/events', event('later').json, { qos: 1 });
+  await new Promise<void>((resolve) => client.once('close', resolve));
+  expect(messages).toMatchObject([{ type: 'error', code: 'invalid-event', index: 1 }]);
+  expect(collector.stats().ingested).toBe(before);
+});
+
+it('the last will of a client is stored as an Event', async () => {
+  const before = collector.stats().ingested;
+  const { client } = await open({ will: { topic: 'aep/events', payload: event('will').json } });
+  client.stream.destroy();
+  await expect.poll(() => collector.stats().ingested).toBe(before + 1);
+});
+
+it('a packet of 256 MiB ends its connection long before its end', async () => {
+  const socket = connectTcp(Number(new URL(url).port), '127.0.0.1').on('error', () => undefined);
+  await once(socket, 'connect');
+  socket.write(Buffer.from([0x10, 0xff, 0xff, 0xff, 0x7f]));
+  const chunk = Buffer.alloc(1_048_576);
+  let megabytes = 0;
+  for (; !socket.destroyed && megabytes < 100; megabytes += 1) {
+    await new Promise((resolve) => socket.write(chunk, resolve));
+  }
+  expect(megabytes).toBeLessThan(100);
+});
+
+it('one caller cannot take all connections, and a closed one leaves nothing in the hub', async () => {
+  const clients = await Promise.all(Array.from({ length: 30 }, () => open()));
+  await clients[0]?.client.subscribeAsync('aep/stream');
+  await expect(connectAsync(url, { reconnectPeriod: 0 }, false)).rejects.toMatchObject({ code: 3 });
+
+  for (const { client } of clients) client.stream.destroy();
+  await expect.poll(() => collector.stats().connections).toBe(ofPlugins);
+  await open();
+});
+
+it('MQTT uses TLS if the endpoint has a certificate', async () => {
+  const { cert, key } = selfSigned();
+  await writeFile(dir.file('cert'), cert);
+  await writeFile(dir.file('key'), key, { mode: 0o600 });
+  const advertised: string[] = [];
+  const spy = {
+    name: 'spy',
+    setup: (host: Parameters<typeof plugin.setup>[0]) => ({
+      ready: () => void advertised.push(host.endpoints('/').mqtt ?? ''),
+    }),
+  };
+  const secure = await start('tls', {
+    'tls-cert': dir.file('cert'),
+    'tls-key': dir.file('key'),
+    plugins: [plugin, spy],
+  });
+  onTestFinished(() => secure.close());
+
+  expect(advertised[0]).toMatch(/^mqtts:/);
+  const { client } = await open({ rejectUnauthorized: false }, advertised[0]);
+  await client.publishAsync('aep/events', event('tls').json, { qos: 1 });
+  expect(secure.stats().ingested).toBe(1);
+});
