@@ -234,7 +234,9 @@ it('a session that was imported without messages gains them from the next import
     headers: await asOwner(collector),
   });
   const events = (await exported.text()).split('\n');
-  const old = events.filter((line) => /"session":"a000/.test(line) && !line.includes('.replied'));
+  const old = events.filter(
+    (line) => line.includes('"session":"a000') && !line.includes('.replied'),
+  );
 
   await collector.close();
   collector = await startCollector({ port: 0, data: home.file('old'), capture: 'redacted' });

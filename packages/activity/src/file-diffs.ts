@@ -66,7 +66,7 @@ export function findDiffDetails(result: JsonValue | undefined): DiffDetails {
   const diff = ownString(memberAt(result, 'returnDisplay'), 'fileDiff');
   const hunks =
     diff === undefined
-      ? elementsOf(memberAt(result, 'structuredPatch')).map((hunk) => toHunk(hunk as JsonValue))
+      ? elementsOf(memberAt(result, 'structuredPatch')).map(toHunk)
       : parseUnifiedDiff(diff);
   return { ...(isNew && { change: 'added' }), ...(hunks.length > 0 && { hunks }) };
 }

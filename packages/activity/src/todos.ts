@@ -84,6 +84,6 @@ function parseList(list: JsonValue): Todo[] {
   return elementsOf(list).map((step) => ({
     id: null,
     text: stringAt(findString(step, 'content', 'step', 'description')) ?? '',
-    status: STATUSES.get(stringAt(step as JsonValue, 'status')) ?? 'pending',
+    status: STATUSES.get(stringAt(step, 'status')) ?? 'pending',
   }));
 }

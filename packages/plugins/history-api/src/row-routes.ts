@@ -98,9 +98,7 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
     const [call] = await history.rows('calls', { sessionId, after: number - 1, limit: 1 });
     if (call?.number !== number) throw unknownCall();
 
-    const { start, end } = await readCallEvents(history, call, caller);
-    const input = findInput(start?.data) ?? null;
-    const result = findResult(end?.data);
+    const { start, end, input, result } = await readCallEvents(history, call, caller);
 
     const missing: ('input' | 'output')[] = [];
     if (input === null) missing.push('input');
@@ -116,14 +114,14 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
   });
 }
 
-/** Returns the Events that start and end a call, as the caller may see them. */
+/** Returns the Events of a call with its input and result, as the caller may see them. */
 async function readCallEvents(history: HistoryReader, call: StoredRow<'calls'>, caller: Principal) {
   const read = async (id: string | null): Promise<AepEvent | undefined> => {
     const stored = id === null ? undefined : await findEvent(history, call.sessionId, id);
     return stored && viewEvent(stored, caller).event;
   };
   const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
-  return { start, end };
+  return { start, end, input: findInput(start?.data) ?? null, result: findResult(end?.data) };
 }
 
 function sliceOutput(

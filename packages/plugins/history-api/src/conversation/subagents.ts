@@ -4,11 +4,13 @@ import type { StoredRow } from '@aepkit/history';
 
 import type { CallRow, SessionRows } from './session-rows.js';
 
+type MessageRow = StoredRow<'messages'>;
+
 /** What the subagent of a call has done. */
 export interface SubagentWork {
   readonly calls: CallRow[];
   /** Its latest report, unless that is the result of the call. */
-  report?: StoredRow<'messages'>;
+  report?: MessageRow;
 }
 
 /** The subagents of a session. */
@@ -24,11 +26,7 @@ export interface Subagents {
  * if it was not stored, a new subagent belongs to the latest call that has none.
  */
 export function findSubagents({ calls, messages }: SessionRows): Subagents {
-  const named = new Map<number | null, string>();
-  for (const { kind, call, subagent } of messages.values()) {
-    if (kind === 'delegation' && subagent !== null) named.set(call, subagent);
-  }
-
+  const named = findNamedSubagents(messages.values());
   const byCall = new Map<number, SubagentWork>();
   const byId = new Map<string, SubagentWork>();
   const unnamed: SubagentWork[] = [];
@@ -46,11 +44,24 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
     else byId.set(id, work);
   }
 
-  for (const message of messages.values()) {
+  addReports(byId, messages.values());
+  return { byCall, byId };
+}
+
+/** Returns the ids of subagents, by the number of the call whose result names them. */
+function findNamedSubagents(messages: Iterable<MessageRow>): ReadonlyMap<number | null, string> {
+  const named = new Map<number | null, string>();
+  for (const { kind, call, subagent } of messages) {
+    if (kind === 'delegation' && subagent !== null) named.set(call, subagent);
+  }
+  return named;
+}
+
+function addReports(byId: Subagents['byId'], messages: Iterable<MessageRow>): void {
+  for (const message of messages) {
     const work = message.kind === 'report' ? byId.get(message.subagent ?? '') : undefined;
     if (work !== undefined) work.report = message;
   }
-  return { byCall, byId };
 }
 
 function startsSubagent({ tool, outcome }: CallRow): boolean {
