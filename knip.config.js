@@ -73,7 +73,8 @@ export default {
       entry: ['run.mjs', 'scenarios/*.mjs', 'lib/reaper.mjs', 'lib/agents/opencode-recorder.mjs'],
       project: ['**/*.mjs'],
     },
-    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
+    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'slow/*.ts', 'src/global-setup.ts'] }),
+    'tools/reference': workspace({ entry: ['run.mjs', 'slow/*.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },
 };

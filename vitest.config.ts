@@ -11,6 +11,8 @@ const ROOT = import.meta.dirname;
 const FOLDERS = ['conformance', '{apps,packages,tools}/*', 'packages/{adapters,plugins}/*'];
 const SEED = join(ROOT, 'tools/scripts/vitest-setup.mjs');
 const EMPTY_HOME = join(ROOT, 'tools/scripts/vitest-home.mjs');
+/** Tests in `slow` download much, or take many seconds. `.ci/run` includes them. */
+const TEST_FOLDERS = process.env.AEPKIT_SLOW_TESTS === '1' ? ['test', 'slow'] : ['test'];
 
 interface Manifest {
   readonly name: string;
@@ -55,7 +57,7 @@ function project(root: string): TestProjectInlineConfiguration {
     test: {
       name,
       root,
-      include: ['test/**/*.test.{ts,mjs}'],
+      include: TEST_FOLDERS.map((folder) => `${folder}/**/*.test.{ts,mjs}`),
       isolate: false,
       setupFiles: [SEED, EMPTY_HOME],
       // Time limits only end a test that hangs. A busy machine must not reach them.
@@ -74,4 +76,6 @@ process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 // Tests play a person, also if a coding agent has started them. `aep` refuses agents many commands.
 for (const name of AGENT_VARIABLES) Reflect.deleteProperty(process.env, name);
 
-export default defineConfig({ test: { projects: foldersWith('test').map(project) } });
+const projects = new Set(TEST_FOLDERS.flatMap(foldersWith));
+
+export default defineConfig({ test: { projects: [...projects].map(project) } });

@@ -9,7 +9,7 @@ import { layerRule } from './layer-rule.mjs';
 
 const SCRIPTS = ['**/*.{js,mjs}'];
 const SOURCES = ['{apps,packages}/**/src/**', 'conformance/src/**'];
-const TESTS = ['**/test/**', '**/bench/**', 'tools/testkit/**'];
+const TESTS = ['**/test/**', '**/slow/**', '**/bench/**', 'tools/testkit/**'];
 
 /** Ways to pack several steps into one line. */
 const PACKED = [

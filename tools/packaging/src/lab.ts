@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { command, type CommandOptions, retry, succeed } from './command.js';
 import { tarballPath } from './lab-paths.js';
 import { writeProject } from './project.js';
+import { writeRecipes } from './recipes.js';
 import { typeScriptConfigs } from './typescript.js';
 import { findPublishedPackages, type Published, readManifest, ROOT } from './workspace.js';
 
@@ -17,6 +18,7 @@ export async function buildLab(lab: string): Promise<readonly Published[]> {
 
   writeWorkspace(packages, lab);
   await Promise.all(packages.map((each) => writeProject(each, lab)));
+  writeRecipes(lab);
   for (const [name, config] of Object.entries(typeScriptConfigs(packages, lab))) {
     writeFileSync(join(lab, name), JSON.stringify(config));
   }
@@ -27,7 +29,7 @@ export async function buildLab(lab: string): Promise<readonly Published[]> {
 }
 
 /** Runs the `pnpm` that started the tests, or a new one if vitest was started directly. */
-async function pnpm(args: readonly string[], options: CommandOptions): Promise<string> {
+export async function pnpm(args: readonly string[], options: CommandOptions): Promise<string> {
   const found = await command('pnpm', ['--version'], { cwd: ROOT }).catch(() => undefined);
   if (found?.code === 0) return succeed('pnpm', args, options);
 

@@ -21,8 +21,10 @@ export interface Tried {
 
 /** Options of {@link tryOn}. */
 interface TryOptions {
-  /** Path of Node. Default: the one that runs the tests. */
+  /** Path of Node, Bun or Deno. Default: the Node that runs the tests. */
   readonly node?: string;
+  /** Arguments of that runtime before the program. */
+  readonly flags?: readonly string[];
   readonly program?: './main.js' | './main.browser.js';
   /** Passed to the test driver. */
   readonly context?: object;
@@ -32,14 +34,14 @@ interface TryOptions {
 export async function tryOn(
   lab: string,
   each: Published,
-  { node = process.execPath, program = './main.js', context = {} }: TryOptions,
+  { node = process.execPath, flags = [], program = './main.js', context = {} }: TryOptions,
 ): Promise<Tried> {
   mkdirSync(join(lab, 'runs'), { recursive: true });
   const cwd = mkdtempSync(join(lab, 'runs', `${each.short}-`));
   try {
     const args = [join(projectFolder(lab, each), 'run.mjs'), program, JSON.stringify(context)];
     const env = plainEnvironment(node, cwd);
-    return JSON.parse(await succeed(node, args, { cwd, env, timeoutMs: 60_000 })) as Tried;
+    return JSON.parse(await succeed(node, [...flags, ...args], { cwd, env, timeoutMs: 60_000 })) as Tried;
   } finally {
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -5,9 +5,8 @@ import { expect, inject, it } from 'vitest';
 
 import { command } from '../src/command.js';
 import { tarballPath } from '../src/lab-paths.js';
+import { NETWORK_CODES, npmEnvironment } from '../src/npm.js';
 import { specifier } from '../src/workspace.js';
-
-const NETWORK_CODES = /ETIMEDOUT|ECONNRESET|ECONNREFUSED|EAI_AGAIN|ERR_SOCKET_TIMEOUT/;
 
 const lab = inject('lab');
 
@@ -32,21 +31,7 @@ it(
       }),
     );
 
-    const home = mkdtempSync(join(lab, 'home-'));
-    // Use the registry, certificates and proxy of the machine, but no settings of the user. Pass
-    // the machine's settings file explicitly: npm searches for it next to its Node, which is a
-    // different one here.
-    const passed = Object.entries(process.env).filter(([name]) =>
-      /^(PATH|SystemRoot|TEMP|TMP|TMPDIR|npm_config_(registry|globalconfig|cafile|ca|strict_ssl)|(https?|no)_proxy|NODE_EXTRA_CA_CERTS)$/i.test(
-        name,
-      ),
-    );
-    const env = {
-      ...Object.fromEntries(passed),
-      HOME: home,
-      USERPROFILE: home,
-      npm_config_cache: join(home, 'cache'),
-    };
+    const env = npmEnvironment(mkdtempSync(join(lab, 'home-')));
     const flags = [
       '--no-audit',
       '--no-fund',
@@ -54,7 +39,6 @@ it(
       '--engine-strict',
       '--loglevel=error',
       '--fetch-retries=5',
-      '--update-notifier=false',
     ];
 
     const shell = process.platform === 'win32';

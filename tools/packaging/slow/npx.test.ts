@@ -1,0 +1,107 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+
+import { launch } from '@aepkit/testkit';
+import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
+import { expect, inject, it } from 'vitest';
+
+import { command, succeed } from '../src/command.js';
+import { NODES } from '../src/nodes.js';
+import { findNpx, NETWORK_CODES, npmEnvironment } from '../src/npm.js';
+import { startRegistry } from '../src/registry.js';
+
+const lab = inject('lab');
+const home = join(lab, 'home of npx');
+const node22 = NODES.find(({ major }) => major === 22)?.path;
+const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
+
+/** Gives the user Node 22 as a version manager does, a browser, and the folder of an agent. */
+async function furnishHome(node: string, registry: string): Promise<NodeJS.ProcessEnv> {
+  const bin = join(home, '.nvm/bin');
+  await mkdir(bin, { recursive: true });
+  await copyFile(node, join(bin, 'node'));
+  await symlink(findNpx(), join(bin, 'npx'));
+  await mkdir(join(home, '.claude'));
+  await writeFile(join(home, '.npmrc'), `@aepkit:registry=${registry}\n`);
+  const browser = '#!/bin/sh\necho "$1" > ~/draft && mv ~/draft ~/opened';
+  await writeFile(join(bin, 'browser'), browser, { mode: 0o755 });
+
+  const PATH = [bin, '/usr/bin', '/bin'].join(delimiter);
+  return { ...npmEnvironment(home), PATH, BROWSER: 'browser', SHELL: '/bin/bash' };
+}
+
+it.skipIf(node22 === undefined || !hasScript || !hasChromium)(
+  'npx opens the page, and hooks and aep work after its cache and its Node are gone (needs Node 22, script, Chromium)',
+  { timeout: 300_000 },
+  async ({ skip, annotate }) => {
+    await using registry = await startRegistry(lab, inject('packages'));
+    const env = await furnishHome(node22 ?? '', registry.url);
+    await using browser = await launchBrowser();
+    const page = await browser.newPage();
+    page.setDefaultTimeout(60_000);
+    // The collector that hooks start later reads this, too.
+    await mkdir(join(home, '.config/aepkit'), { recursive: true });
+    await writeFile(join(home, '.config/aepkit/config.toml'), 'port = 0\n');
+
+    // `script` gives it a terminal, and `env -i` removes the variables of the tests.
+    const variables = Object.entries(env).map(([name, value = '']) => `${name}=${value}`);
+    const args = ['-i', ...variables, 'script', '-qefc', 'npx --yes @aepkit/cli', '/dev/null'];
+    const startedAt = performance.now();
+    const terminal = launch('env', { args, cwd: home });
+    // As a new terminal would, but without any Node.
+    const shell = (line: string) =>
+      command('/bin/sh', ['-c', `. ~/.bashrc; ${line}`], {
+        cwd: home,
+        env: { HOME: home, PATH: '/usr/bin:/bin' },
+      });
+    try {
+      await terminal.output(/aepkit runs/).catch((error: unknown) => {
+        skip(NETWORK_CODES.test(terminal.stdout()), 'the npm registry did not answer');
+        throw error;
+      });
+      expect(terminal.stdout()).not.toMatch(/warn/i);
+      await expect.poll(() => existsSync(join(home, 'opened'))).toBe(true);
+      await page.goto(await readFile(join(home, 'opened'), 'utf8'));
+      const connect = page.getByRole('button', { name: 'Connect Claude Code' });
+      await connect.waitFor();
+      await annotate(`npx to page: ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+
+      await connect.click();
+      await page.getByRole('button', { name: 'Add them' }).click();
+      await page.getByText('Waits for its first call').waitFor();
+      // Connecting alone has made the copy.
+      await succeed(join(home, '.local/lib/aepkit/aep'), ['--version'], { cwd: home, env });
+      await page.getByText('npx @aepkit/cli demo').waitFor();
+      await page.getByRole('button', { name: 'Put it on the PATH' }).click();
+      await page.getByText('Open a new terminal').waitFor();
+      await page.getByText('Start aepkit with your agents').click();
+      await page.getByText('Set autostart to true').waitFor();
+
+      terminal.child.stdin?.write('\x03');
+      await terminal.exit;
+      await rm(env.npm_config_cache ?? '', { recursive: true });
+      await rm(join(home, '.nvm'), { recursive: true });
+
+      // No collector runs. So the hook needs Node to store its call, and all of aepkit to start one.
+      const settings = JSON.parse(await readFile(join(home, '.claude/settings.json'), 'utf8')) as {
+        hooks: { SessionStart: { hooks: { command: string }[] }[] };
+      };
+      const hook = settings.hooks.SessionStart[0]?.hooks[0]?.command ?? '';
+      const call = JSON.stringify({ session_id: 'after-npx', hook_event_name: 'SessionStart' });
+      await shell(`echo '${call}' | { ${hook}; }`);
+      await expect
+        .poll(async () => (await shell('aep sessions --json')).stdout, { timeout: 60_000 })
+        .toContain('after-npx');
+
+      expect(await shell('aep uninstall --yes --delete-data')).toMatchObject({ code: 0 });
+      expect(['.local', '.bashrc'].filter((name) => existsSync(join(home, name)))).toEqual([]);
+    } finally {
+      terminal.child.kill('SIGKILL');
+      await command(join(home, '.local/lib/aepkit/aep'), ['stop'], { cwd: home, env }).catch(
+        () => undefined,
+      );
+    }
+  },
+);

@@ -1,0 +1,60 @@
+// Smoke tests on Bun and Deno. docs/packages.md names the packages that they cover.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { beforeAll, describe, expect, inject, it } from 'vitest';
+
+import { retry } from '../src/command.js';
+import { pnpm } from '../src/lab.js';
+import { RECIPES } from '../src/recipes.js';
+import { tryOn } from '../src/try.js';
+import { startRecipe } from '../src/try-recipe.js';
+import { ROOT, specifier } from '../src/workspace.js';
+
+const lab = inject('lab');
+const folder = join(lab, 'runtimes');
+
+// The packages `bun` and `deno` only have an install script that picks one of these.
+const BUN = `@oven/bun-${process.platform}-${process.arch.replace('arm64', 'aarch64')}`;
+const DENO = `@deno/${process.platform}-${process.arch}${process.platform === 'linux' ? '-glibc' : ''}`;
+const RUNTIMES = {
+  Bun: [join(folder, 'node_modules', BUN, 'bin/bun')],
+  Deno: [join(folder, 'node_modules', DENO, 'deno'), 'run', '--allow-all'],
+};
+
+const page = readFileSync(join(ROOT, 'docs/packages.md'), 'utf8');
+const section = /^## Bun and Deno\n([^]*?)(?=^## |$(?![^]))/m.exec(page)?.[1] ?? '';
+const named = inject('packages').filter(({ short }) => section.includes(`\`${short}\``));
+
+describe.skipIf(process.platform === 'win32')('other runtimes', () => {
+  beforeAll(async () => {
+    mkdirSync(folder);
+    const dependencies = { [BUN]: '1.5.0', [DENO]: '2.9.6' };
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies }));
+    // With this file, the folder is not a part of the lab's workspace.
+    writeFileSync(join(folder, 'pnpm-workspace.yaml'), 'pmOnFail: ignore\n');
+    const install = ['install', '--prefer-offline', '--ignore-scripts', '--no-frozen-lockfile'];
+    await retry(() => pnpm(install, { cwd: folder, timeoutMs: 180_000 }));
+  }, 600_000);
+
+  it('the documentation names packages', () => {
+    expect(named.map(({ short }) => short)).toContain('emitter');
+  });
+
+  describe.each(Object.entries(RUNTIMES))('%s', (_name, runtime) => {
+    it.each(named)('$name works if it is installed alone', async (each) => {
+      const [node = '', ...flags] = runtime;
+      const tried = await tryOn(lab, each, { node, flags });
+      expect(Object.keys(tried.entries)).toEqual(
+        each.entries.map((entry) => specifier(each.name, entry)),
+      );
+      expect(tried.result).toEqual(tried.expected);
+    });
+
+    it.each([...RECIPES.keys()])('the recipe %s takes an Event, and streams it', async (name) => {
+      await using server = await startRecipe(lab, name, runtime);
+      expect(await server.send()).toBe(202);
+      expect(await server.read()).toContain('Hello');
+    });
+  });
+});

@@ -1,0 +1,41 @@
+// The programs of docs/recipes.md, in a project with the packages that this page says to install.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { findInstalledNames } from './readme.js';
+import { readManifest, ROOT } from './workspace.js';
+
+const PAGE = readFileSync(join(ROOT, 'docs/recipes.md'), 'utf8');
+
+/** The programs, by the heading of their section. */
+export const RECIPES: ReadonlyMap<string, string> = new Map(
+  PAGE.split(/^## /m).flatMap((section) => {
+    const program = /^```js\n([^]*?)^```$/m.exec(section)?.[1];
+    return program === undefined ? [] : [[section.slice(0, section.indexOf('\n')), program]];
+  }),
+);
+
+/** The Event that the page sends with curl. */
+export const SAMPLE_EVENT: string = /-d '([^']+)'/.exec(PAGE)?.[1] ?? '';
+
+/** Returns the file of a recipe. */
+export function recipeFile(lab: string, heading: string): string {
+  return join(lab, 'projects/recipes', `${heading.replaceAll(' ', '-')}.mjs`);
+}
+
+/** Writes the project. It is not installed yet. */
+export function writeRecipes(lab: string): void {
+  const { devDependencies } = readManifest(join(ROOT, 'packages/binding-http'));
+  const versions: Readonly<Record<string, string | undefined>> = {
+    express: '5.3.0',
+    ...devDependencies,
+  };
+  const dependencies = findInstalledNames(PAGE).map(
+    (name) => [name, name.startsWith('@aepkit/') ? '*' : versions[name]] as const,
+  );
+  const manifest = { name: 'recipes', dependencies: Object.fromEntries(dependencies) };
+
+  mkdirSync(join(lab, 'projects/recipes'), { recursive: true });
+  writeFileSync(join(lab, 'projects/recipes/package.json'), JSON.stringify(manifest));
+  for (const [heading, program] of RECIPES) writeFileSync(recipeFile(lab, heading), program);
+}

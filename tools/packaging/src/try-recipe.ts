@@ -1,0 +1,41 @@
+import { launch } from '@aepkit/testkit';
+
+import { recipeFile, SAMPLE_EVENT } from './recipes.js';
+
+/** The server of a recipe. `await using` stops it. */
+export interface RecipeServer extends AsyncDisposable {
+  /** Sends the Event of the page. Returns the status. */
+  send(cookie?: string): Promise<number>;
+  /** Returns the stream of all stored Events. */
+  read(cookie?: string): Promise<string>;
+}
+
+/**
+ * Starts a recipe on a free port.
+ *
+ * @param runtime program and its first arguments. Default: this Node
+ */
+export async function startRecipe(
+  lab: string,
+  heading: string,
+  [program = process.execPath, ...args]: readonly string[] = [],
+): Promise<RecipeServer> {
+  const server = launch(program, {
+    args: [...args, recipeFile(lab, heading)],
+    env: { PORT: '0', NO_COLOR: '1', FORCE_COLOR: undefined, HOME: lab },
+  });
+  const [, port = ''] = await server.output(/^(\d+)\n/);
+  const url = `http://127.0.0.1:${port}`;
+  return {
+    async send(cookie = 'login=cookie-of-kim') {
+      const headers = { cookie, 'aep-version': '0.1', 'content-type': 'application/json' };
+      return (await fetch(`${url}/events`, { method: 'POST', headers, body: SAMPLE_EVENT })).status;
+    },
+    async read(cookie = 'login=cookie-of-kim') {
+      return (await fetch(`${url}/stream?from=all&live=0`, { headers: { cookie } })).text();
+    },
+    async [Symbol.asyncDispose]() {
+      await server.stop('SIGKILL');
+    },
+  };
+}
