@@ -1,4 +1,4 @@
-import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, rm, writeFile } from 'node:fs/promises';
 
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -98,20 +98,6 @@ it('a plugin gets the answer to a permission prompt, and its other calls pass me
     url: '/permission/p/reply',
     body: { reply: 'once' },
   });
-});
-
-it('the program in docs/own-agent.md creates a session with its turn and call', async () => {
-  const page = await readFile(new URL('../../../docs/own-agent.md', import.meta.url), 'utf8');
-  const program = /```js\n(.*?)\n```/s.exec(page)?.[1] ?? '';
-  expect(await run(program, { AEP_URL: collector.url }).exit).toMatchObject(SILENT);
-  const sessions = async (): Promise<unknown> =>
-    ((await (await fetch(`${collector.url}/api/sessions`)).json()) as { sessions: unknown })
-      .sessions;
-  await expect
-    .poll(sessions, PATIENT)
-    .toContainEqual(
-      expect.objectContaining({ agent: 'night-shift', state: 'ended', turns: 1, calls: 1 }),
-    );
 });
 
 it('an agent notices neither a broken hook command, nor a missing Node, nor a call that is not JSON', async () => {

@@ -21,6 +21,7 @@ import { followPlugin } from '@aepkit/plugin-follow';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
 import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
 import { identityPlugin } from '@aepkit/plugin-identity';
+import { localAgentsPlugin } from '@aepkit/plugin-local-agents';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { redactPlugin } from '@aepkit/plugin-redact';
@@ -48,6 +49,7 @@ export const COLLECTOR = {
     hooksPlugin,
     redactPlugin,
     identityPlugin,
+    localAgentsPlugin,
     notifyPlugin,
     upstreamPlugin,
     followPlugin,

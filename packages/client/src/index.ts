@@ -10,6 +10,8 @@ export type { PositionStore } from './resume/positions.js';
 export type { ResumeMode } from './resume/resume-plan.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
 export type {
+  Address,
+  AddressLookup,
   ClosedReason,
   EndpointHello,
   SocketClientOptions,

@@ -33,7 +33,7 @@ export function commandInbox(
   findSession: (name: string) => OwnedSession | undefined,
 ): Inbox | undefined {
   const { accepts, onCommand, ackWindowMs, onIssue } = settings;
-  if (accepts === undefined || onCommand === undefined) return undefined;
+  if (accepts === undefined) return undefined;
   const requireSession = (name = ''): OwnedSession => {
     const session = findSession(name);
     if (session === undefined) {
@@ -62,7 +62,7 @@ export function commandInbox(
 function decide(
   command: AepEvent,
   session: OwnedSession,
-  onCommand: CommandHandler,
+  onCommand: CommandHandler | undefined,
 ): Decision | Promise<Decision> {
   const fit = checkCommand(command, session);
   if (fit.type === 'rejected') return fit;
@@ -86,8 +86,21 @@ function decide(
       },
     };
   };
+  const isAsked = respond !== undefined && session.questions.has(respond.request.id);
+  if (isAsked) return complete({ type: 'accepted', execute: (linked) => linked.settle() });
+  if (onCommand === undefined) return complete(decideByDefault(command, session));
+
   const decision = onCommand(command, session, respond);
   return decision instanceof Promise ? decision.then(complete) : complete(decision);
+}
+
+function decideByDefault(command: AepEvent, session: OwnedSession): CommandDecision {
+  // The program has emitted this request itself, and would never learn the answer.
+  if (command.type === 'control.attention.respond') {
+    const detail = 'this program takes answers only to the questions of session.ask';
+    return { type: 'rejected', reason: 'refused', detail };
+  }
+  return { type: 'accepted', execute: () => session.steering.obey(command) };
 }
 
 /** Result of checking a command. */
@@ -140,6 +153,11 @@ function commandSession(
     get openRequests() {
       return session.openRequests;
     },
+    get signal() {
+      return session.signal;
+    },
+    ask: (question) => session.ask(question),
+    resumed: () => session.resumed(),
     emit: (type, ...[emission]) => session.emit(type, linked(emission)),
     end: (emission) => session.end(linked(emission)),
     release: () => session.release(),

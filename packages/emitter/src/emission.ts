@@ -88,6 +88,31 @@ export type SessionEnd = EmissionAttributes & {
   readonly requests?: 'dismissed' | 'timeout';
 };
 
+type Request = PayloadOf<'attention.requested'>;
+
+/** A question for a person (AEP-0002 §5.3). */
+export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' | 'context'> {
+  /**
+   * Default: `form` with `fields`, `input` with `options`, and otherwise `permission`. A permission
+   * without `options` has `allow` and `deny`. An `input` also takes free text.
+   */
+  readonly kind?: Request['kind'];
+  /** Short name of what the question is about, such as a tool. Never content. */
+  readonly subject?: string;
+  /** Run that waits for the decision. */
+  readonly run?: string;
+  /** Longest wait for the decision, in milliseconds. Default: no limit. */
+  readonly timeoutMs?: number;
+  /** Takes the question back. */
+  readonly signal?: AbortSignal;
+}
+
+/** Result of `session.ask`. Only an `answered` one has `option`, `text` or `values`. */
+export interface Decision extends EffectiveAnswer {
+  /** `dismissed`: the question was taken back, or its session was cancelled or has ended. */
+  readonly outcome: 'answered' | 'timeout' | 'dismissed';
+}
+
 /** A session of an emitter. Only this emitter assigns its positions (AEP-0001 §5.2). */
 export interface Session {
   readonly name: string;
@@ -97,6 +122,29 @@ export interface Session {
   readonly ended: boolean;
   /** Ids of the open requests for attention, oldest first. */
   readonly openRequests: readonly string[];
+  /**
+   * Aborts when a person cancels the session or one of its runs, unless the emitter has
+   * `onCommand`. Stop your work then, and emit `run.cancelled` or end the session. After a
+   * cancelled run has ended, this is a new signal.
+   */
+  readonly signal: AbortSignal;
+  /**
+   * Asks a person, and resolves with the decision. A string asks for a permission, with the options
+   * `allow` and `deny`. After a cancel, each question is `dismissed`.
+   *
+   * Rejects with {@link EmitterError} `cannot-ask`, `undelivered`, and the errors of `emit`.
+   *
+   * @example
+   * const { option } = await session.ask('Delete the old backups?');
+   * if (option === 'allow') deleteBackups();
+   */
+  ask(question: string | Question): Promise<Decision>;
+  /**
+   * Resolves immediately, unless a person has paused the session. Then it reports the phase
+   * `paused`, and resolves after a resume or a cancel. Await it wherever your program can stop. If
+   * the emitter has `onCommand`, that gets these commands instead.
+   */
+  resumed(): Promise<void>;
   /**
    * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event.
    * Then nothing was sent, and no position was used. Errors of the transport are not thrown.

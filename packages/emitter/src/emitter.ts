@@ -63,8 +63,9 @@ export class Emitter implements AsyncDisposable {
     this.#epochs = new BoundedMap(settings.maxSessions);
     this.#agentEvents = new EventMaker(settings, { source: settings.source() });
     this.#sender = new Sender(settings, (lost) => {
-      const events =
-        lost.session === undefined ? this.#agentEvents : this.#find(lost.session)?.events;
+      const session = lost.session === undefined ? undefined : this.#find(lost.session);
+      const events = lost.session === undefined ? this.#agentEvents : session?.events;
+      session?.questions.markLost(lost.id);
       if (events !== undefined) events.drops += 1;
     });
     const inbox = commandInbox(settings, this.#sender, (name) => this.#find(name));
@@ -144,6 +145,7 @@ export class Emitter implements AsyncDisposable {
    * memory are lost.
    */
   async close({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
+    for (const name of this.#open.keys()) this.#find(name)?.stopWaiting();
     this.#closing ??= this.#sender.close(checkDuration('timeoutMs', timeoutMs, 0));
     // Pending commands get no ack. If the sender repeats one, it goes to the next process that owns
     // the session.

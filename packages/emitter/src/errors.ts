@@ -33,6 +33,10 @@ import { CodedError } from '@aepkit/utils';
  * - `not-for-models`: `emitFromModel` got a type that only the program may report, not its model
  *   (AEP-0001 §9).
  *
+ * About a question:
+ * - `cannot-ask`: the emitter does not accept `control.attention.respond`, so no answer can arrive.
+ * - `undelivered`: the endpoint has not taken the question within 10 seconds. It is dismissed.
+ *
  * About the emitter:
  * - `queue-full`: with `whenFull: 'throw'`, the queue is full of Events that are never dropped.
  * - `closed`: the emitter was closed, or the session was released.
@@ -60,6 +64,8 @@ export type EmitterErrorCode =
   | 'too-many-sessions'
   | 'too-many-requests'
   | 'not-for-models'
+  | 'cannot-ask'
+  | 'undelivered'
   | 'queue-full'
   | 'closed';
 

@@ -8,6 +8,7 @@ import { identifier } from './check-input.js';
 import type { CommandHandler } from './emission.js';
 import { clockEpochs, type EpochStore } from './epoch-store.js';
 import type { Loss } from './losses.js';
+import { SESSION_COMMANDS } from './steering.js';
 import type { Transport, TransportFailure } from './transport.js';
 
 /** Limits of an emitter, with their defaults. `Infinity` turns one off. */
@@ -68,7 +69,11 @@ export interface EmitterOptions
    * session are rejected as `invalid`: see {@link CommandHandler}. Default: none.
    */
   readonly accepts?: readonly string[];
-  /** Decides about commands for sessions of this emitter. Required with `accepts`. */
+  /**
+   * Decides about commands for sessions of this emitter, except the answers to `session.ask`.
+   * Without it, cancel, pause and resume go to `session.signal` and `session.resumed`. Other
+   * commands need it.
+   */
   readonly onCommand?: CommandHandler;
   /**
    * Redaction pipeline (AEP-0003 §9.4). Default: `createRedactor()` of `@aepkit/redaction`. With
@@ -148,7 +153,7 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
 }
 
 function checkOptions(options: EmitterOptions): void {
-  const { transport, accepts, onCommand, whenFull = 'report', epochs } = options;
+  const { transport, whenFull = 'report', epochs } = options;
   for (const category of Object.keys(options.ceilings ?? {})) {
     if (!CATEGORIES.includes(category)) {
       throw new RangeError(`ceilings: unknown category ${JSON.stringify(category)}`);
@@ -160,18 +165,26 @@ function checkOptions(options: EmitterOptions): void {
   if (!['report', 'throw'].includes(whenFull)) {
     throw new TypeError('whenFull must be report or throw');
   }
-  if ((accepts === undefined) !== (onCommand === undefined)) {
-    throw new TypeError('set both accepts and onCommand, or neither');
-  }
-  if (accepts !== undefined && transport.attach === undefined) {
-    throw new TypeError('this transport cannot receive commands. Use webSocketTransport');
-  }
+  checkCommandOptions(options);
   if (
     epochs !== undefined &&
     epochs !== 'clock' &&
     typeof (epochs as Partial<EpochStore>).open !== 'function'
   ) {
     throw new TypeError("epochs must be a store, such as fileEpochs returns, or 'clock'");
+  }
+}
+
+function checkCommandOptions({ transport, accepts, onCommand }: EmitterOptions): void {
+  if (accepts === undefined) {
+    if (onCommand !== undefined) throw new TypeError('onCommand needs the option accepts');
+    return;
+  }
+  if (onCommand === undefined && accepts.some((type) => !SESSION_COMMANDS.includes(type))) {
+    throw new TypeError(`without onCommand, accepts can only have ${SESSION_COMMANDS.join(', ')}`);
+  }
+  if (transport.attach === undefined) {
+    throw new TypeError('this transport cannot receive commands. Use webSocketTransport');
   }
 }
 

@@ -16,13 +16,15 @@ import { defined } from '@aepkit/utils';
 
 import { snapshot } from './check-input.js';
 import { type AnyEmission, createDraft, type Draft } from './draft.js';
-import type { Session, SessionAttributes } from './emission.js';
+import type { Decision, Question, Session, SessionAttributes } from './emission.js';
 import type { SessionChange } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
+import { Questions } from './questions.js';
 import type { Sender } from './sender.js';
 import type { SessionRules } from './session-rules.js';
+import { Steering } from './steering.js';
 
 /** The parts of an emitter that a session needs. */
 interface SessionHost {
@@ -45,6 +47,8 @@ export class OwnedSession implements Session {
   readonly epoch: number;
   readonly state: SessionRules;
   readonly events: EventMaker;
+  readonly questions: Questions;
+  readonly steering: Steering;
   isReleased = false;
   readonly #host: SessionHost;
 
@@ -58,6 +62,8 @@ export class OwnedSession implements Session {
     this.epoch = epoch;
     this.state = state;
     this.events = new EventMaker(host.settings, { session: name, source, epoch });
+    this.questions = new Questions(this, host.sender);
+    this.steering = new Steering(this, this.questions);
     this.#host = host;
   }
 
@@ -67,6 +73,31 @@ export class OwnedSession implements Session {
 
   get openRequests(): readonly string[] {
     return this.state.requests().map(({ memory }) => memory.id);
+  }
+
+  get signal(): AbortSignal {
+    return this.steering.signal;
+  }
+
+  async ask(question: string | Question): Promise<Decision> {
+    if (this.#host.settings.accepts?.includes('control.attention.respond') !== true) {
+      throw new EmitterError(
+        'cannot-ask',
+        'no answer can reach this emitter. Use createLocalEmitter, or webSocketTransport with control.attention.respond in accepts',
+      );
+    }
+    if (this.signal.aborted) return { outcome: 'dismissed' };
+    return await this.questions.ask(typeof question === 'string' ? { prompt: question } : question);
+  }
+
+  resumed(): Promise<void> {
+    return this.steering.resumed();
+  }
+
+  /** Ends all waits of the program, because no more commands can arrive. */
+  stopWaiting(): void {
+    this.questions.dismiss();
+    this.steering.endPause();
   }
 
   emit(type: string, emission?: AnyEmission): string {
@@ -91,6 +122,7 @@ export class OwnedSession implements Session {
     // The epoch store releases by name. A second call could release a later session with the same
     // name.
     if (this.isReleased) return;
+    this.stopWaiting();
     this.isReleased = true;
     this.#host.settings.epochs?.release?.(this.name);
     this.#host.onChange();
@@ -134,7 +166,7 @@ export class OwnedSession implements Session {
       );
     }
     const draft = createDraft('session', type, emission);
-    draft.cause ??= this.state.findCause(draft);
+    draft.cause ??= this.steering.findCause(draft) ?? this.state.findCause(draft);
     draft.traceparent ??= this.#host.attributes.traceparent;
     draft.extensions = { ...this.#host.attributes.extensions, ...draft.extensions };
     return draft;
@@ -154,6 +186,8 @@ export class OwnedSession implements Session {
     if (draft.type === 'attention.requested') draft.data = wire.event.data ?? draft.data;
     const event = Object.assign(draft, { id: wire.event.id });
     this.state.apply(event);
+    this.questions.observe(event);
+    this.steering.observe(event);
 
     const change = toSessionChange(event);
     try {

@@ -1,4 +1,5 @@
 import {
+  type AddressLookup,
   ClientError,
   connect,
   type SocketClient,
@@ -34,8 +35,8 @@ type ReservedOption =
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
-  /** Base URL of the endpoint, such as `http://127.0.0.1:8787`. */
-  readonly url: string | URL;
+  /** Base URL of the endpoint, such as `http://127.0.0.1:8787`, or a function that finds it. */
+  readonly url: string | URL | AddressLookup;
   /** Id of this process of the agent. Default: a new id for each transport. */
   readonly instance?: string;
   /** Identity document (AEP-0003 §8.3). */

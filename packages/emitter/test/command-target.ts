@@ -33,7 +33,7 @@ export interface Target {
 
 /** An emitter whose transport hands it commands when the test says so. */
 export async function target(
-  onCommand: CommandHandler,
+  onCommand: CommandHandler | undefined,
   options: Partial<EmitterOptions> = {},
   name?: string,
 ): Promise<Target> {
@@ -51,7 +51,7 @@ export async function target(
     transport,
     batchDelayMs: 0,
     accepts: ACCEPTS,
-    onCommand,
+    ...(onCommand === undefined ? {} : { onCommand }),
     onIssue: (issue) => issues.push(issue),
     ...options,
   });

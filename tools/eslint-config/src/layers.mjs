@@ -54,7 +54,7 @@ const LAYERS = [
       'plugin-retention',
     ],
   },
-  { packages: ['plugin-notify', 'plugin-uplink'] },
+  { packages: ['plugin-local-agents', 'plugin-notify', 'plugin-uplink'] },
 ];
 
 /** Packages that our bindings may use. Other people's bindings can use the same. */

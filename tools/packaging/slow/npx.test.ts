@@ -84,7 +84,8 @@ it.skipIf(node22 === undefined || !hasScript || !hasChromium)(
       await rm(env.npm_config_cache ?? '', { recursive: true });
       await rm(join(home, '.nvm'), { recursive: true });
 
-      // No collector runs. So the hook needs Node to store its call, and all of aepkit to start one.
+      // No collector runs. So the hook needs Node to store its call, and all of aepkit to start
+      // one.
       const settings = JSON.parse(await readFile(join(home, '.claude/settings.json'), 'utf8')) as {
         hooks: { SessionStart: { hooks: { command: string }[] }[] };
       };

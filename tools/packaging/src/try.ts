@@ -41,7 +41,9 @@ export async function tryOn(
   try {
     const args = [join(projectFolder(lab, each), 'run.mjs'), program, JSON.stringify(context)];
     const env = plainEnvironment(node, cwd);
-    return JSON.parse(await succeed(node, [...flags, ...args], { cwd, env, timeoutMs: 60_000 })) as Tried;
+    return JSON.parse(
+      await succeed(node, [...flags, ...args], { cwd, env, timeoutMs: 60_000 }),
+    ) as Tried;
   } finally {
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -52,11 +52,12 @@ export async function writeReference(folder, names = []) {
 /** Returns name, declaration file and description of each entry. */
 function listEntries({ dir, packageJson }) {
   return Object.entries(packageJson.exports ?? {})
-    .filter(([, target]) => target.types !== undefined)
+    .filter(([entry, target]) => target.types !== undefined && entry !== './internal')
     .map(([entry, { types }]) => ({
-      name: packageJson.name + entry.slice(1),
+      // Without the scope, the names fit into the navigation.
+      name: packageJson.name.replace('@aepkit/', '') + entry.slice(1),
       file: join(dir, types),
-      description: packageJson.description,
+      description: `Import from \`${packageJson.name}${entry.slice(1)}\`. ${packageJson.description}`,
     }));
 }
 
@@ -73,7 +74,7 @@ function createProgram(files) {
   return ts.createProgram(files, options);
 }
 
-/** Starts the page of each entry with the description of its package. */
+/** Starts the page of each entry with its full name, and the description of its package. */
 function describeModules(app, entries) {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
     for (const { name, description } of entries) {

@@ -28,7 +28,7 @@ import { say } from '../terminal.js';
  * that a person has chosen can have other files, too.
  */
 const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
-const HOOK_DATA = ['socket', 'spool', 'started', 'settings.json', 'lost.json'];
+const HOOK_DATA = ['agent-key', 'socket', 'spool', 'started', 'settings.json', 'lost.json'];
 
 /** `aep uninstall`. */
 export const uninstallCommand = new Command('uninstall')

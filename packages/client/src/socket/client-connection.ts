@@ -14,7 +14,12 @@ import { isTemporaryStatus } from '@aepkit/utils/http';
 import { describeStatus } from '../errors.js';
 import type { Closed, Rejected } from '../resume/items.js';
 import { Reconnector } from '../resume/reconnector.js';
-import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
+import type {
+  ClosedReason,
+  EndpointHello,
+  SocketClientSettings,
+  SocketTarget,
+} from './client-options.js';
 import {
   CLOSE_TIMEOUT_MS,
   closeSocket,
@@ -70,6 +75,8 @@ export class ClientConnection {
   readonly #hello: Omit<HelloFrame, 'type' | 'versions'>;
   readonly #events: ConnectionEvents;
   #socket: WebSocketLike | undefined;
+  /** The look-up of the address for the current attempt. */
+  #lookup: Promise<SocketTarget> | undefined;
   /**
    * `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it.
    * `over`: closed permanently.
@@ -153,11 +160,35 @@ export class ClientConnection {
   }
 
   #open(): void {
-    const { url, headers, versions, maxMessageBytes, webSocket, connectTimeoutMs } = this.#settings;
+    const { target } = this.#settings;
     this.reconnector.cancel();
     this.#state = this.#events.isBusy?.() === true ? 'busy' : 'opening';
     if (this.#state === 'busy') return;
 
+    if (typeof target === 'function') this.#lookUp(target);
+    else this.#openSocket(target);
+  }
+
+  /** `#release` ends the attempt after a timeout or a `close`. A late result is then ignored. */
+  #lookUp(findTarget: () => Promise<SocketTarget>): void {
+    const lookup = findTarget();
+    this.#lookup = lookup;
+    this.#setTimer(this.#settings.connectTimeoutMs, () =>
+      this.#fail({ reason: 'no-response', detail: 'no address in time' }),
+    );
+    lookup.then(
+      (target) => {
+        if (this.#lookup === lookup) this.#openSocket(target);
+      },
+      (error: unknown) => {
+        const detail = error instanceof Error ? error.message : 'no address';
+        if (this.#lookup === lookup) this.#fail({ reason: 'no-response', detail });
+      },
+    );
+  }
+
+  #openSocket({ url, headers }: SocketTarget): void {
+    const { versions, maxMessageBytes, webSocket, connectTimeoutMs } = this.#settings;
     // `ws` uses 0 for no limit.
     const maxPayload = Number.isFinite(maxMessageBytes) ? maxMessageBytes : 0;
     // Do not pass on an error, because it can contain the URL with the token.
@@ -349,6 +380,7 @@ export class ClientConnection {
   async #release(closeCode: number): Promise<void> {
     const socket = this.#socket;
     this.#cancelTimer();
+    this.#lookup = undefined;
     this.#socket = undefined;
     this.endpoint = undefined;
     this.#closingReason = undefined;

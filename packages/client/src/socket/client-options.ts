@@ -68,6 +68,26 @@ const LIMITS = {
   maxMessageBytes: 4_194_304,
 };
 
+/** Where an endpoint is, and its token. */
+export interface Address {
+  /** Base URL. */
+  readonly url: string | URL;
+  /** Default: the option `token`. */
+  readonly token?: string | undefined;
+}
+
+/**
+ * Returns the address before each attempt to connect, for a token or a port that changes. If it
+ * rejects, the attempt has failed, and the message of its error is the `detail` of that status.
+ */
+export type AddressLookup = () => Promise<Address>;
+
+/** What opens a WebSocket. `url` contains the token if `tokenIn` is `query`, so never show it. */
+export interface SocketTarget {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
 /** Options of {@link connect}. `Infinity` turns a limit off. */
 export interface SocketClientOptions extends ClientOptions, Partial<Readonly<typeof LIMITS>> {
   /**
@@ -102,14 +122,11 @@ export interface SocketClientOptions extends ClientOptions, Partial<Readonly<typ
   readonly webSocket?: WebSocketConstructor;
 }
 
-/**
- * Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is
- * `query`, so never show it.
- */
+/** Validated {@link SocketClientOptions} with defaults. */
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
-  Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>> & {
-    readonly url: string;
+  Required<Pick<SocketClientOptions, 'role' | 'versions' | 'webSocket'>> & {
+    readonly target: SocketTarget | (() => Promise<SocketTarget>);
   };
 
 /**
@@ -117,12 +134,11 @@ export type SocketClientSettings = SocketClientOptions &
  * its own. Throws `RangeError` or `TypeError` for invalid options.
  */
 export function resolveClientOptions(
-  base: string | URL,
+  base: string | URL | AddressLookup,
   options: SocketClientOptions,
 ): SocketClientSettings {
-  const { token, tokenIn = 'query', versions = SUPPORTED_VERSIONS } = options;
+  const { versions = SUPPORTED_VERSIONS } = options;
   const limits = resolveLimits(options, LIMITS);
-  const authorization = bearer(token);
   const webSocket = options.webSocket ?? findGlobalWebSocket();
   const role = resolveRole(options);
   if (versions.length === 0) throw new RangeError('versions must not be empty');
@@ -130,12 +146,22 @@ export function resolveClientOptions(
     throw new RangeError('pingIntervalMs must not exceed idleTimeoutMs');
   }
 
-  const url = socketUrl(
-    routeUrl(base, 'socket', options.endpoints),
-    tokenIn === 'query' ? token : undefined,
-  );
-  const headers = { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) };
-  return { ...options, ...limits, url, headers, role, versions, webSocket };
+  const target =
+    typeof base === 'function'
+      ? async () => toTarget(await base(), options)
+      : toTarget({ url: base }, options);
+  return { ...options, ...limits, target, role, versions, webSocket };
+}
+
+function toTarget(address: Address, options: SocketClientOptions): SocketTarget {
+  const { tokenIn = 'query', endpoints } = options;
+  const token = address.token ?? options.token;
+  const authorization = bearer(token);
+  const route = routeUrl(address.url, 'socket', endpoints);
+  return {
+    url: socketUrl(route, tokenIn === 'query' ? token : undefined),
+    headers: { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) },
+  };
 }
 
 function findGlobalWebSocket(): WebSocketConstructor {

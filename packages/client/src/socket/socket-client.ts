@@ -7,6 +7,7 @@ import { abortedError, ClientError, closedError, rejectionError } from '../error
 import type { SubscribeOptions, SubscriptionStats } from '../resume/subscription.js';
 import { ClientConnection, rejectedItem } from './client-connection.js';
 import {
+  type AddressLookup,
   type EndpointHello,
   resolveClientOptions,
   type SocketClientOptions,
@@ -266,6 +267,9 @@ export class SocketClient implements Client {
  *   console.log(event.type);
  * }
  */
-export function connect(url: string | URL, options: SocketClientOptions = {}): SocketClient {
+export function connect(
+  url: string | URL | AddressLookup,
+  options: SocketClientOptions = {},
+): SocketClient {
   return new SocketClient(resolveClientOptions(url, options));
 }

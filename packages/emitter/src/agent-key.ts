@@ -1,0 +1,28 @@
+// Entry `@aepkit/emitter/agent-key`: how a collector and the agents of its user find each other.
+import { createHmac } from 'node:crypto';
+import { join } from 'node:path';
+
+/** Content of {@link agentKeyFile}, as JSON. Each start of a collector writes a new one. */
+export interface AgentKey {
+  /** Base URL of the collector. */
+  readonly url: string;
+  /** Token that can send Events and receive commands, and nothing else. */
+  readonly token: string;
+}
+
+/**
+ * Path at which a collector proves that it has written a key: `GET` with the parameter `nonce`
+ * returns `{ proof }`. While the collector does not run, another user may listen on its port, and
+ * would allow everything.
+ */
+export const PROOF_PATH = '/agent-key/proof';
+
+/** Returns the file of the agent key in a hook folder. Only its owner can read it. */
+export function agentKeyFile(hookFolder: string): string {
+  return join(hookFolder, 'agent-key');
+}
+
+/** Returns the proof for a nonce, in hex digits. It cannot be computed without the token. */
+export function createProof(token: string, nonce: string): string {
+  return createHmac('sha256', token).update(nonce).digest('hex');
+}

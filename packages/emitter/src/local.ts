@@ -1,0 +1,99 @@
+// Entry `@aepkit/emitter/local`: an emitter for the collector of this user. It needs Node.
+import { randomUUID } from 'node:crypto';
+import { homedir, hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+
+import type { Address } from '@aepkit/client';
+import { ignoreErrors, ownString } from '@aepkit/utils';
+import { errorCode, readPrivateFile } from '@aepkit/utils/files';
+import { resolveBelow, responseObject } from '@aepkit/utils/http';
+
+import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-key.js';
+import { createEmitter, type Emitter } from './emitter.js';
+import type { EmitterOptions } from './options.js';
+import { SESSION_COMMANDS } from './steering.js';
+import { webSocketTransport } from './websocket.js';
+
+/** Options of {@link createLocalEmitter}. */
+export type LocalEmitterOptions = Omit<EmitterOptions, 'transport'>;
+
+const MAX_KEY_BYTES = 4096;
+/** Longest wait for the proof of the collector, in milliseconds. */
+const PROOF_TIMEOUT_MS = 5000;
+/** Longest delay before the next look for the collector, in milliseconds. A look costs little. */
+const MAX_BACKOFF_MS = 2000;
+
+/**
+ * Creates an emitter that finds the collector of this user, also after its restart. It signs in
+ * with the agent key, which can send Events and ask, but neither read nor answer. Its sessions
+ * obey answers, cancel, pause and resume: see `ask`, `signal` and `resumed` of a session.
+ *
+ * `AEP_DATA` names another data folder. With `AEP_URL` and `AEP_TOKEN`, it uses that collector
+ * instead. The emitter keeps your program running until you close it.
+ *
+ * Throws like `createEmitter`. While no collector runs, Events wait in memory.
+ *
+ * @example
+ * const emitter = createLocalEmitter({ agent: 'night-shift' });
+ * const session = await emitter.session();
+ * const { option } = await session.ask('Delete the old backups?');
+ */
+export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
+  const transport = webSocketTransport({ url: findCollector, maxBackoffMs: MAX_BACKOFF_MS });
+  const defaults = { host: hostname() || 'localhost', accepts: SESSION_COMMANDS };
+  return createEmitter({ ...defaults, ...options, transport });
+}
+
+/** Rejects with an error for people. Its message has no secret. */
+async function findCollector(): Promise<Address> {
+  const { AEP_URL: url = '', AEP_TOKEN: token = '' } = process.env;
+  if (url !== '' && token !== '') return { url, token };
+
+  const key = await readKey();
+  if (url !== '' && !isSameCollector(url, key?.url)) {
+    throw new Error(
+      'AEP_URL names no running collector of yours, so this program needs AEP_TOKEN. The owner of that collector creates one: aep token create NAME --scope emit',
+    );
+  }
+  if (key === undefined || !(await isProven(key))) {
+    throw new Error(
+      'no collector of this user runs. Start it: aep. If it has its own data folder, set AEP_DATA for this program',
+    );
+  }
+  return key;
+}
+
+/** Returns undefined if no collector has left a key. */
+async function readKey(): Promise<AgentKey | undefined> {
+  const { AEP_DATA = '' } = process.env;
+  // The same as `hookFolder` of `@aepkit/config`, which this package does not install.
+  const data = AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
+  const file = agentKeyFile(join(data, 'hook'));
+  const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return '';
+    throw error;
+  });
+
+  const key: unknown = ignoreErrors(() => JSON.parse(text) as unknown);
+  const url = ownString(key, 'url');
+  const token = ownString(key, 'token');
+  return url === undefined || token === undefined ? undefined : { url, token };
+}
+
+function isSameCollector(wanted: string, actual: string | undefined): boolean {
+  const origin = URL.parse(wanted)?.origin.replace('//localhost:', '//127.0.0.1:');
+  return actual !== undefined && origin === URL.parse(actual)?.origin;
+}
+
+async function isProven({ url, token }: AgentKey): Promise<boolean> {
+  const nonce = randomUUID();
+  try {
+    const response = await fetch(`${resolveBelow(url, PROOF_PATH)}?nonce=${nonce}`, {
+      redirect: 'error',
+      signal: AbortSignal.timeout(PROOF_TIMEOUT_MS),
+    });
+    return ownString(await responseObject(response), 'proof') === createProof(token, nonce);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,136 @@
+// `session.ask`: the questions of a session that its program waits for.
+import type { EffectiveAnswer } from '@aepkit/client/control';
+import type { PayloadOf } from '@aepkit/taxonomy';
+import { type EventInfo, REQUEST_ENDS } from '@aepkit/taxonomy/producer';
+import { after, checkDuration, defined, own, systemTimers } from '@aepkit/utils';
+
+import type { Decision, Question, Session } from './emission.js';
+import { EmitterError } from './errors.js';
+import type { Sender } from './sender.js';
+
+type Request = PayloadOf<'attention.requested'>;
+
+interface OpenQuestion {
+  readonly run: string | undefined;
+  readonly result: PromiseWithResolvers<Decision>;
+  answer?: EffectiveAnswer;
+  isLost?: true;
+}
+
+const PERMISSION_OPTIONS = [
+  { id: 'allow', label: 'Allow' },
+  { id: 'deny', label: 'Deny' },
+];
+/** Time for the endpoint to take a question, in milliseconds. A collector restarts within it. */
+const DELIVERY_MS = 10_000;
+
+/** The open questions of `session.ask`. */
+export class Questions {
+  readonly #session: Pick<Session, 'emit'>;
+  readonly #sender: Sender;
+  readonly #open = new Map<string, OpenQuestion>();
+
+  constructor(session: Pick<Session, 'emit'>, sender: Sender) {
+    this.#session = session;
+    this.#sender = sender;
+  }
+
+  has(id: string): boolean {
+    return this.#open.has(id);
+  }
+
+  /** Emits a question, and waits until an Event closes it. */
+  async ask(question: Question): Promise<Decision> {
+    const { subject, run, timeoutMs = Infinity, signal } = question;
+    checkDuration('timeoutMs', timeoutMs);
+    if (signal?.aborted === true) return { outcome: 'dismissed' };
+
+    const data = toRequest(question, timeoutMs);
+    const id = this.#session.emit('attention.requested', defined({ subject, run, data }));
+    const result = Promise.withResolvers<Decision>();
+    this.#open.set(id, { run, result });
+
+    const dismiss = (): void => this.#close(id, 'dismissed');
+    const cancelTimer = after(systemTimers, timeoutMs, () => this.#close(id, 'timeout'));
+    signal?.addEventListener('abort', dismiss);
+    void this.#checkDelivery(id);
+    try {
+      return await result.promise;
+    } finally {
+      cancelTimer();
+      signal?.removeEventListener('abort', dismiss);
+    }
+  }
+
+  /** Call it for each Event of the session, with its content before the ceiling applies. */
+  observe({ type, subject = '', data }: EventInfo): void {
+    const open = this.#open.get(subject);
+    if (open === undefined) return;
+    if (type === 'attention.answered') open.answer = own(data, 'answer') as EffectiveAnswer;
+    if (!REQUEST_ENDS.has(type)) return;
+
+    this.#open.delete(subject);
+    if (open.answer !== undefined) open.result.resolve({ ...open.answer, outcome: 'answered' });
+    else open.result.resolve({ outcome: type === 'attention.timeout' ? 'timeout' : 'dismissed' });
+  }
+
+  /** Call it for each Event that the endpoint has rejected, or the queue has dropped. */
+  markLost(id: string): void {
+    const open = this.#open.get(id);
+    if (open !== undefined) open.isLost = true;
+  }
+
+  /** Takes back the questions of a run, or all. */
+  dismiss(run?: string): void {
+    for (const [id, open] of this.#open) {
+      if (run === undefined || open.run === run) this.#close(id, 'dismissed');
+    }
+  }
+
+  #close(id: string, outcome: 'timeout' | 'dismissed'): void {
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    const attributes = defined({ subject: id, run: open.run });
+    try {
+      if (outcome === 'timeout') this.#session.emit('attention.timeout', attributes);
+      else {
+        this.#session.emit('attention.resolved', { ...attributes, data: { resolution: outcome } });
+      }
+    } catch (error) {
+      // A timer or a signal has called this, so only the promise can report a full queue.
+      this.#open.delete(id);
+      open.result.reject(error);
+    }
+  }
+
+  /** Without this, a program would wait for ever for a person who never sees its question. */
+  async #checkDelivery(id: string): Promise<void> {
+    const outcome = await this.#sender.flush(DELIVERY_MS);
+    if (outcome.done && this.#open.get(id)?.isLost !== true) return;
+
+    const reason = outcome.issue?.detail ?? 'the endpoint did not take it';
+    const error = new EmitterError('undelivered', `the question has reached nobody: ${reason}`);
+    this.#open.get(id)?.result.reject(error);
+    this.#close(id, 'dismissed');
+  }
+}
+
+function toRequest(question: Question, timeoutMs: number): Request {
+  const { prompt, fields, context, kind = defaultKind(question) } = question;
+  const options = question.options ?? (kind === 'permission' ? PERMISSION_OPTIONS : undefined);
+  const expiry = timeoutMs === Infinity ? undefined : new Date(Date.now() + timeoutMs);
+  return defined({
+    kind,
+    prompt,
+    options,
+    fields,
+    context,
+    expires_at: expiry?.toISOString(),
+    respond_via: ['control' as const],
+  });
+}
+
+function defaultKind({ options, fields }: Question): Request['kind'] {
+  if (fields !== undefined) return 'form';
+  return options === undefined ? 'permission' : 'input';
+}
