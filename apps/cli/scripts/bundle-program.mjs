@@ -24,6 +24,18 @@ const resolveUrl = (...names) => require('node:url').pathToFileURL(
 ).href;
 const importUrl = (url) => import(url);`;
 
+/**
+ * Node 22 warns in each thread that its SQLite is experimental. Users can do nothing about that,
+ * and it would be the first thing that they read. Node gives this warning no code.
+ */
+const HIDE_SQLITE_WARNING = `{
+  const emitWarning = process.emitWarning;
+  process.emitWarning = (warning, type, ...others) => {
+    if (type === 'ExperimentalWarning' && String(warning).startsWith('SQLite')) return;
+    emitWarning(warning, type, ...others);
+  };
+}`;
+
 const packages = findOwnPackages();
 
 /** Returns a module of one of our packages, with code in place of `import.meta`. */
@@ -79,7 +91,7 @@ const { metafile } = await build({
   mainFields: ['module', 'main'],
   // These are large, and rarely loaded. weida has a native addon.
   external: ['pg', '@pydantic/genai-prices', '@aepkit/weida', '@aepkit/weida-codec'],
-  banner: { js: BANNER },
+  banner: { js: `${BANNER}\n${HIDE_SQLITE_WARNING}` },
   // Without the two variables, ws would search for optional addons that are not our dependencies.
   define: {
     'process.env.WS_NO_BUFFER_UTIL': 'true',

@@ -25,10 +25,11 @@ export function recipeFile(lab: string, heading: string): string {
 
 /** Writes the project. It is not installed yet. */
 export function writeRecipes(lab: string): void {
-  const { devDependencies } = readManifest(join(ROOT, 'packages/binding-http'));
+  const binding = readManifest(join(ROOT, 'packages/binding-http'));
   const versions: Readonly<Record<string, string | undefined>> = {
     express: '5.3.0',
-    ...devDependencies,
+    ...binding.dependencies,
+    ...binding.devDependencies,
   };
   const dependencies = findInstalledNames(PAGE).map(
     (name) => [name, name.startsWith('@aepkit/') ? '*' : versions[name]] as const,
