@@ -162,7 +162,8 @@ function CardHeader({
   // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in
   // sight.
   const verb = isNameShared(name) ? 'wants' : 'wants to use';
-  const action = describeAction(blocks) ?? `${verb} ${visible(tool ?? 'a tool')}`;
+  const usage = tool === null ? 'asks for permission' : `${verb} ${visible(tool)}`;
+  const action = describeAction(blocks) ?? usage;
   return (
     <>
       <header class="line">
@@ -247,6 +248,10 @@ function HowToAnswer({
   }
   if (respondVia !== 'control' || !isReadable) return 'Answer it in its terminal.';
   if (!connection.value.live) return 'Not connected. Answer it in its terminal.';
+  // Only the agents that aepkit knows also ask in a terminal.
+  if (!agents.value.has(agent)) {
+    return expiresAt === null ? null : `It waits ${formatDuration(expiresAt - now.value)} more.`;
+  }
   return expiresAt === null
     ? 'Also asked in its terminal.'
     : `Its terminal asks in ${formatDuration(expiresAt - now.value)}.`;

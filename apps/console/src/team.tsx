@@ -10,7 +10,7 @@ const NAMES = new Map([
   [OWNER, 'the owner'],
   [UNKNOWN, 'an unknown sender'],
   ['plugin:follow', 'a log file'],
-  ['plugin:local-agents', 'your own program'],
+  ['local:agents', 'your program'],
   ['plugin:uplink', 'your team'],
   ['plugin:upstream', 'an upstream'],
 ]);

@@ -90,7 +90,8 @@ export class EmitterError extends CodedError<EmitterErrorCode> {
     }: Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>> = {},
   ) {
     // Messages of validation already start with the path.
-    super(code, message.startsWith(`${path}: `) ? message : `${path}: ${message}`, { cause });
+    const needsPath = path !== '$' && !message.startsWith(`${path}: `);
+    super(code, needsPath ? `${path}: ${message}` : message, { cause });
     this.path = path;
     this.issues = issues;
   }

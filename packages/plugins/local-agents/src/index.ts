@@ -14,7 +14,7 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
  * hooks, or get their answers. No configured token can have a name with a colon.
  */
 const LOCAL_AGENTS: Principal = Object.freeze({
-  name: 'plugin:local-agents',
+  name: 'local:agents',
   scopes: new Set(['emit'] as const),
   authenticated: true,
 });
