@@ -75,7 +75,7 @@ function findUser({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): num
   const toHex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const ends = `0100007F:${toHex(remotePort)} 0100007F:${toHex(localPort)}`;
   const table = ignoreErrors(() => readFileSync('/proc/net/tcp', 'utf8')) ?? '';
-  // 01 is an open connection. One that closes belongs to root, whoever has opened it.
+  // 01 is an open connection. Linux lists root as the user of every connection that closes.
   const row = table.split('\n').find((line) => line.includes(`: ${ends} 01 `));
   return row === undefined ? undefined : Number(row.trim().split(/ +/)[7]);
 }

@@ -140,7 +140,7 @@ it('a program sends nothing to another user who listens on the port of a crashed
   }
 });
 
-it('with AEP_URL of another collector, the message says who creates which token', async () => {
+it('the emitter says who creates which token if AEP_URL names another collector', async () => {
   vi.stubEnv('AEP_URL', 'https://team.invalid');
   expect(await findProblem()).toMatch(/needs AEP_TOKEN.*owner.*aep token create/);
 });

@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 
 /**
- * What the user types for `aep`, such as `npx @aepkit/cli`. The collector writes it into the page,
- * because a browser without a key needs it, too.
+ * The command that runs `aep` for this user, such as `npx @aepkit/cli`. The collector writes it
+ * into the page, because a browser without a key needs it, too.
  */
 export const aep = signal(
   (globalThis.document as Document | undefined)?.documentElement.dataset.aep ?? 'aep',

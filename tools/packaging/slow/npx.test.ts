@@ -17,7 +17,7 @@ const home = join(lab, 'home of npx');
 const node22 = NODES.find(({ major }) => major === 22)?.path;
 const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
 
-/** Gives the user Node 22 as a version manager does, a browser, and the folder of an agent. */
+/** Adds a version manager with Node 22, a browser and an agent. Returns the environment. */
 async function furnishHome(node: string, registry: string): Promise<NodeJS.ProcessEnv> {
   const bin = join(home, '.nvm/bin');
   await mkdir(bin, { recursive: true });

@@ -82,7 +82,10 @@ export interface Address {
  */
 export type AddressLookup = () => Promise<Address>;
 
-/** What opens a WebSocket. `url` contains the token if `tokenIn` is `query`, so never show it. */
+/**
+ * URL and headers of a WebSocket. `url` contains the token if `tokenIn` is `query`, so never show
+ * it.
+ */
 export interface SocketTarget {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;

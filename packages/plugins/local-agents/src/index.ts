@@ -32,7 +32,7 @@ export const localAgentsPlugin = definePlugin({
     const files: string[] = [];
 
     host.access.addTokens((given) => (hash('sha256', given) === digest ? LOCAL_AGENTS : undefined));
-    // Anybody may ask: a proof does not help to guess 256 random bits.
+    // This needs no token: a proof does not help to guess 256 random bits.
     host.route(PROOF_PATH, ['GET'], 'open', (c) => {
       const proof = createProof(token, c.req.query('nonce') ?? '');
       return json({ proof }, 200, { 'cache-control': 'no-store' });

@@ -108,7 +108,7 @@ function redirectToAddress(c: Context, own: URL | undefined): Response | undefin
 /**
  * Returns a file of the page. Throws RouteError `not-found`.
  *
- * @param command what the user types for `aep`, for an HTML file
+ * @param command the command that runs `aep`, for an HTML file
  */
 async function serveFile(
   c: Context,
