@@ -78,8 +78,13 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
 
   const secrets = new Set([...(await findSecrets(dir.path)), ...(await findSecrets(homedir()))]);
   expect(secrets).toContain(fileToken);
+  const agentKey = await readFile(join(collector.data, 'hook/agent-key'), 'utf8');
+  const knownTokens = new Map([
+    [fileToken, '403 proof-needed'],
+    [(JSON.parse(agentKey) as { token: string }).token, '403 insufficient-scope'],
+  ]);
   for (const secret of secrets) {
-    const expected = secret === fileToken ? '403 proof-needed' : '401 unauthorized';
+    const expected = knownTokens.get(secret) ?? '401 unauthorized';
     expect(await send(secret, `POST ${path}`, {}, allow)).toBe(expected);
     expect(await send(secret, 'POST /api/browser-keys/codes')).toBe(expected);
     expect(await send(fileToken, 'POST /write-proof', { 'aep-write-proof': secret })).toBe(
