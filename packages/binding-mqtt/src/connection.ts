@@ -8,7 +8,7 @@ import { type Connection, HubError } from '@aepkit/hub';
 import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
 import { type Host, RouteError, toBatchLimits } from '@aepkit/plugin';
 import { defined, serial } from '@aepkit/utils';
-import { Aedes, type AuthenticateError, type PublishPacket } from 'aedes';
+import { Aedes, type PublishPacket } from 'aedes';
 
 import { Outbox } from './outbox.js';
 import {
@@ -53,13 +53,7 @@ export async function serve(socket: Socket, shared: Shared): Promise<void> {
   broker.authenticate = (_client, _user, password, done) => {
     const returnCode = connection.authenticate(password?.toString());
     if (returnCode === undefined) done(null, true);
-    // The type of the code is a `const enum` of aedes, which does not exist at run time.
-    else {
-      done(
-        Object.assign(new Error('rejected'), { returnCode }) as unknown as AuthenticateError,
-        false,
-      );
-    }
+    else done(Object.assign(new Error('rejected'), { returnCode }), false);
   };
   // The broker sends PUBACK after `done`. After an error it closes the connection instead.
   broker.authorizePublish = (_client, packet, done) => {
@@ -162,7 +156,7 @@ class MqttConnection {
     const { host, values } = this.#shared;
     const principal = host.access.admit(this.#caller, 'emit');
     if (topic !== EVENTS_TOPIC) {
-      throw new RouteError(404, 'unknown-topic', `publish Events to ${EVENTS_TOPIC}`);
+      throw new RouteError(404, 'not-found', `publish Events to ${EVENTS_TOPIC}`);
     }
     if (message.length > this.#maxBytes) {
       const detail = `the message has more than ${this.#maxBytes} bytes. Send it in parts`;
@@ -179,7 +173,7 @@ class MqttConnection {
     const query = parseStreamTopic(topic);
     if (query === undefined) {
       const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from and capture`;
-      throw new RouteError(404, 'unknown-topic', detail);
+      throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {
       throw new HubError('limit-exceeded', 'a connection has one stream. Open another connection');
