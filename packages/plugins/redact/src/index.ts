@@ -8,11 +8,12 @@ import { Pipeline } from './pipeline.js';
 
 /**
  * Returns the user's own secrets and other options of redaction. It returns the same object until
- * they change. Without this service, the built-in rules apply.
+ * they change.
  */
-export const REDACTOR_OPTIONS = defineService<() => RedactorOptions>(
-  '@aepkit/plugin-redact/options',
-);
+export type ReadRedactorOptions = () => RedactorOptions;
+
+/** See {@link ReadRedactorOptions}. Without this service, the built-in rules apply. */
+export const REDACTOR_OPTIONS = defineService<ReadRedactorOptions>('@aepkit/plugin-redact/options');
 
 /** Redacts Events of the level `full`, at ingest or at fan-out (AEP-0003 §6.4). */
 export const redactPlugin = definePlugin({
