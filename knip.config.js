@@ -55,8 +55,12 @@ export default {
     'packages/{adapters,plugins}/*': workspace(),
     conformance: workspace(),
 
+    // The programs choose the version of Hono, which is a peer of their packages.
+    'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
     // These stay outside the bundle of the CLI, which loads them when it needs them.
-    'apps/cli': workspace({ ignoreDependencies: ['@pydantic/genai-prices', 'pg', 'string-width'] }),
+    'apps/cli': workspace({
+      ignoreDependencies: ['@pydantic/genai-prices', 'hono', 'pg', 'string-width'],
+    }),
     'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // Optional peers, each for one entry.
     'packages/emitter': workspace({

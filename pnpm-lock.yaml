@@ -159,6 +159,9 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
       pg:
         specifier: 8.23.1
         version: 8.23.1
@@ -262,6 +265,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../packages/utils
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
     devDependencies:
       '@aepkit/adapter-claude-code':
         specifier: workspace:*
@@ -380,6 +386,9 @@ importers:
       '@aepkit/replay-buffer':
         specifier: workspace:^
         version: link:../../packages/replay-buffer
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
     devDependencies:
       '@aepkit/access':
         specifier: workspace:*
@@ -714,9 +723,6 @@ importers:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
       typebox:
         specifier: 1.4.7
         version: 1.4.7
@@ -724,6 +730,9 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/attr-match:
     dependencies:
@@ -758,9 +767,6 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
     devDependencies:
       '@aepkit/client':
         specifier: workspace:*
@@ -777,6 +783,9 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/binding-jsonl:
     dependencies:
@@ -860,9 +869,6 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
     devDependencies:
       '@aepkit/client':
         specifier: workspace:*
@@ -879,6 +885,9 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/binding-ws:
     dependencies:
@@ -1070,9 +1079,6 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
       import-meta-resolve:
         specifier: 4.2.0
         version: 4.2.0
@@ -1098,6 +1104,9 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/envelope:
     dependencies:
@@ -1293,6 +1302,7 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
+    devDependencies:
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -1455,13 +1465,13 @@ importers:
       '@pydantic/genai-prices':
         specifier: 0.1.13
         version: 0.1.13
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/plugins/hooks:
     dependencies:
@@ -1534,9 +1544,6 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
     devDependencies:
       '@aepkit/adapter-claude-code':
         specifier: workspace:*
@@ -1553,6 +1560,9 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
 
   packages/plugins/identity:
     dependencies:
@@ -1650,6 +1660,7 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../plugin
+    devDependencies:
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -1813,13 +1824,13 @@ importers:
 
   packages/redaction:
     dependencies:
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../envelope
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -1972,7 +1983,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
-    optionalDependencies:
       koffi:
         specifier: 3.3.6
         version: 3.3.6
@@ -2165,6 +2175,9 @@ importers:
       '@manypkg/get-packages':
         specifier: 3.1.0
         version: 3.1.0
+      prettier:
+        specifier: 3.10.3
+        version: 3.10.3
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
@@ -6166,7 +6179,6 @@ snapshots:
       '@koromix/koffi-win32-arm64': 3.3.6
       '@koromix/koffi-win32-ia32': 3.3.6
       '@koromix/koffi-win32-x64': 3.3.6
-    optional: true
 
   launch-editor@2.14.2:
     dependencies:

@@ -73,6 +73,13 @@ describe.each([
     expect(statuses).toContainEqual({ type: 'gap', reason: 'not-listed' });
   });
 
+  it('a reader without a token is told that text is withheld', async () => {
+    await using client = connect(relay.url);
+    const items = client.subscribe().items();
+    expect((await items.next()).value).toMatchObject({ type: 'open' });
+    expect((await items.next()).value).toEqual({ type: 'withheld' });
+  });
+
   it('a signal ends a subscription, or the whole client', async () => {
     const [ofClient, ofSubscription] = [new AbortController(), new AbortController()];
     const client = connect(relay.url, { signal: ofClient.signal });

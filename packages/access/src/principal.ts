@@ -128,3 +128,12 @@ function includesAll(
   if (outer === undefined) return true;
   return inner?.every((value) => outer.includes(value)) ?? false;
 }
+
+/**
+ * Returns whether a caller gets no text only because it has no token. A binding then tells it so.
+ *
+ * @param capture the level that the caller asked for, if any
+ */
+export function isTextWithheld({ authenticated, ceiling }: Principal, capture: unknown): boolean {
+  return !authenticated && ceiling === 'metadata' && capture !== 'metadata' && capture !== 'none';
+}

@@ -282,7 +282,7 @@ describe('limits and capture levels', () => {
     ['the same settings', {}, 'TOKEN=█ ls; reboot', 'prompt'],
     [
       'more secrets',
-      { redactor: createRedactor({ names: ['reboot'] }) },
+      { redactor: createRedactor({ secretValues: ['reboot'] }) },
       'TOKEN=█ ls; █',
       'terminal',
     ],

@@ -1,12 +1,6 @@
 // A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and
 // tests it against an Event.
-import {
-  type AepEvent,
-  DEFAULT_CAPTURE,
-  DEFAULT_EPOCH,
-  DEFAULT_SEVERITY,
-  type Severity,
-} from '@aepkit/envelope';
+import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY, type Severity } from '@aepkit/envelope';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
 export type FilterScalar = string | number | bigint | boolean;
@@ -48,13 +42,18 @@ export const ATTRIBUTE_DEFAULTS: ReadonlyMap<string, FilterScalar> = new Map<str
   ['epoch', DEFAULT_EPOCH],
 ]);
 
+/** Returns a property of any object, also an inherited one. */
+export function readMember(event: object, key: string): unknown {
+  return (event as Readonly<Record<string, unknown>>)[key];
+}
+
 /**
  * Returns the value of an attribute for matching: its own value, or the default, or `undefined`.
  * Inherited properties are not attributes, so a polluted `Object.prototype` cannot change the
  * result.
  */
-export function attributeValue(event: AepEvent, key: string): FilterScalar | undefined {
-  const own = Object.hasOwn(event, key) ? event[key] : undefined;
+export function attributeValue(event: object, key: string): FilterScalar | undefined {
+  const own = Object.hasOwn(event, key) ? readMember(event, key) : undefined;
   return own === undefined ? ATTRIBUTE_DEFAULTS.get(key) : canonicalScalar(own);
 }
 
@@ -77,7 +76,7 @@ export interface Clause {
 }
 
 /** Returns whether an Event matches. */
-export type EventTest = (event: AepEvent) => boolean;
+export type EventTest = (event: object) => boolean;
 
 /**
  * Returns the test of a single clause. A single string, the usual case, gets a faster test with the
@@ -93,7 +92,7 @@ export function createClauseTest(
   // Compare the value first. The check for an own property takes longer, and matters only if the
   // value is equal.
   if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
-    return (event) => event[key] === only && Object.hasOwn(event, key);
+    return (event) => readMember(event, key) === only && Object.hasOwn(event, key);
   }
   return (event) => {
     const value = attributeValue(event, key);

@@ -2,6 +2,7 @@
 import {
   CORE_ATTRIBUTES,
   EnvelopeError,
+  type EventFilter,
   isExtensionName,
   isSeverity,
   parseJson,
@@ -54,13 +55,24 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
  * Use bigints for integers beyond ±(2^53−1). Only own properties count.
  *
- * Throws {@link FilterError} if any part of the filter is invalid.
+ * A misspelt key does not compile. So name extension attributes as the type argument:
+ * `compileFilter<'region'>({ region: 'eu' })`. Throws {@link FilterError} if any part of the filter
+ * is invalid, whatever its type says.
  *
  * @example
  * const filter = compileFilter({ type: ['error.*', 'tool.denied'], severity: { gte: 'warning' } });
  * filter.matches(event);
  */
-export function compileFilter(value: unknown, limits: FilterLimits = {}): Filter {
+export function compileFilter<Extension extends string = never>(
+  filter: EventFilter &
+    Partial<Readonly<Record<NoInfer<Extension>, FilterScalar | readonly FilterScalar[]>>>,
+  limits: FilterLimits = {},
+): Filter {
+  return compileValue(filter, limits);
+}
+
+/** {@link compileFilter} for a value of any type. */
+export function compileValue(value: unknown, limits: FilterLimits = {}): Filter {
   const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
   // Inherited properties would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
@@ -251,7 +263,7 @@ function reject(code: FilterErrorCode, path: string, detail: string): never {
  */
 export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
   const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
-  return compileFilter(readJson(text, maxTextBytes), limits);
+  return compileValue(readJson(text, maxTextBytes), limits);
 }
 
 function readJson(text: string, maxBytes: number): unknown {

@@ -1,5 +1,3 @@
-import type { AepEvent } from '@aepkit/envelope';
-
 import {
   ATTRIBUTE_DEFAULTS,
   attributeValue,
@@ -8,6 +6,7 @@ import {
   type FilterPredicate,
   type FilterScalar,
   type FilterSource,
+  readMember,
   scalarKind,
 } from './clause.js';
 
@@ -17,12 +16,12 @@ import {
  */
 export interface Filter {
   /**
-   * Whether the Event matches. Uses the capture level of the Event as received, not the level to
-   * which it is lowered for a consumer.
+   * Whether an Event, or any other record, matches. Uses the capture level of the Event as
+   * received, not the level to which it is lowered for a consumer.
    */
-  matches(event: AepEvent): boolean;
+  matches(event: object): boolean;
   /** Returns the same result, with a reason for each member. */
-  explain(event: AepEvent): Explanation;
+  explain(event: object): Explanation;
   /**
    * The only sessions that can match, if the filter names any, otherwise `undefined`. A replay can
    * skip all others.
@@ -54,7 +53,7 @@ export function createFilter(unordered: readonly Clause[]): Filter {
   const matches = everyClause(clauses);
   const filter: Filter = Object.freeze({
     matches,
-    explain: (event: AepEvent) => ({
+    explain: (event: object) => ({
       matches: matches(event),
       clauses: clauses.map((clause) => explainClause(clause, event)),
     }),
@@ -134,12 +133,13 @@ export interface Explanation {
   readonly clauses: readonly ClauseExplanation[];
 }
 
-function explainClause(clause: Clause, event: AepEvent): ClauseExplanation {
+function explainClause(clause: Clause, event: object): ClauseExplanation {
   const { key, predicate: expected } = clause;
   const actual = attributeValue(event, key);
   const matches = clause.test(event);
   const defaulted =
-    ATTRIBUTE_DEFAULTS.has(key) && (!Object.hasOwn(event, key) || event[key] === undefined);
+    ATTRIBUTE_DEFAULTS.has(key) &&
+    (!Object.hasOwn(event, key) || readMember(event, key) === undefined);
   return { key, matches, reason: findReason(clause, matches, actual), expected, actual, defaulted };
 }
 

@@ -7,3 +7,4 @@ export type { FilterLimits } from './compile-filter.js';
 export type { FilterErrorCode } from './errors.js';
 export type { IndexEntry, IndexStats } from './filter-index.js';
 export type { ClauseExplanation, ClauseReason, Explanation, Filter } from './filter.js';
+export type { EventFilter } from '@aepkit/envelope';

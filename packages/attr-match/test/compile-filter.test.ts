@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, FilterError, type FilterErrorCode } from '../src/index.js';
+import { compileValue as compileFilter } from '../src/compile-filter.js';
+import { FilterError, type FilterErrorCode } from '../src/index.js';
 import { event } from './event.js';
 
 function thrownBy(filter: unknown): { code: FilterErrorCode; path: string } | undefined {

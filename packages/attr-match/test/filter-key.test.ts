@@ -1,7 +1,7 @@
 import { CORE_ATTRIBUTES } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter } from '../src/index.js';
+import { compileValue as compileFilter } from '../src/compile-filter.js';
 import { event } from './event.js';
 
 const FILTERABLE_ATTRIBUTES = [

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, parseFilter } from '../src/index.js';
+import { compileValue as compileFilter } from '../src/compile-filter.js';
+import { parseFilter } from '../src/index.js';
 import { filterArbitrary } from './arbitraries.js';
 import { event } from './event.js';
 

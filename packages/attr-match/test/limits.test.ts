@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, parseFilter } from '../src/index.js';
+import { compileValue as compileFilter } from '../src/compile-filter.js';
+import { parseFilter } from '../src/index.js';
 
 const keys = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`k${i}`, 'v']));

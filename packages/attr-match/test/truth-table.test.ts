@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, FilterError, FilterIndex, parseFilter } from '../src/index.js';
+import { compileValue as compileFilter } from '../src/compile-filter.js';
+import { FilterError, FilterIndex, parseFilter } from '../src/index.js';
 import { event } from './event.js';
 import { ROWS } from './truth-table.js';
 

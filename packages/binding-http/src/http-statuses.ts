@@ -15,6 +15,7 @@ const STATUSES = {
   'unsupported-media-type': 415,
   'unsupported-content-encoding': 415,
   'unsupported-version': 426,
+  'body-consumed': 500,
   overloaded: 503,
 } as const;
 
@@ -36,6 +37,14 @@ export function rejection(
   { headers, ...members }: RejectionDetails = {},
 ): RouteError {
   return new RouteError(STATUSES[code], code, message, headers, members);
+}
+
+/** Returns the error for a body that a middleware has read. It may have changed the bytes. */
+export function bodyConsumed(): RouteError {
+  return rejection(
+    'body-consumed',
+    'a middleware of the server has read the body. Its developer must mount this route before body parsers such as express.json()',
+  );
 }
 
 /** Information about a rejected request. Contains no token and no content. */

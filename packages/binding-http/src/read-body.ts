@@ -12,7 +12,7 @@ import { after, BoundedMap, resolveLimits, serial, systemTimers } from '@aepkit/
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
-import { rejection } from './http-statuses.js';
+import { bodyConsumed, rejection } from './http-statuses.js';
 import { type Coding, contentCoding, type RequestView, requestView } from './request.js';
 
 /** Callers whose queue for decompression is remembered. */
@@ -115,6 +115,8 @@ export function sharedBodyReader({
         incoming === undefined || incoming.readableDidRead
           ? await readStream(request.body(), bounds)
           : await readIncoming(incoming, bounds);
+      // Express leaves a body that looks unused, but is empty.
+      if (sent.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
       const body =
         coding === undefined ? sent : await inTurn(caller, () => inflate(sent, coding, bounds));
       return await use(body);

@@ -6,7 +6,7 @@ import type { BodyShape } from '@aepkit/hub/batch';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
-import { rejection } from './http-statuses.js';
+import { bodyConsumed, rejection } from './http-statuses.js';
 
 /** A request as this package uses it. */
 export interface RequestView {
@@ -42,9 +42,7 @@ export function requestView(c: Context): RequestView {
     incoming,
     body() {
       const { raw } = req;
-      if (raw.bodyUsed || raw.body?.locked === true) {
-        throw new TypeError('a middleware before httpBinding has read the body');
-      }
+      if (raw.bodyUsed || raw.body?.locked === true) throw bodyConsumed();
       return raw.body;
     },
   };

@@ -1,9 +1,13 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { request } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
 import { singleToken } from '@aepkit/access';
 import { type Commands, type EventLog, HubError } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
+import { getRequestListener } from '@hono/node-server';
 import fc from 'fast-check';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
@@ -511,8 +515,29 @@ describe('POST /events', () => {
       body: buildWire().json,
     };
     expect((await app.request('http://localhost/events', init, FROM_LOOPBACK)).status).toBe(500);
-    expect(at.rejections).toMatchObject([{ status: 500, cause: expect.any(TypeError) }]);
+    expect(at.rejections).toMatchObject([{ status: 500, error: 'body-consumed' }]);
     expect(at.kept).toEqual([]);
+  });
+
+  it('the binding names the remedy if a parser such as express.json() has read the request', async () => {
+    await using at = await endpoint();
+    const listener = getRequestListener(at.app.fetch, { overrideGlobalObjects: false });
+    await using server = createServer((request, response) => {
+      request.on('end', () => void listener(request, response)).resume();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const response = await fetch(
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}/events`,
+      {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+        body: buildWire().json,
+      },
+    );
+    expect(await response.json()).toMatchObject({
+      error: 'body-consumed',
+      detail: expect.stringContaining('express.json()') as string,
+    });
   });
 
   it('the binding serves HTTP/2', async () => {

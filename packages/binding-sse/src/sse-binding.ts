@@ -5,7 +5,9 @@ import {
   type RequestInfo,
   streamRejection,
 } from '@aepkit/access';
+import { isTextWithheld } from '@aepkit/access/principal';
 import type { Position } from '@aepkit/envelope';
+import { WITHHELD_COMMENT } from '@aepkit/envelope/wire';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { checkInteger, defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { queryParameters, type RejectedRequest, RouteError } from '@aepkit/utils/http';
@@ -156,7 +158,9 @@ function openStream(
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
 
   // The comment `stream` gives the client a first byte, even if no Event follows for a long time.
-  const comments = last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'];
+  const comments = ['stream'];
+  if (last === 'malformed') comments.push('last-event-id-ignored');
+  if (isTextWithheld(principal, parameters.capture)) comments.push(WITHHELD_COMMENT);
   return sink.start(comments, () => connection.close());
 }
 
@@ -185,7 +189,7 @@ function subscribe(
 
 function connect(options: SseBindingOptions, sink: SseSink, principal: Principal): Connection {
   try {
-    return options.hub.connect({ sink, principal });
+    return options.hub.connect({ sink, principal, positions: false });
   } catch (thrown) {
     // Too many connections is a problem of the endpoint, not of the request.
     if (thrown instanceof HubError && thrown.code === 'limit-exceeded') {

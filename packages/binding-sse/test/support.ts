@@ -43,7 +43,7 @@ export function makeApp(options: EndpointOptions = {}): { app: Hono; hub: Hub } 
     id: 'test',
     ...options.hub,
   });
-  const access = new Access({ host: '127.0.0.1', ...options.access });
+  const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'full', ...options.access });
   const app = new Hono();
   options.before?.(app);
   app.route('/', sseBinding({ hub, access, ...options.sse }));

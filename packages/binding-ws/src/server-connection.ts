@@ -1,4 +1,4 @@
-import type { Principal } from '@aepkit/access';
+import { isTextWithheld, type Principal } from '@aepkit/access/principal';
 import type { ExactJsonObject, WireEvent } from '@aepkit/envelope';
 import {
   CLOSE_CODES,
@@ -323,7 +323,8 @@ export class ServerConnection implements WireListener {
         capture: capture as string | undefined,
       }),
     );
-    this.#send({ type: 'subscribed', id });
+    const notice = isTextWithheld(this.#init.principal, capture) ? { withheld: true as const } : {};
+    this.#send({ type: 'subscribed', id, ...notice });
   }
 
   #unsubscribe(id: string): void {

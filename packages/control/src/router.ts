@@ -374,7 +374,10 @@ export class Router implements Commands {
 /** Returns why the owner of a session cannot get a command of this type, if there is a reason. */
 function checkTarget({ connection, accepts }: Peer, type: string): Refused | undefined {
   if (!connection.principal.authenticated) {
-    return rejection('unauthorized', 'the owner of the session is not authenticated');
+    return rejection(
+      'unauthorized',
+      'the agent has connected without a token, so it cannot get commands. Whoever runs the agent must give it a token with the scope emit',
+    );
   }
   if (accepts === undefined) {
     return rejection('unsupported', 'the owner of the session does not accept commands');

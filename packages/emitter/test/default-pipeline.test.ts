@@ -62,7 +62,7 @@ describe('the default pipeline', () => {
     expect(await shown({})).toBe('ask [REDACTED:pii] about blue-horse in /srv/al/x');
     expect(
       await shown({
-        redactor: createRedactor({ names: ['blue-horse'], homes: ['/srv/al'], pii: false }),
+        redactor: createRedactor({ secretValues: ['blue-horse'], homes: ['/srv/al'], pii: false }),
       }),
     ).toBe(`ask bob@example.com about ${R} in ~/x`);
   });

@@ -195,7 +195,10 @@ export const FRAME_READERS: Readonly<
     isNonEmptyString(id)
       ? defined({ type: 'subscribe', id, filter, from, capture })
       : invalid('invalid-filter', INVALID_ID),
-  subscribed: ({ id }) => withId('subscribed', id),
+  subscribed: ({ id, withheld }) =>
+    withheld === true && isNonEmptyString(id)
+      ? { type: 'subscribed', id, withheld }
+      : withId('subscribed', id),
   unsubscribe: ({ id }) => withId('unsubscribe', id),
   unsubscribed: ({ id }) => withId('unsubscribed', id),
   roster({ id, entries }) {

@@ -94,7 +94,9 @@ export interface PingFrame {
 export type Frame =
   | HelloFrame
   | SubscribeFrame
-  | { readonly type: 'subscribed' | 'unsubscribe' | 'unsubscribed'; readonly id: string }
+  /** `withheld` is our own member: the subscriber gets no text, because it has no token. */
+  | { readonly type: 'subscribed'; readonly id: string; readonly withheld?: true }
+  | { readonly type: 'unsubscribe' | 'unsubscribed'; readonly id: string }
   | RosterFrame
   | ErrorFrame
   /** Events after a requested position are missing (AEP-0003 §5). */

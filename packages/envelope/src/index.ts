@@ -58,4 +58,5 @@ export type { ExactJsonObject, ExactJsonValue, JsonObject, JsonValue } from '@ae
 export type { SourceParts } from './keys.js';
 export type { Capture, Severity } from './levels.js';
 export type { ParseJsonOptions, ParseOptions } from './parse-json.js';
+export type { EventFilter } from './event-filter.js';
 export type { Position, SeqPosition, StoredPosition } from './position.js';

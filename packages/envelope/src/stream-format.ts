@@ -34,6 +34,9 @@ export function formatEventId({ session, epoch, seq }: Position): string | undef
   return fitsHeader ? `${session}:${epoch}:${seq}` : undefined;
 }
 
+/** Our own comment at the start of a stream whose reader gets no text for lack of a token. */
+export const WITHHELD_COMMENT = 'text-withheld: send a token with the scope observe to read text';
+
 /** The last comment of a stream says why it ends. */
 export const CLOSING_COMMENTS = [
   'shutting-down',

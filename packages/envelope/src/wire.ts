@@ -10,6 +10,7 @@ export {
   MAX_EVENT_ID_BYTES,
   parseEventId,
   parseExhausted,
+  WITHHELD_COMMENT,
 } from './stream-format.js';
 
 export type { DecodedMessage, InvalidMessage, InvalidMessageCode } from './decode-message.js';

@@ -18,7 +18,7 @@ import {
   SEQUENCED,
   TIME_COLUMNS,
   toRecency,
-} from '@aepkit/history/internal';
+} from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
 import type { Head } from './shared-log.js';

@@ -1,7 +1,7 @@
 // Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions
 // `aep_…`.
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
-import { ANCHORED, chooseExpired, LOOSE, type Unit } from '@aepkit/history/internal';
+import { ANCHORED, chooseExpired, LOOSE, type Unit } from '@aepkit/history/rules';
 import { checkLimit } from '@aepkit/utils';
 
 import type { Query } from './database.js';

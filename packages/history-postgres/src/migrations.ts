@@ -1,6 +1,6 @@
 import { UNKNOWN } from '@aepkit/access/principal';
 import { HistoryError } from '@aepkit/history';
-import { LOOSE } from '@aepkit/history/internal';
+import { LOOSE } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
 import { WRONG_ENCODING } from './errors.js';

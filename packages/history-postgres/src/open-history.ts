@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
 import type { History, HistoryOptions } from '@aepkit/history';
-import { REPLAY_LIMITS } from '@aepkit/history/internal';
+import { REPLAY_LIMITS } from '@aepkit/history/rules';
 import type { Commands } from '@aepkit/hub';
 import { resolveLimits } from '@aepkit/utils';
 

@@ -19,7 +19,7 @@ import {
   type SummaryRow,
   toSummary,
   UNANCHORED,
-} from '@aepkit/history/internal';
+} from '@aepkit/history/rules';
 import { checkLimit } from '@aepkit/utils';
 
 import type { Query } from './database.js';

@@ -14,7 +14,7 @@ import {
   type ReplayBounds,
   type ReplayWindow,
   SEQUENCED,
-} from '@aepkit/history/internal';
+} from '@aepkit/history/rules';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 
 import type { Query } from './database.js';

@@ -1,7 +1,7 @@
 // The tables and functions of a history. `migrations.ts` changes them.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
-import { LOOSE } from '@aepkit/history/internal';
+import { LOOSE } from '@aepkit/history/rules';
 
 /**
  * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits`

@@ -9,7 +9,7 @@ import {
   type SearchPlan,
   SentEvent,
   toPathParts,
-} from '@aepkit/history/internal';
+} from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
 import { IN_FOLDER } from './queries.js';

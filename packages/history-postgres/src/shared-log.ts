@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 
 import { epochOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import { HistoryError } from '@aepkit/history';
-import { BatchQueue, LogEvent, type Waiting } from '@aepkit/history/internal';
+import { BatchQueue, LogEvent, type Waiting } from '@aepkit/history/rules';
 import {
   type Admission,
   type CommittedBatch,

@@ -1,7 +1,7 @@
 // The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a
 // session. Its details are JSON in `data`.
 import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
-import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/internal';
+import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
 import { conditions, escaped, sqlInteger, unescaped } from './sql.js';

@@ -1,5 +1,11 @@
 import type { Principal, Restriction } from '@aepkit/access';
-import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
+import {
+  compileFilter,
+  type EventFilter,
+  type Filter,
+  FilterError,
+  parseFilter,
+} from '@aepkit/attr-match';
 import { CAPTURES, isCapture, lowestPositions, parseJson, type Position } from '@aepkit/envelope';
 import { isCount, isObject, own } from '@aepkit/utils';
 
@@ -80,7 +86,9 @@ function checkId(id: unknown): string {
 
 function checkFilter(request: FilterRequest): Filter {
   try {
-    return 'text' in request ? parseFilter(request.text) : compileFilter(request.value);
+    return 'text' in request
+      ? parseFilter(request.text)
+      : compileFilter(request.value as EventFilter);
   } catch (error) {
     if (!(error instanceof FilterError)) throw error;
     throw new HubError(error.wireCode, `filter: ${error.message}`, { cause: error });

@@ -1,5 +1,3 @@
-import type { JsonValue } from '@aepkit/envelope';
-
 import { applyEdits, HOME, PII, SECRET } from './edit.js';
 import { findEdits, type Pipeline, type Step } from './find-edits.js';
 import { type Finding, toFindings } from './findings.js';
@@ -43,7 +41,7 @@ export interface RedactorOptions {
    * The secrets themselves, such as the values of environment variables, not their names (AEP-0003
    * §9.4b). Values shorter than 4 characters are ignored.
    */
-  readonly names?: readonly string[];
+  readonly secretValues?: readonly string[];
   /**
    * Prefixes of your own tokens, such as `acme_`. A token has 16 or more letters, digits, `_` or
    * `-` after its prefix.
@@ -68,15 +66,18 @@ export interface Redactor {
    * Returns a copy of a JSON value with its strings redacted, and every value whose name is that of
    * a credential. Throws TypeError if anything in it is not JSON, such as an `Error`, a `Map`, a
    * `Date` or a function. Throws RangeError if it has a cycle, or more than 500 levels.
+   *
+   * The copy keeps its type, with one exception: a number or boolean under the name of a credential
+   * becomes the string `[REDACTED:secret]`.
    */
-  value(value: JsonValue): JsonValue;
+  value<T>(value: T): T;
 }
 
 /**
  * Creates a {@link Redactor}. Throws TypeError or RangeError for invalid options.
  *
  * @example
- * const redactor = createRedactor({ names: [process.env.DB_PASSWORD ?? ''] });
+ * const redactor = createRedactor({ secretValues: [process.env.DB_PASSWORD ?? ''] });
  * redactor.text('curl -H "X-Api-Key: 12345"'); // curl -H "X-Api-Key: [REDACTED:secret]"
  */
 export function createRedactor(options: RedactorOptions = {}): Redactor {
@@ -88,7 +89,7 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   };
 }
 
-function redactValue(value: JsonValue, pipeline: Pipeline): JsonValue {
+function redactValue<T>(value: T, pipeline: Pipeline): T {
   checkJson(value, 0);
   const source = JSON.stringify(value) as string | undefined;
   if (source === undefined) throw new TypeError('the value must be JSON');
@@ -98,7 +99,7 @@ function redactValue(value: JsonValue, pipeline: Pipeline): JsonValue {
   if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
 
   // Never return the value itself: JSON leaves out hidden properties, so no rule has seen them.
-  return JSON.parse(applyEdits(source, reader.edits)) as JsonValue;
+  return JSON.parse(applyEdits(source, reader.edits)) as T;
 }
 
 /** Throws for everything whose content `JSON.stringify` would lose. A member may be undefined. */
@@ -121,30 +122,37 @@ function checkJson(value: unknown, depth: number): void {
 
 /** Fills in the defaults. Throws TypeError or RangeError for invalid options. */
 function resolveOptions(options: RedactorOptions): Required<RedactorOptions> {
-  const { names = [], tokenPrefixes = [], homes = [], pii = true, ...others } = options;
+  const { secretValues = [], tokenPrefixes = [], homes = [], pii = true, ...others } = options;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw new TypeError(`unknown option: ${unknown}`);
-  if (![names, tokenPrefixes, homes].every(isStringList)) {
-    throw new TypeError('names, tokenPrefixes and homes must be lists of strings');
+  if (![secretValues, tokenPrefixes, homes].every(isStringList)) {
+    throw new TypeError('secretValues, tokenPrefixes and homes must be lists of strings');
   }
   if (!tokenPrefixes.every((prefix) => /^[A-Za-z0-9][\w-]{2,63}$/.test(prefix))) {
     throw new RangeError(
       'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',
     );
   }
-  return { names, tokenPrefixes, homes, pii };
+  return { secretValues, tokenPrefixes, homes, pii };
 }
 
 function isStringList(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }
 
-function createPipeline({ names, tokenPrefixes, homes, pii }: Required<RedactorOptions>): Pipeline {
+function createPipeline({
+  secretValues,
+  tokenPrefixes,
+  homes,
+  pii,
+}: Required<RedactorOptions>): Pipeline {
   const tokens = tokenRule([
     ...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`),
     ...TOKENS.map(({ match }) => match?.source ?? ''),
   ]);
-  const values = names.map((name) => name.trim()).filter((name) => name.length >= MIN_NAME_LENGTH);
+  const values = secretValues
+    .map((value) => value.trim())
+    .filter(({ length }) => length >= MIN_SECRET_LENGTH);
   const configured: Readonly<Record<string, readonly Rule[]>> = {
     [SECRET]: [tokens, ...rulesFor('configured values', values)],
     [HOME]: homeRules(homes),
@@ -157,9 +165,9 @@ function createPipeline({ names, tokenPrefixes, homes, pii }: Required<RedactorO
     return { replacement, groups: groupByNeeds([...(configured[replacement] ?? []), ...builtIn]) };
   });
 
-  // A configured secret can be any word of 4 characters or more. So with `names`, only shorter
+  // A configured secret can be any word of 4 characters or more. So if there is one, only shorter
   // strings may skip the rules.
-  return { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
+  return { steps, harmless: secretValues.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
 }
 
 /** Avoids `Map.groupBy`, because hook commands also run on Node 20. */
@@ -173,7 +181,7 @@ function groupByNeeds(rules: readonly Rule[]): Step['groups'] {
   return groups;
 }
 
-const MIN_NAME_LENGTH = 4;
+const MIN_SECRET_LENGTH = 4;
 const MAX_LENGTH = 8192;
 
 /**
@@ -213,7 +221,7 @@ function rulesFor(
   { before = '', after = '' } = {},
 ): Rule[] {
   if (strings.some((string) => string.length > MAX_LENGTH)) {
-    throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
+    throw new RangeError(`secretValues and homes must have at most ${MAX_LENGTH} characters`);
   }
   // The longest string comes first. Otherwise, a string that is the start of another would leave
   // the rest of that one visible.

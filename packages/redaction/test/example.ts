@@ -1,6 +1,6 @@
 import { createRedactor } from '@aepkit/redaction';
 
-const redactor = createRedactor({ names: ['blue-horse'] });
+const redactor = createRedactor({ secretValues: ['blue-horse'] });
 console.log(redactor.text('curl -u me:pw https://h # ask bob@example.com, see /home/al/x'));
 // curl -u me:[REDACTED:secret] https://h # ask [REDACTED:pii], see ~/x
 console.log(

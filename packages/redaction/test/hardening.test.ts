@@ -4,7 +4,7 @@ import { createRedactor } from '../src/index.js';
 import { RULES } from '../src/redactor.js';
 import { example } from './examples.js';
 
-const redactor = createRedactor({ names: ['aaaa', 'abab'] });
+const redactor = createRedactor({ secretValues: ['aaaa', 'abab'] });
 
 const EXAMPLES = RULES.flatMap(({ rules }) => rules.map(({ secret }) => example(secret[0]!).text));
 /**

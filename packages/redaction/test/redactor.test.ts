@@ -9,7 +9,7 @@ const { text } = createRedactor();
 
 describe('a redacted string', () => {
   it('has secrets, configured values, home folders and personal data replaced in this order [B-193]', () => {
-    const ordered = createRedactor({ names: ['/home/alice', 'bob@example.com'] });
+    const ordered = createRedactor({ secretValues: ['/home/alice', 'bob@example.com'] });
     expect(ordered.text('password=carol@example.com')).toBe(`password=${R}`);
     expect(ordered.text('token: /home/carol/x')).toBe(`token: ${R}`);
     expect(ordered.text('in /home/alice/x and /home/carol/x')).toBe(`in ${R}/x and ~/x`);
@@ -98,7 +98,7 @@ describe('a redacted string', () => {
 
   it('has no configured value, however it is written [B-199]', () => {
     const named = createRedactor({
-      names: ['pa"ss/w\\o&rd', 'two\nlines', 'hunter2x', 'hunter2xyz', 'abc', '', 'secret'],
+      secretValues: ['pa"ss/w\\o&rd', 'two\nlines', 'hunter2x', 'hunter2xyz', 'abc', '', 'secret'],
     });
     for (const form of [
       'pa"ss/w\\o&rd',
@@ -186,12 +186,12 @@ describe('createRedactor', () => {
 
   it.each([
     { nmaes: [] },
-    { names: 'x' },
-    { names: [1] },
+    { secretValues: 'x' },
+    { secretValues: [1] },
     { homes: [null] },
     { tokenPrefixes: ['a'] },
     { tokenPrefixes: ['a.*'] },
-    { names: ['x'.repeat(9000)] },
+    { secretValues: ['x'.repeat(9000)] },
   ])('rejects invalid options: %#', (options) => {
     expect(() => createRedactor(options as never)).toThrow(/unknown option|must/);
   });

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { command, type CommandOptions, retry, succeed } from './command.js';
+import { writeHonoProjects } from './hono.js';
 import { tarballPath } from './lab-paths.js';
 import { writeProject } from './project.js';
 import { writeRecipes } from './recipes.js';
@@ -17,6 +18,7 @@ export async function buildLab(lab: string): Promise<readonly Published[]> {
   await pack(packages, lab);
 
   writeWorkspace(packages, lab);
+  writeHonoProjects(lab);
   await Promise.all(packages.map((each) => writeProject(each, lab)));
   writeRecipes(lab);
   for (const [name, config] of Object.entries(typeScriptConfigs(packages, lab))) {

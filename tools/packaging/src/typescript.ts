@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { HONO_VERSIONS, honoProgram } from './hono.js';
 import type { Published } from './workspace.js';
 
 interface Config {
@@ -52,7 +53,7 @@ export function typeScriptConfigs(
       const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
       configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = {
         compilerOptions,
-        files: findFiles('*.ts'),
+        files: [...findFiles('*.ts'), ...(pure ? [] : HONO_VERSIONS.map(honoProgram))],
       };
     }
 

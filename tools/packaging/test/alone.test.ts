@@ -9,9 +9,14 @@ const lab = inject('lab');
 const packages = inject('packages');
 const firstResults = new Map<string, Tried>();
 
-describe.each(NODES)('packages on Node $major', ({ major, path }) => {
+// The other tests run on Node 24. The oldest Node finds most errors, so only CI adds the newest.
+const majors = process.env.AEPKIT_SLOW_TESTS === '1' ? [22, 26] : [22];
+const available = NODES.filter(({ major, path }) => majors.includes(major) && path !== undefined);
+const nodes = available.length > 0 ? available : NODES.filter(({ major }) => major === 24);
+
+describe.each(nodes)('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {
-    it.skip(`Node ${major} does not run on this machine (on Linux, Node 26 needs libatomic)`);
+    it.skip(`Node ${major} does not run on this machine`);
     return;
   }
   it.for(packages)('$name works if it is installed alone', async (each, { skip }) => {

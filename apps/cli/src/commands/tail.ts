@@ -243,6 +243,11 @@ function reportItem({ url }: Endpoint, item: SseItem): void {
     const where = item.session === undefined ? '' : ` in session ${item.session}`;
     say(`Events may be missing${where} (${item.reason})`);
   }
+  if (item.type === 'withheld') {
+    sayOnce(
+      'Events come without their text. To read it, set AEP_TOKEN to a token with the scope observe',
+    );
+  }
   if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
   if (item.type === 'rejected') {
     throw responseError(url, item.status ?? 400, { error: item.code, detail: item.detail });

@@ -14,13 +14,17 @@ export function outcomeText(outcome: CommandOutcome): string {
     const text = `rejected by the agent: ${outcome.reason ?? 'no reason given'}`;
     return escapeText(detail === '' ? text : `${text}: ${detail}`);
   }
+  // You or the agent may lack a token. Only the endpoint knows which.
+  if (outcome.code === 'unauthorized') {
+    const cause = detail === '' ? 'you and the agent each need a token' : detail;
+    return escapeText(`rejected: unauthorized: ${cause} (your token is AEP_TOKEN or --token-file)`);
+  }
   const text = `rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}`;
   return escapeText(detail === '' ? text : `${text} (${detail})`);
 }
 
 /** Explanations of the codes for people (AEP-0004 §4.2). */
 const HINTS: Readonly<Record<string, string | undefined>> = {
-  unauthorized: ': this needs a token with the scope control. Set AEP_TOKEN or --token-file',
   unsupported: ': the agent does not accept this command. aep roster lists what it accepts',
   ambiguous: ': several connections claim this session. End one of them',
   'no-route': ': no connected agent has this session. aep roster lists the sessions',

@@ -9,7 +9,7 @@ const HARMLESS = { command: 'ls /home/kim' };
 const LEVELS = ['metadata', 'redacted', 'full'] as const;
 
 const createAdapter = (ceiling: Capture, names: readonly string[] = []) =>
-  definition.create({ host: 'box', ceiling, redactor: createRedactor({ names }) });
+  definition.create({ host: 'box', ceiling, redactor: createRedactor({ secretValues: names }) });
 
 const hook = (name: string, members: object) => ({
   session_id: 's',

@@ -1,5 +1,5 @@
 import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
-import { CLOSING_COMMENTS, parseExhausted } from '@aepkit/envelope/wire';
+import { CLOSING_COMMENTS, parseExhausted, WITHHELD_COMMENT } from '@aepkit/envelope/wire';
 import { defined, systemTimers, Wakeup, within } from '@aepkit/utils';
 
 import type { Rejected } from '../resume/items.js';
@@ -189,6 +189,7 @@ export class SseSubscription extends Subscription<ClosedReason> {
   #handleComment(text: string): void {
     const earliest = parseExhausted(text);
     if (earliest !== undefined) this.receiveGapMarker(earliest);
+    if (text === WITHHELD_COMMENT) this.push({ type: 'withheld' });
     if (CLOSING_COMMENTS.some((known) => known === text)) this.#closingComment = text;
     // The stream lasted until a ping, so the connection works. The next delay before a reconnect is
     // short again.

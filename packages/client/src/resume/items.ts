@@ -73,6 +73,8 @@ export type ResumeItem<Reason extends string = string> =
   /** The endpoint accepted the request. `resume` shows how it asked for missed Events. */
   | { readonly type: 'open'; readonly resume: ResumeMode }
   | EventItem
+  /** The endpoint removes all text from the Events, because the client has no token. */
+  | { readonly type: 'withheld' }
   | ExhaustedItem
   | GapItem
   /** A message that this version cannot read. It was skipped. */

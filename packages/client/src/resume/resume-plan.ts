@@ -1,4 +1,4 @@
-import type { JsonObject, Position } from '@aepkit/envelope';
+import type { Position } from '@aepkit/envelope';
 import { ignoreErrors, own } from '@aepkit/utils';
 
 /** How a request asks for missed Events. `live`: not at all. */
@@ -106,7 +106,7 @@ function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOpt
  * match, too.
  */
 export function namedSessions(
-  filter: JsonObject | string | undefined,
+  filter: object | string | undefined,
 ): ReadonlySet<string> | undefined {
   const value =
     typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;

@@ -1,4 +1,11 @@
-import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
+import type {
+  AepEvent,
+  Capture,
+  EventFilter,
+  JsonObject,
+  Position,
+  WireEvent,
+} from '@aepkit/envelope';
 import { Fifo, Wakeup } from '@aepkit/utils';
 
 import { ClientError, rejectionError } from '../errors.js';
@@ -18,7 +25,7 @@ const ITEM_OVERHEAD_BYTES = 512;
 /** Options of a subscription, for all transports. */
 export interface SubscribeOptions {
   /** An attr-match filter. A string must be JSON and is sent unchanged. Default: all Events. */
-  readonly filter?: JsonObject | string;
+  readonly filter?: EventFilter | JsonObject | string;
   /**
    * Where to start without saved positions: with all stored Events, or after certain positions.
    * Default: only new Events.

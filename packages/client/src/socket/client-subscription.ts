@@ -143,6 +143,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     if (this.#request === undefined) return;
     if (frame.type === 'subscribed' && frame.id === SUBSCRIPTION_ID) {
       this.accept(this.#request);
+      if (frame.withheld === true) this.push({ type: 'withheld' });
       this.#request = undefined;
     } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
       // Report the first rejection, because later requests are only alternatives.

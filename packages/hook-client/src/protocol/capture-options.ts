@@ -45,8 +45,7 @@ export function captureOptions(
 /** Returns the options of redaction. Throws the error of the file system for `redact-file`. */
 export function redactorOptions(...all: readonly CaptureSettings[]): RedactorOptions {
   return {
-    // `names` takes the secret values themselves, not the names of variables.
-    names: all.flatMap(readSecrets),
+    secretValues: all.flatMap(readSecrets),
     homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
     pii: all.some((settings) => settings['redact-pii']),
     tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),

@@ -1,5 +1,5 @@
-// Rules that every store shares, for `@aepkit/history-postgres`. This entry may change in any
-// release.
+// Entry `@aepkit/history/rules`: what every store of a history must do alike, such as the order of
+// a replay. `@aepkit/history-postgres` is built on it.
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export { evictedError } from './errors.js';
 export { LogEvent, SentEvent } from './event-queries.js';

@@ -1,0 +1,15 @@
+import { expect, expectTypeOf, it } from 'vitest';
+
+import { createRedactor } from '../src/index.js';
+
+interface Login {
+  readonly user: string;
+  readonly password: string;
+}
+
+it('value accepts an interface, and returns the same type', () => {
+  const login: Login = { user: 'kim', password: 'hunter2' };
+  const redacted = createRedactor().value(login);
+  expectTypeOf(redacted).toEqualTypeOf<Login>();
+  expect(redacted).toEqual({ user: 'kim', password: '[REDACTED:secret]' });
+});

@@ -1,0 +1,47 @@
+// Hono is a peer dependency. Two projects use the bindings with the ends of its range.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** The oldest supported version of Hono, and one of the newest major version. */
+export const HONO_VERSIONS: readonly string[] = ['4.12.0', '5.0.5'];
+
+/** Mounts both bindings in an app, posts an Event, and prints the stream. */
+const PROGRAM = `
+import { Access } from '@aepkit/access';
+import { httpBinding } from '@aepkit/binding-http/server';
+import { sseBinding } from '@aepkit/binding-sse/server';
+import { createHub } from '@aepkit/hub';
+import { serve } from '@hono/node-server';
+import { Hono } from 'hono';
+
+const parts = { hub: createHub(), access: new Access({ host: '127.0.0.1' }) };
+const app = new Hono().route('/aep', httpBinding(parts)).route('/aep', sseBinding(parts));
+
+serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0 }, async ({ port }) => {
+  const url = 'http://127.0.0.1:' + port + '/aep';
+  const headers = { 'content-type': 'application/json', 'aep-version': '0.1' };
+  await fetch(url + '/events', { method: 'POST', headers, body: process.argv[2] ?? '' });
+  const stream = await fetch(url + '/stream?from=all&live=0');
+  process.stdout.write(await stream.text(), () => process.exit());
+});
+`;
+
+/** Returns the path of the program for a version of Hono, relative to the lab. */
+export function honoProgram(version: string): string {
+  return `projects/hono-${version}/app.ts`;
+}
+
+/** Writes the projects. They are not installed yet. */
+export function writeHonoProjects(lab: string): void {
+  const ours = ['access', 'binding-http', 'binding-sse', 'hub'].map(
+    (name) => [`@aepkit/${name}`, '*'] as const,
+  );
+  for (const hono of HONO_VERSIONS) {
+    const program = join(lab, honoProgram(hono));
+    const dependencies = { ...Object.fromEntries(ours), '@hono/node-server': '2.1.9', hono };
+    const manifest = { name: `with-hono-${hono}`, private: true, type: 'module', dependencies };
+    mkdirSync(dirname(program), { recursive: true });
+    writeFileSync(program, PROGRAM);
+    writeFileSync(join(dirname(program), 'package.json'), JSON.stringify(manifest));
+  }
+}

@@ -1,0 +1,52 @@
+// The rules that keep our packages independent.
+import { readFileSync } from 'node:fs';
+
+import { expect, it } from 'vitest';
+
+import { findInstalls, PAGE, renderPage } from '../installs.mjs';
+
+const PROGRAMS = ['@aepkit/cli', '@aepkit/collector', '@aepkit/relay'];
+const SERVER_PARTS = ['@aepkit/hub', '@aepkit/access', '@aepkit/plugin', 'hono'];
+
+const installs = await findInstalls();
+const manifests = [...installs].map(([name, tree]) => tree.get(name));
+const installedWith = (name) => [...installs.get(name).keys()];
+const toNames = (list) => list.map(({ name }) => name);
+
+it.each([...installs.keys()].filter((name) => /^@aepkit\/(client|emitter)/.test(name)))(
+  '%s installs no part of a server',
+  (name) => {
+    expect(installedWith(name).filter((each) => SERVER_PARTS.includes(each))).toEqual([]);
+  },
+);
+
+it('the emitter installs at most eight packages', () => {
+  const names = installedWith('@aepkit/emitter');
+  expect(names.length, names.join(' ')).toBeLessThanOrEqual(8);
+});
+
+it.each(['@aepkit/redaction', '@aepkit/weida'])('%s does not install the envelope', (name) => {
+  expect(installedWith(name)).not.toContain('@aepkit/envelope');
+});
+
+it('only programs choose a version of Hono, and libraries have it as a peer', () => {
+  const choosers = manifests.filter(({ dependencies }) => dependencies?.hono !== undefined);
+  expect(toNames(choosers)).toEqual(PROGRAMS);
+});
+
+it('no package has an internal entry', () => {
+  const hasInternal = ({ exports = {} }) =>
+    Object.keys(exports).some((entry) => entry.includes('internal'));
+  expect(toNames(manifests.filter(hasInternal))).toEqual([]);
+});
+
+it('the command installs nothing with an install script', () => {
+  const hasScript = ({ scripts = {} }) =>
+    ['preinstall', 'install', 'postinstall'].some((name) => name in scripts);
+  expect(toNames([...installs.get('@aepkit/cli').values()].filter(hasScript))).toEqual([]);
+});
+
+it('docs/packages.md says what each package installs', async () => {
+  const remedy = 'to renew the table, run: node tools/scripts/installs.mjs';
+  expect(readFileSync(PAGE, 'utf8'), remedy).toBe(await renderPage(installs));
+});
