@@ -18,6 +18,7 @@ import { startCollector } from '../dist/index.js';
 
 const { row, say, done } = openBench('page');
 const LONG = size(100_000, 200);
+const MESSAGES = size(5000, 100);
 const PAST = size(480, 1);
 const PAST_EVENTS = size(1875, 100);
 const RECENT = size(19, 8);
@@ -88,6 +89,81 @@ function events(session, from, count, time) {
   return lines;
 }
 
+const REMARKS = [
+  'The route drops the reason, so I store it in `refunds.ts` now. The **queue** needs a fixed one.',
+  'Three places write a refund:\n\n| File | Change |\n| - | - |\n| `routes.ts` | store it |\n| `queue.ts` | set it |',
+  'Two steps are left:\n\n1. Add the column.\n2. Run the tests.',
+  "The migration waits now:\n\n```sql\nSET lock_timeout = '2min';\nALTER TABLE refunds ADD COLUMN reason text;\n```",
+];
+
+/** Events of a session with much text: 25 messages in each turn, and a call after each. */
+function talk(session) {
+  const lines = [];
+  const add = (turn, type, data) => {
+    const seq = lines.length;
+    const event = { aep: '0.1', id: `${session}-${seq}`, type, source: `aep://bench/${session}` };
+    const time = new Date(start + seq * 50).toISOString();
+    const rest = { agent: 'codex', session, seq, run: `r${turn}`, capture: 'redacted', time, data };
+    lines.push(JSON.stringify({ ...event, ...rest }));
+  };
+  for (let number = 0; number < MESSAGES; number += 1) {
+    const turn = Math.floor(number / 25);
+    const tool = { name: 'Read', call_id: `c${number}` };
+    if (number % 25 === 0) add(turn, 'run.started', { prompt: `Part ${turn} of ${session}` });
+    add(turn, 'tool.requested', { tool, args_redacted: { file_path: `src/${number}.ts` } });
+    add(turn, 'tool.completed', { tool, duration_ms: 20 });
+    add(turn, 'x.codex.message.replied', { text: `Message ${number + 1}. ${REMARKS[number % 4]}` });
+  }
+  return lines;
+}
+
+/** Opens the conversation from the list of sessions, and scrolls up by 100 pixels in each frame. */
+async function measureConversation(page, session) {
+  const opens = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    await page.goto(`${collector.url}/`);
+    await page.getByText(`of ${session}`).waitFor();
+    opens.push(
+      await page.evaluate(`(async () => {
+      const from = performance.now();
+      [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('of ${session}')).click();
+      const last = () => document.querySelector('.talk > :last-child');
+      const isThere = () => last()?.textContent.includes('Message ${MESSAGES}.') && last().getBoundingClientRect().bottom < innerHeight;
+      while (!isThere()) await new Promise(requestAnimationFrame);
+      return performance.now() - from;
+    })()`),
+    );
+  }
+  row(`page: open ${MESSAGES.toLocaleString('en')} messages at their end`, median(opens), {
+    unit: 'ms',
+    atMost: 300,
+    note: `the first time ${opens[0].toFixed(0)} ms`,
+  });
+
+  const cdp = await page.context().newCDPSession(page);
+  await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const frames = await page.evaluate(`(async () => {
+    const times = [];
+    let last = await new Promise(requestAnimationFrame);
+    while (times.length < ${size(600, 10)}) {
+      document.querySelector('.flow').scrollBy(0, -100);
+      const now = await new Promise(requestAnimationFrame);
+      times.push(now - last);
+      last = now;
+    }
+    return times;
+  })()`);
+  const { metrics } = await cdp.send('Performance.getMetrics');
+  const workMs = 1000 * metrics.find(({ name }) => name === 'TaskDuration').value;
+  // At 60 frames a second, the next frame is due after 17 ms.
+  row('page: late frames while scrolling them', frames.filter((ms) => ms > 25).length, {
+    unit: `of ${frames.length}`,
+    atMost: 0,
+    note: `${(workMs / frames.length).toFixed(1)} ms of processor time in a frame`,
+  });
+  await cdp.detach();
+}
+
 async function send(lines) {
   for (let at = 0; at < lines.length; at += 500) {
     const response = await fetch(`${collector.url}/events`, {
@@ -156,6 +232,8 @@ for (let other = 0; other < RECENT; other += 1) {
   await send(events(`${other}-${start}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
 }
 
+await send(talk(`talk${start}`));
+
 const browser = await launchBrowser(['--js-flags=--expose-gc']);
 try {
   // The browser has its key already, as on every day but the first.
@@ -201,6 +279,7 @@ try {
   });
 
   const page = await context.newPage();
+  await measureConversation(page, `talk${start}`);
   const opens = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     await page.goto(`${collector.url}/`);
@@ -208,7 +287,9 @@ try {
     opens.push(
       await page.evaluate(`(async () => {
       const from = performance.now();
-      [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long')).click();
+      const link = [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long'));
+      link.search = '?tab=calls';
+      link.click();
       while (document.querySelectorAll('a.row').length < 5) await new Promise(requestAnimationFrame);
       return performance.now() - from;
     })()`),

@@ -1,6 +1,7 @@
 // Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a
 // browser. Run it after a build: node apps/collector/scripts/screenshots.mjs With a folder as
 // argument, it also writes every view there: light and dark, wide and for a phone.
+// The pictures of a session come from a real agent: see tools/e2e/README.md.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,8 +18,6 @@ import { events, withoutText } from './sample-work.mjs';
 const IN_DOCS = {
   'now-light-wide': 'now',
   'now-dark-wide': 'now-dark',
-  'now-light-phone': 'phone',
-  'session-light-wide': 'session',
   'find-light-wide': 'find',
   'trends-light-wide': 'trends',
 };
@@ -104,7 +103,8 @@ try {
   await open('/');
   await take('now', '.card', '[data-tone=dark][d^="M"]', '.since h1', '.earlier >> text=$');
   await click('link', /Add a reason/);
-  await take('turn', 'a.row', '.overview svg', '.turns .push');
+  await take('conversation', '.fold', '.overview svg', '.turns .push');
+  await click('button', /^Calls/);
   await click('link', /migrate.*same as/);
   await take('session', 'text=Rolled back', '.repeats');
   await open('/trends');
@@ -125,7 +125,7 @@ try {
   await click('link', /same as/);
   await take('session-without-text', '.repeats');
   await open('/');
-  await click('button', 'Settings and keys');
+  await click('button', 'Settings');
   await click('button', 'Compact');
   await take('settings', '.card', '[data-tone=dark][d^="M"]');
   await click('button', 'Close');

@@ -2,7 +2,7 @@ import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 
-import { accessibilityIssues, PageTest, press } from './page-support.js';
+import { accessibilityIssues, PageTest, press, WIDE } from './page-support.js';
 
 describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () => {
   let test: PageTest;
@@ -40,7 +40,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
   });
 
   afterEach(async () => {
-    // A card keeps its place while the pointer or the focus is there.
+    // An answered card stays while the pointer or the focus is there.
     await page.mouse.click(5, 800);
     await expect.poll(() => page.locator('.card').count(), { timeout: 20_000 }).toBe(0);
     sent.length = 0;
@@ -78,7 +78,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     await expect.poll(() => page.locator('.sr-only[aria-live]').textContent()).toBe('');
   });
 
-  it('a double click answers one question, the next one stays in its place, and the keyboard alone answers it', async () => {
+  it('a double click answers one question, its card shrinks, and the keyboard alone answers the next one', async () => {
     const first = test.ask('one', 'make one');
     await button('Allow').waitFor();
     const second = test.ask('two', 'make two');
@@ -86,7 +86,8 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     await button('Allow').first().dblclick();
     await page.getByText('Allowed here').waitFor();
     expect(await first).toContain('allow');
-    expect([sent.length, await button('Allow').boundingBox()]).toEqual([1, place]);
+    expect(sent).toHaveLength(1);
+    expect((await button('Allow').boundingBox())?.y).toBeLessThan(place?.y ?? 0);
     await press(page, 'a', '.card:not(.settled)');
     await press(page, 'Tab', '.btn.primary');
     await button('Allow').click({ trial: true });
@@ -338,6 +339,8 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       1,
       { id: 'moved' },
     );
+    // In a wide window, the card has a fixed place at the lower edge.
+    await page.setViewportSize({ width: 800, height: 1200 });
     await test.visit(`/s/${await test.keyOf('first')}`);
     await expectDisabledBy(() =>
       test.tell('first', 'tool.requested', { tool: { name: 'Read' } }, 2),
@@ -353,5 +356,6 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     await test.tell('first', 'attention.answered', { answer: {}, via: 'oob' }, 3, {
       subject: 'moved',
     });
+    await page.setViewportSize(WIDE);
   });
 });

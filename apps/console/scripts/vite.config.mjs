@@ -1,8 +1,25 @@
-// Builds the page into dist/page.
+// Builds the page into dist/page. With `--ssr`, builds the export of a session for Node.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 
-export default {
+const BROWSERS = ['chrome125', 'firefox128', 'safari18'];
+
+const EXPORT = {
+  root: 'src',
+  publicDir: false,
+  ssr: { noExternal: true },
+  build: {
+    outDir: '../dist/export',
+    emptyOutDir: true,
+    cssMinify: true,
+    // The styles keep their nesting and `light-dark()`, as in the page.
+    cssTarget: BROWSERS,
+    license: { fileName: 'licenses.txt' },
+    rolldownOptions: { output: { entryFileNames: 'document.mjs', codeSplitting: false } },
+  },
+};
+
+const PAGE = {
   root: 'src',
   // A proxy can put the page below any path.
   base: './',
@@ -14,7 +31,7 @@ export default {
   build: {
     outDir: '../dist/page',
     emptyOutDir: true,
-    target: ['es2023', 'chrome125', 'firefox128', 'safari18'],
+    target: ['es2023', ...BROWSERS],
     license: { fileName: 'assets/licenses.txt' },
     modulePreload: false,
     rolldownOptions: {
@@ -28,6 +45,8 @@ export default {
     },
   },
 };
+
+export default ({ isSsrBuild }) => (isSsrBuild ? EXPORT : PAGE);
 
 /**
  * Writes icons for the tab that show the number of waiting questions. The highest number must equal

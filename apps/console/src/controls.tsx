@@ -37,33 +37,44 @@ export function Tabs<T>({ label, choices, value, onChoose, getCount }: TabsProps
  * Copies a string, and returns whether that worked. Browsers offer the clipboard only to pages that
  * are local or encrypted.
  */
-export async function copy(text: string): Promise<boolean> {
+export async function copy(text: string | Promise<string>): Promise<boolean> {
   if (!isSecureContext) return false;
   try {
-    await navigator.clipboard.writeText(text);
+    // Safari allows this only during the click, so it gets the promise of a text that still loads.
+    await navigator.clipboard.write([new ClipboardItem({ 'text/plain': text })]);
     return true;
   } catch {
     return false;
   }
 }
 
-/** Copies a string. The button says so for two seconds. */
+/** Offers a string as a file to save. */
+export function download(name: string, type: string, parts: string[]): void {
+  const href = URL.createObjectURL(new Blob(parts, { type }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}
+
+/** Copies a string, or the result of a function. The button says so for two seconds. */
 export function CopyButton({
   text,
   label = 'Copy',
   look = 'text-btn',
 }: {
-  text: string;
+  text: string | (() => Promise<string>);
   label?: string;
   look?: string;
 }) {
   const [result, setResult] = useState<string>();
   const report = (isCopied: boolean): void => {
-    setResult(isCopied ? 'Copied' : 'Not allowed');
+    setResult(isCopied ? 'Copied' : 'Not copied');
     setTimeout(() => setResult(undefined), COPIED_MS);
   };
   return (
-    <button class={look} onClick={() => void copy(text).then(report)}>
+    <button
+      class={look}
+      onClick={() => void copy(typeof text === 'string' ? text : text()).then(report)}
+    >
       {result ?? label}
     </button>
   );

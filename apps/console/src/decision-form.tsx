@@ -5,10 +5,10 @@ import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import type { Payload } from './api.js';
-import { MarkedText } from './card/marked-text.js';
 import { takeFocus, withValues } from './controls.js';
 import { visible } from './format.js';
 import { connection, type Question } from './live.js';
+import { MarkedText } from './marked-text.js';
 import { Text } from './text.js';
 
 /** Form for a question that has neither options nor fields. */

@@ -5,7 +5,8 @@ import type { TargetedPointerEvent } from 'preact';
  * Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and those
  * of `live` and `asks`, which components set directly.
  */
-export type Tone = 'dark' | 'grey' | 'pale' | 'failed' | 'waited';
+export type Tone =
+  'dark' | 'grey' | 'pale' | 'blue' | 'pale-blue' | 'hatched' | 'failed' | 'waited';
 
 /** Start and end of a time, or of a part of a chart. */
 export type Span = readonly [from: number, to: number];
@@ -88,6 +89,7 @@ const SHAPES = {
   ),
   failed: <path d="m4 4 8 8M12 4l-8 8" />,
   'your-turn': <path d="m3 8.4 3.4 3.4L13 4.8" />,
+  pending: <circle cx="8" cy="8" r="4.2" />,
   quiet: <path d="M3 8h.01M8 8h.01M13 8h.01" stroke-width="2.4" />,
   ended: <path d="M4 4h8v8H4z" />,
   back: <path d="M10 3 5 8l5 5" />,
@@ -105,8 +107,11 @@ const SHAPES = {
   ),
 } as const;
 
+/** Name of an icon. */
+export type Shape = keyof typeof SHAPES;
+
 /** A shape. Without a label it is decoration, and the word beside it says the same. */
-export function Icon({ shape, label }: { shape: keyof typeof SHAPES; label?: string }) {
+export function Icon({ shape, label }: { shape: Shape; label?: string }) {
   return (
     <svg
       class={`icon icon-${shape}`}

@@ -2,7 +2,7 @@
 import { aep } from './aep-command.js';
 import { codeError, hasBrowserKey } from './browser-key.js';
 import { Icon } from './drawing.js';
-import { askCount, formatCount, formatTime, sentence } from './format.js';
+import { askCount, formatTime, sentence } from './format.js';
 import {
   clockOffsetMs,
   connection,
@@ -11,7 +11,6 @@ import {
   listError,
   needsKey,
   now,
-  ordered,
   questions,
 } from './live.js';
 import { spoken } from './notify.js';
@@ -58,27 +57,30 @@ export function Header() {
         ))}
       </nav>
       {pathname === '/' && SEARCH_LINK}
-      {hasDrawer && (
-        <button class="asking btn" aria-expanded={isDrawerOpen.value} onClick={toggleDrawer}>
-          {askCount(questions.value.length)}
-          <kbd class="desktop">a</kbd>
-        </button>
-      )}
+      {hasDrawer && <DrawerButton />}
       <div class="status line apart">
         {team.value && <team.value.PersonFilter />}
         <ConnectionState />
-        {hasLoaded.value && (
-          <a
-            class="link desktop"
-            href="setup"
-            aria-current={pathname === '/setup' ? 'page' : undefined}
-          >
-            {agentCount()}
-          </a>
-        )}
+        <a
+          class="link desktop"
+          href="setup"
+          aria-current={pathname === '/setup' ? 'page' : undefined}
+        >
+          Set-up
+        </a>
         <SettingsDialog />
       </div>
     </header>
+  );
+}
+
+/** Counts the questions that wait, and opens the drawer with them. */
+export function DrawerButton() {
+  return (
+    <button class="asking btn" aria-expanded={isDrawerOpen.value} onClick={toggleDrawer}>
+      {askCount(questions.value.length)}
+      <kbd class="desktop">a</kbd>
+    </button>
   );
 }
 
@@ -117,13 +119,8 @@ export function Notices() {
   );
 }
 
-/** Returns how many agents have sessions: `3 agents`. */
-function agentCount(): string {
-  const { size } = new Set(ordered.value.map(({ agent }) => agent));
-  return size === 0 ? 'Set up' : formatCount(size, 'agent');
-}
-
-function ConnectionState() {
+/** Says whether the page is up to date. */
+export function ConnectionState() {
   const { live, since, retryAt = 0 } = connection.value;
   if (live) {
     return (

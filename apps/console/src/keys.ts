@@ -10,7 +10,8 @@ export type Keys = Readonly<Record<string, (() => void) | undefined>>;
 /** The header and the tabs of a list cover the window down to here, in pixels. */
 const COVERED_PX = 140;
 /** Selects the elements that need the keyboard for themselves. */
-const TAKES_KEYS = 'dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])';
+const TAKES_KEYS =
+  'dialog[open], :is(select, textarea):focus, input:focus:not([type=checkbox], [type=radio])';
 
 /**
  * Listens to events anywhere in the page while a component is shown. It also gets those that do not

@@ -1,20 +1,30 @@
+import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect } from 'preact/hooks';
 
 import { LoadError } from './load.js';
 
 /** Returns a view whose script is loaded on demand, to keep the first view small. */
-export function lazyView(load: () => Promise<ComponentType>): ComponentType {
-  return function LazyView() {
-    const [{ View, error }, setState] = useState<{ View?: ComponentType; error?: unknown }>({});
-    useEffect(() => {
+export function lazyView<Props extends object>(
+  load: () => Promise<ComponentType<Props>>,
+): ComponentType<Props> {
+  const script = signal<{ readonly View?: ComponentType<Props>; readonly error?: unknown }>({});
+
+  return function LazyView(props) {
+    const { View, error } = script.value;
+    useLayoutEffect(() => {
+      if (View !== undefined) return;
       load().then(
-        (loaded) => setState({ View: loaded }),
-        (thrown: unknown) => setState({ error: thrown }),
+        (loaded) => {
+          script.value = { View: loaded };
+        },
+        (thrown: unknown) => {
+          script.value = { error: thrown };
+        },
       );
     }, []);
 
-    if (View !== undefined) return <View />;
+    if (View !== undefined) return <View {...props} />;
     // Browsers remember a failed import, and an upgrade renames the script. So load the whole page.
     return (
       <main>

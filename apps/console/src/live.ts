@@ -103,6 +103,12 @@ export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
 }
 
+/** Returns a question that begins with the id of its agent with the name: `Claude Code asks …`. */
+export function withAgentName(question: string, agent: string): string {
+  if (!question.startsWith(`${agent} `)) return question;
+  return agentName(agent) + question.slice(agent.length);
+}
+
 /** Returns where a session comes from: `Codex since 13:02, gpt-5, on main`. */
 export function describeSession({ agent, startedAt, model, branch, sender }: Session): string {
   const parts = [

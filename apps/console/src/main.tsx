@@ -15,10 +15,10 @@ import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
 import { address, followLinks, go, goBack } from './route.js';
 import { loadTeam } from './senders.js';
-import { SessionPage } from './session/session.js';
 import { applySettings, settings } from './settings.js';
 import { followChanges } from './stream.js';
 
+const SessionPage = lazyView(async () => (await import('./session/session.js')).SessionPage);
 const Setup = lazyView(async () => (await import('./setup/setup.js')).Setup);
 const Trends = lazyView(async () => (await import('./trends/trends.js')).Trends);
 

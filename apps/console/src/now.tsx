@@ -34,6 +34,7 @@ import {
 import { useAction, useCosts, useLoad } from './load.js';
 import { AllRequests, describeApprover, describeDecision, questionKey } from './requests.js';
 import { seen, Strip, useHour } from './strip.js';
+import { toPlainLine } from './text.js';
 
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
 const TABS = [
@@ -234,7 +235,7 @@ function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefine
         <span class="cut desktop">{visible(session.name)}</span>
         <h3 class="cut">
           {session.turn?.outcome === 'failed' && <span class="fail">Failed: </span>}
-          {visible(title)}
+          {toPlainLine(title)}
         </h3>
         <div class="line desktop">
           <span class="quiet cut">{agentName(session.agent)}</span>
@@ -254,7 +255,7 @@ function Answered() {
   if (today.length === 0) return null;
   today.sort((a, b) => (b.settledAt ?? b.askedAt) - (a.settledAt ?? a.askedAt));
   return (
-    <section class="log answered desktop" aria-labelledby="answered">
+    <section class="log answered" aria-labelledby="answered">
       <header class="line">
         <h2 id="answered">Answered today</h2>
       </header>

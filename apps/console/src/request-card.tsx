@@ -8,7 +8,6 @@ import { useMemo, useState } from 'preact/hooks';
 import { aep } from './aep-command.js';
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
-import { Secrets } from './card/marked-text.js';
 import { type Part, takeBeginning, toParts } from './card/parts.js';
 import { PreviewView } from './card/preview-view.js';
 import { findHindrance, Remarks } from './card/remarks.js';
@@ -25,8 +24,10 @@ import {
   type Question,
   sessions,
   settled,
+  withAgentName,
 } from './live.js';
 import { useAction } from './load.js';
+import { Secrets } from './marked-text.js';
 import { team } from './senders.js';
 import { SessionName } from './strip.js';
 import { Text } from './text.js';
@@ -127,7 +128,7 @@ function Prompt({ question, parts, hasForm }: PromptProps) {
   const lines = parts.flatMap(({ shown }) => shown.map(({ text }) => text));
   return (
     <p>
-      <Text text={lines.join('\n')} />
+      <Text text={withAgentName(lines.join('\n'), question.agent)} />
     </p>
   );
 }

@@ -22,19 +22,19 @@ import { SessionName } from './strip.js';
 const SETTLE_MS = 500;
 
 /**
- * Questions that wait, the oldest first. While the pointer is among them, none of them moves: an
- * answered one keeps its place. It also stays while it has the focus, or is not confirmed.
+ * Questions that wait, the oldest first. An answered one shrinks to its result. That stays while
+ * the pointer or the focus is in the list, and until the agent confirms the answer.
  *
  * @param sessionId only questions of this session
- * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row
+ * @param heightAbove height of the content above the questions, in pixels. New content
  *   pushes the questions down, which starts the guard against wrong clicks
  */
 export function Requests({
   sessionId,
-  rowsAbove,
+  heightAbove,
 }: {
   sessionId?: number;
-  rowsAbove?: number | undefined;
+  heightAbove?: number | undefined;
 }) {
   const waiting = questions.value;
   // An agent that stays silent must not fill the list with its answers for ever.
@@ -53,7 +53,11 @@ export function Requests({
   for (const [key, question] of shown) {
     if (!isInUse && !current.includes(question)) shown.delete(key);
   }
-  const list = useClickGuard([...shown.keys()].join(), rowsAbove);
+  const list = useClickGuard([...shown.keys()].join(), heightAbove);
+  // A card can shrink away from a pointer that rests. So only a move, or leaving the page, counts.
+  useListener('pointermove', ({ target }) => {
+    setPointer(list.current?.contains(target as Node) === true);
+  });
   return (
     <div
       ref={list}
@@ -61,19 +65,14 @@ export function Requests({
       role="group"
       onClickCapture={ignoreIfDisabled}
       onPointerEnter={() => setPointer(true)}
-      onPointerLeave={() => setPointer(false)}
+      onPointerLeave={({ relatedTarget }) => setPointer(relatedTarget !== null)}
       onFocusIn={() => setFocus(true)}
       onFocusOut={(event) =>
         setFocus(event.currentTarget.contains(event.relatedTarget as Node | null))
       }
     >
       {[...shown].map(([key, question]) => (
-        <Slot
-          key={key}
-          question={question}
-          isWaiting={waiting.includes(question)}
-          keepsHeight={hasPointer}
-        />
+        <Slot key={key} question={question} isWaiting={waiting.includes(question)} />
       ))}
     </div>
   );
@@ -83,13 +82,13 @@ export function Requests({
  * Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight.
  * `cardKeys` names its cards.
  */
-function useClickGuard(cardKeys: string, rowsAbove: number | undefined) {
+function useClickGuard(cardKeys: string, heightAbove: number | undefined) {
   const list = useRef<HTMLDivElement>(null);
   // `top` and `uncoveredAt` exist only so that a new value runs `disableAfterMoves` again.
   const [top, setTop] = useState<number>();
   useLayoutEffect(
     () => setTop(cardKeys === '' ? undefined : list.current?.getBoundingClientRect().top),
-    [cardKeys, rowsAbove],
+    [cardKeys, heightAbove],
   );
   const [uncoveredAt, setUncoveredAt] = useState(0);
   // Another site can open this page below its own window, and close that window in the middle of a
@@ -192,21 +191,13 @@ function describeResult(question: Question | undefined, page: 'here' | 'elsewher
 interface SlotProps {
   readonly question: Question;
   readonly isWaiting: boolean;
-  /** Whether it keeps its height after the answer, so that the questions below do not move. */
-  readonly keepsHeight: boolean;
 }
 
 /** Place of a question, and then of its answer. */
-function Slot({ question, isWaiting, keepsHeight }: SlotProps) {
+function Slot({ question, isWaiting }: SlotProps) {
   const slot = useRef<HTMLDivElement>(null);
-  const height = useRef(0);
   const hasFocus = slot.current?.contains(document.activeElement) === true;
   const [isFromHere, setFromHere] = useState(false);
-  // In the first render after the question has ended, the page still shows the open card. So this
-  // measures the height of that card.
-  if (!isWaiting) height.current ||= slot.current?.offsetHeight ?? 0;
-  // Once it has shrunk, it must not grow under a pointer that returns.
-  if (!isWaiting && !keepsHeight) height.current = 1;
   // If a button had the focus, the result takes it, so that the keyboard keeps its place.
   useLayoutEffect(() => {
     if (hasFocus) slot.current?.querySelector('article')?.focus();
@@ -226,16 +217,13 @@ function Slot({ question, isWaiting, keepsHeight }: SlotProps) {
     }
   };
 
-  if (isWaiting) {
-    return (
-      <div ref={slot}>
-        <LazyCard question={question} onDecide={sendDecision} />
-      </div>
-    );
-  }
   return (
-    <div ref={slot} style={{ minHeight: `${height.current}px` }}>
-      <Result question={question} isFromHere={isFromHere} />
+    <div ref={slot}>
+      {isWaiting ? (
+        <LazyCard question={question} onDecide={sendDecision} />
+      ) : (
+        <Result question={question} isFromHere={isFromHere} />
+      )}
     </div>
   );
 }

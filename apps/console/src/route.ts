@@ -25,9 +25,11 @@ export const chosenCall = computed(
   () => Number(address.value.searchParams.get('call')) || undefined,
 );
 
-/** Returns the address of a call, in the view of its session. */
+const chosenTab = computed(() => address.value.searchParams.get('tab'));
+
+/** Returns the address of a call, in the open tab of its session. */
 export function callAddress({ sessionId, turn, number }: Call): string {
-  return withQuery(`s/${sessionId}`, { turn, call: number });
+  return withQuery(`s/${sessionId}`, { tab: chosenTab.value, turn, call: number });
 }
 
 /**

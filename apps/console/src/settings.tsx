@@ -75,6 +75,7 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
   [['a'], 'the question that waits longest'],
   [['j', 'k'], 'next, previous row'],
   [['Enter', 'Esc'], 'open, back'],
+  [['v'], 'next tab of a session'],
   [['e', 'E'], 'next, previous failure'],
   [['[', ']'], 'previous, next turn'],
   [['f'], 'follow the end'],
@@ -91,15 +92,7 @@ export function SettingsDialog() {
     changeSettings({ notify: permission === 'granted' });
   };
   return (
-    <Dialog
-      label={
-        <>
-          ?<span class="sr-only">Settings and keys</span>
-        </>
-      }
-      look="help square"
-      title="Settings of this browser"
-    >
+    <Dialog label="Settings" look="help link num" title="Settings of this browser">
       <Choice name="theme" label="Colours" choices={THEMES} />
       <Choice name="density" label="Rows" choices={DENSITIES} />
       <label class="line">

@@ -25,12 +25,13 @@ import {
   STATE_NAMES,
   visible,
 } from './format.js';
-import { agentName, isNameShared, now, sessions } from './live.js';
+import { agentName, isNameShared, now, sessions, withAgentName } from './live.js';
 import { useLoad } from './load.js';
 import { team } from './senders.js';
+import { toPlainLine } from './text.js';
 
 /**
- * After this time without an Event, a working session shows "no sign". It may still run one long
+ * After this time without an Event, a working session shows "silent". It may still run one long
  * call.
  */
 const SILENT_MS = 300_000;
@@ -84,7 +85,7 @@ export function Strip({ session }: { session: Session }) {
           </small>
         </div>
         <div class="work">
-          <p class="prompt cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
+          <p class="prompt cut">{toPlainLine(turn?.prompt ?? titleWithoutPrompt(session))}</p>
           <p class="doing cut">{describeDoing(session)}</p>
         </div>
         <Ribbon session={session} />
@@ -111,7 +112,7 @@ function describeSince({ state, since, lastAt }: Session): string {
   if (state === 'quiet') return `since ${formatTime(since, now.value)}`;
   const silentMs = now.value - lastAt;
   if (state !== 'working' || silentMs <= SILENT_MS) return formatDuration(now.value - since);
-  return `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`;
+  return `silent ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`;
 }
 
 function titleWithoutPrompt({ turns, turn }: Session): string {
@@ -119,9 +120,11 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 }
 
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
-function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode | string {
+function describeDoing({ agent, state, asks, doing, turn, inferred }: Session): VNode | string {
   if (state === 'asks-you' && asks !== null) {
-    return asks.tool === null ? visible(asks.text ?? '') : callLine(asks.tool, asks.text);
+    return asks.tool === null
+      ? toPlainLine(withAgentName(asks.text ?? '', agent))
+      : callLine(asks.tool, asks.text);
   }
   if (state === 'working' && doing !== null) return <RunningCall {...doing} />;
   if (state === 'working' && turn?.outcome !== 'working') return 'Busy between turns';
@@ -131,7 +134,7 @@ function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode |
 
 function describeTurn(turn: NonNullable<Session['turn']>, state: Session['state']): string {
   const result = state === 'failed' ? turn.error : turn.answer;
-  if (result !== null) return visible(result);
+  if (result !== null) return toPlainLine(result);
   if (turn.calls === 0) return 'No call yet';
   // Without a prompt, the first line has the number of calls.
   return turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : callCount(turn);

@@ -13,12 +13,11 @@ const NEXT_PAGE = { lines: 500, chars: 60_000 };
 const LONG_WORD = /(\S{400})/;
 /** Lines that say what went wrong. */
 const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
-/** Code between two lines of three backticks. An agent may leave out the second line. */
-const CODE_BLOCK = /^```.*\n([\s\S]*?)(?:\n```[ \t]*$|(?![\s\S]))/m;
-const LIST_ITEM = /^( {0,8})(?:[-*•]|(\d{1,4}[.)])) +/;
-const CODE_OR_STRONG = /(`[^`\n]+`|\*\*[^*\n]+\*\*)/;
-/** A longer answer is shown without structure, since each line and mark becomes an element. */
-const MAX_PROSE_CHARS = 50_000;
+/** No row is wide enough for more characters. */
+const LINE_CHARS = 300;
+/** Fences, the rule of a table, and the marks of headings, quotes and lists. */
+const BLOCK_MARKS = /^ *(?:```.*|\|[-|: ]*$|#{1,6} |[>*-] )/gm;
+const INLINE_MARKS = /`([^`\n]+)`|\*\*([^*\n]+)\*\*/g;
 
 interface Drawers {
   readonly match: (part: string) => VNode;
@@ -54,20 +53,42 @@ export function Text({ text }: { text: string }) {
   return split(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
-/** Returns the beginning of a string, with up to `lines` lines and `chars` characters. */
-function beginning(text: string, lines: number, chars: number): string {
+/** The size of a part of a text. */
+export interface Size {
+  readonly lines: number;
+  readonly chars: number;
+}
+
+/** Returns how much of a text is shown after some clicks on {@link More}. */
+export function sizeAfter(clicks: number, first: Size): Size {
+  return {
+    lines: first.lines + clicks * NEXT_PAGE.lines,
+    chars: first.chars + clicks * NEXT_PAGE.chars,
+  };
+}
+
+/** Returns the beginning of a string, up to a size. */
+export function beginning(text: string, { lines, chars }: Size): string {
   return text.slice(0, chars).split('\n', lines).join('\n');
 }
 
+interface MoreProps {
+  readonly rest: string;
+  /** Number of characters after `rest` that are not loaded. Default: 0. */
+  readonly missing?: number;
+  readonly onClick: () => void;
+}
+
 /** A button that says how much of a string is not shown: `36 more lines`. */
-function More({ rest, onClick }: { rest: string; onClick: () => void }) {
-  if (rest === '') return null;
+export function More({ rest, missing = 0, onClick }: MoreProps) {
+  const chars = rest.length + missing;
+  if (chars === 0) return null;
   // If at most one more line follows, the button counts characters, because that line can be very
   // long.
-  const lines = rest.split('\n').length - 1;
+  const lines = missing > 0 ? 0 : rest.split('\n').length - 1;
   return (
     <button class="more" onClick={onClick}>
-      {lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}
+      {lines > 1 ? formatCount(lines, 'more line') : formatCount(chars, 'more character')}
     </button>
   );
 }
@@ -75,11 +96,7 @@ function More({ rest, onClick }: { rest: string; onClick: () => void }) {
 /** Input or output of a call, in pages. Lines that report an error are marked. */
 export function Output({ text }: { text: string }) {
   const [pages, setPages] = useState(0);
-  const shown = beginning(
-    text,
-    FIRST_PAGE.lines + pages * NEXT_PAGE.lines,
-    FIRST_PAGE.chars + pages * NEXT_PAGE.chars,
-  );
+  const shown = beginning(text, sizeAfter(pages, FIRST_PAGE));
   return (
     <>
       <pre>{split(shown, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
@@ -93,37 +110,10 @@ function errorLine(line: string): VNode {
 }
 
 /**
- * Text of a person or an agent, with the structure that people see in Markdown: paragraphs, lists,
- * code. It never becomes HTML.
+ * Returns the beginning of Markdown as one line without its marks, for rows in lists. It needs no
+ * parser, which the first view could not afford.
  */
-export function Prose({ text }: { text: string }) {
-  if (text.length > MAX_PROSE_CHARS) return <p>{plainText(text)}</p>;
-  return split(text, CODE_BLOCK, {
-    match: (code) => <pre class="well">{plainText(code)}</pre>,
-    between: (part) => <>{part.split('\n').map(paragraph)}</>,
-  });
-}
-
-/** Returns a line as a paragraph or an item of a list. A heading becomes bold. */
-function paragraph(line: string): VNode {
-  const [sign, indent, number = '–'] = LIST_ITEM.exec(line) ?? [];
-  if (sign === undefined) return <p>{words(line.replace(/^#{1,6} (.*)/, '**$1**'))}</p>;
-  return (
-    <p class="item cells">
-      <span class="quiet">
-        {indent}
-        {number}
-      </span>
-      <span>{words(line.slice(sign.length))}</span>
-    </p>
-  );
-}
-
-/** Returns text with its `code` and **bold** parts. */
-function words(text: string): VNode {
-  const match = (part: string): VNode => {
-    if (part.startsWith('`')) return <code>{plainText(part.slice(1, -1))}</code>;
-    return <b>{plainText(part.slice(2, -2))}</b>;
-  };
-  return split(text, CODE_OR_STRONG, { match, between: plainText });
+export function toPlainLine(markdown: string): string {
+  const withoutBlocks = markdown.slice(0, LINE_CHARS).replace(BLOCK_MARKS, '');
+  return visible(withoutBlocks.replace(INLINE_MARKS, '$1$2'));
 }

@@ -153,7 +153,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
 }
 
 /** Returns the last part of the working folder. */
-export function findFolderName({ folder }: SessionActivity): string | undefined {
+export function findFolderName({ folder }: Pick<SessionActivity, 'folder'>): string | undefined {
   return folder?.split(/[\\/]/).findLast((part) => part !== '');
 }
 

@@ -6,7 +6,6 @@ import {
   type Change,
   emptyActivity,
   type EventOrder,
-  findFolderName,
   type SessionActivity,
   type Step,
   stringAt,
@@ -15,6 +14,7 @@ import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, turnBackClock } from './clock.js';
 import { addAnswer, addCompaction, addPrompt, addReply } from './messages.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
+import { toLabel } from './title.js';
 import {
   continueTurn,
   endOpenTurns,
@@ -192,8 +192,7 @@ function endOtherWork({ activity, time }: Step): void {
 function setName({ activity, data }: Step): void {
   const name = stringAt(data, 'name');
   if (name === null) return;
-  const folder = findFolderName(activity);
-  activity.label = folder === undefined || folder === name ? name : `${folder} · ${name}`;
+  activity.label = toLabel(name, activity);
 }
 
 function endSession(step: Step): void {

@@ -13,6 +13,7 @@ export {
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
+export { findTitle } from './title.js';
 export { findSearchText } from './texts.js';
 export { findFileDiffs } from './file-diffs.js';
 export { findMessageText } from './messages.js';

@@ -10,6 +10,8 @@ export interface Line {
   readonly text: string;
   /** Number of the line in the new file, from 1. Undefined if it is unknown, or removed. */
   readonly number?: number | undefined;
+  /** Number of the line in the old file, from 1. Only {@link hunksToLines} sets it. */
+  readonly oldNumber?: number | undefined;
   /** Offsets in `text` around the words that differ from the line's counterpart. */
   readonly change?: { readonly start: number; readonly end: number } | undefined;
 }
@@ -36,6 +38,42 @@ export function toLines({ type, text, before = '', line }: Block): Line[] {
     default:
       return ofType('same', text.split('\n'));
   }
+}
+
+/** A part of a unified diff. */
+export interface Hunk {
+  /** Numbers of its first line in the old and the new file, from 1. Null if they are unknown. */
+  readonly oldStart: number | null;
+  readonly newStart: number | null;
+  /** Each begins with `+`, `-` or a space. */
+  readonly lines: readonly string[];
+}
+
+/**
+ * Returns the lines of a unified diff, with their numbers. Between two hunks, a line of the type
+ * `hunk` says what was left out: `18 unchanged lines`.
+ */
+export function hunksToLines(hunks: readonly Hunk[]): Line[] {
+  const result: Line[] = [];
+  let next: number | undefined;
+  for (const { oldStart, newStart, lines } of hunks) {
+    const skipped = newStart === null || next === undefined ? undefined : newStart - next;
+    if (result.length > 0 && skipped !== 0) result.push(toGapLine(skipped));
+
+    let nextOld = oldStart ?? undefined;
+    next = newStart ?? undefined;
+    for (const line of lines.map(parsePatchLine)) {
+      const oldNumber = line.type === 'added' || nextOld === undefined ? undefined : nextOld++;
+      const number = line.type === 'removed' || next === undefined ? undefined : next++;
+      result.push({ ...line, oldNumber, number });
+    }
+  }
+  return withChanges(result);
+}
+
+function toGapLine(skipped = -1): Line {
+  if (skipped < 0) return { type: 'hunk', text: 'Elsewhere in the file' };
+  return { type: 'hunk', text: skipped === 1 ? '1 unchanged line' : `${skipped} unchanged lines` };
 }
 
 function splitLines(text: string): string[] {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import type { Block } from '../src/index.js';
-import { toLines } from '../src/lines.js';
+import { hunksToLines, toLines } from '../src/lines.js';
 
 const draw = (block: Omit<Block, 'name'>): string[] =>
   toLines({ name: 'file', ...block }).map(
@@ -46,5 +46,25 @@ it('a new file has only added lines, and a patch keeps its places', () => {
     'same |a',
     'removed |b',
     'added |c',
+  ]);
+});
+
+it('hunksToLines numbers both files, and says what lies between two hunks', () => {
+  const lines = hunksToLines([
+    { oldStart: 4, newStart: 4, lines: [' a', '-b', '+c', '+d'] },
+    { oldStart: 9, newStart: 10, lines: [' e'] },
+    { oldStart: null, newStart: null, lines: ['+f'] },
+  ]);
+  expect(
+    lines.map(({ oldNumber = '', number = '', text }) => `${oldNumber}|${number}|${text}`),
+  ).toEqual([
+    '4|4|a',
+    '5||b',
+    '|5|c',
+    '|6|d',
+    '||3 unchanged lines',
+    '9|10|e',
+    '||Elsewhere in the file',
+    '||f',
   ]);
 });

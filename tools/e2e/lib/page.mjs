@@ -1,4 +1,6 @@
 // The page of the collector in Chromium. All cases share one browser.
+import { join } from 'node:path';
+
 import { AGENT_PATIENCE_MS, SkippedScenario } from './wait.mjs';
 
 let browser;
@@ -17,4 +19,25 @@ export async function openWindow() {
 /** Ends the browser, if a case has started it. */
 export async function closeBrowser() {
   await (await browser)?.close();
+}
+
+const SCREENS = {
+  phone: { width: 390, height: 844 },
+  half: { width: 900, height: 900 },
+  wide: { width: 1440, height: 930 },
+};
+
+/** Saves the page in each width and theme, if the variable `PICTURES` names a folder. */
+export async function takePictures(page, view) {
+  const folder = process.env.PICTURES;
+  if (folder === undefined) return;
+  await page.mouse.move(0, 0);
+  for (const [screen, size] of Object.entries(SCREENS)) {
+    await page.setViewportSize(size);
+    await page.evaluate('new Promise(requestAnimationFrame)');
+    for (const colorScheme of ['dark', 'light']) {
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: join(folder, `${view}-${colorScheme}-${screen}.png`) });
+    }
+  }
 }

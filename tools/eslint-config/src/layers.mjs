@@ -74,7 +74,7 @@ const APPS = {
   console: [],
   collector: ['console'],
   relay: [],
-  cli: ['collector', 'relay'],
+  cli: ['collector', 'console', 'relay'],
 };
 
 /** Returns whether a package or app may import a module, such as `@aepkit/hub` or `node:fs`. */

@@ -1,6 +1,7 @@
 import { formatCount } from '@aepkit/activity';
 import type { ConversationItem, Session, Turn } from '@aepkit/api';
 import { MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
+import { renderSessionHtml } from '@aepkit/console';
 import { Option } from '@commander-js/extra-typings';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
@@ -23,8 +24,11 @@ export const showCommand = clientCommand('show')
   .option('--calls', 'List each call. Without this, calls that follow each other share a line')
   .option('--thinking', 'Show all thinking, not only its first words')
   .addOption(
-    new Option('--format <format>', 'Print a document. Markdown has no thinking and no output')
-      .choices(['text', 'markdown'] as const)
+    new Option(
+      '--format <format>',
+      'Print a document. Markdown has no thinking and no output. HTML opens without a collector',
+    )
+      .choices(['text', 'markdown', 'html'] as const)
       .default('text' as const)
       .conflicts('json'),
   )
@@ -49,6 +53,11 @@ async function show(id: string, flags: Flags): Promise<void> {
   if (flags.format === 'markdown') {
     const { markdown } = await history.call('GET /api/sessions/{sessionId}/markdown', query);
     await print(escapeLines(markdown ?? '').trimEnd());
+    return;
+  }
+
+  if (flags.format === 'html') {
+    await print((await renderSessionHtml(history, query)).trimEnd());
     return;
   }
 

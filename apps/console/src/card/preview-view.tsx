@@ -1,10 +1,11 @@
 // The input of a call: commands, files, plans and arguments.
 import type { BlockType } from '@aepkit/preview';
+import type { Line } from '@aepkit/preview/lines';
 import type { ComponentChildren, ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-import { Diff, DiffCounts } from './diff.js';
-import { MarkedText } from './marked-text.js';
+import { Diff, DiffCounts } from '../diff.js';
+import { MarkedText } from '../marked-text.js';
 import type { Part } from './parts.js';
 
 /** Words for the header of a file, if its lines do not say what happens to it. */
@@ -61,11 +62,15 @@ function PartView({ block: { type, name }, lines, shown }: Part) {
           <MarkedText text={name} />
         </code>
         {type in FILE_NOTES && <small>{FILE_NOTES[type]}</small>}
-        <DiffCounts lines={lines} />
+        <DiffCounts linesAdded={count(lines, 'added')} linesRemoved={count(lines, 'removed')} />
       </header>
       {shown.length > 0 && <Diff lines={shown} />}
     </>
   );
+}
+
+function count(lines: readonly Line[], type: Line['type']): number {
+  return lines.filter((line) => line.type === type).length;
 }
 
 /** Shows the source of a plan until the script for Markdown has loaded, or if that fails. */
@@ -74,7 +79,7 @@ function Plan({ text }: { text: string }) {
     View: MarkedText,
   });
   useEffect(() => {
-    import('./markdown.js').then(
+    import('../markdown/markdown.js').then(
       ({ Markdown }) => setView({ View: Markdown }),
       () => undefined,
     );

@@ -14,6 +14,7 @@ export const CONDITIONS = [
   'agent',
   'place',
   'tool',
+  'changed',
   'outcome',
 ] as const;
 /** One of {@link CONDITIONS}. */
@@ -24,8 +25,9 @@ export const PLACES: Readonly<Record<TextPlace, string>> = {
   prompt: 'Prompt',
   command: 'Command',
   path: 'File',
-  output: 'Result',
+  output: 'Output',
   answer: 'Answer',
+  thinking: 'Thought',
   error: 'Error',
   question: 'Question',
 };
@@ -35,7 +37,7 @@ export const PLACES: Readonly<Record<TextPlace, string>> = {
  * words, a key has both.
  */
 export const ENDS: Readonly<Record<string, string>> = {
-  'completed,finished': 'well',
+  'completed,finished': 'succeeded',
   failed: 'failed',
   denied: 'denied',
   'running,working': 'still open',
@@ -57,7 +59,7 @@ export const TIMES: Readonly<Record<string, string>> = {
 export function toApiQuery(search: string, now: number): SearchConditions {
   const query = new URLSearchParams(search);
   const given: Partial<Record<string, string>> = Object.fromEntries(query);
-  const { text, agent, tool, place } = given;
+  const { text, agent, tool, place, changed } = given;
   const days = Number.parseInt(given.time ?? '', 10);
   const type =
     tool === undefined
@@ -69,12 +71,13 @@ export function toApiQuery(search: string, now: number): SearchConditions {
     agent,
     tool,
     place,
+    changed,
     sessionId: toNumber(given.session),
     folder: query.getAll('folder'),
     outcome: given.outcome?.split(','),
     since: days > 0 ? now - days * DAY_MS : toNumber(given.since),
     until: toNumber(given.until),
-    filter: text === undefined ? JSON.stringify({ type }) : given.filter,
+    filter: (text ?? changed) === undefined ? JSON.stringify({ type }) : given.filter,
   };
 }
 
@@ -89,12 +92,13 @@ function toNumber(value: string | undefined): number | undefined {
 export function toCommand(search: string, session: string | undefined): string {
   const query = new URLSearchParams(search);
   const given = Object.fromEntries(query);
-  const { agent, tool, outcome, place } = given;
+  const { agent, tool, outcome, place, changed } = given;
   const values = {
     agent,
     tool,
     outcome,
     place,
+    changed,
     session: session ?? given.session,
     since: given.time ?? toIsoTime(given.since),
     until: toIsoTime(given.until),

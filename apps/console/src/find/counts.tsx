@@ -32,7 +32,7 @@ export function Facets({ counts }: { counts: HitCounts }) {
       <Facet title="Agent" name="agent" tally={agent} label={agentName} />
       <Facet title="Tool" name="tool" tally={tool} label={(name) => name} />
       <Facet
-        title="How it ended"
+        title="Outcome"
         name="outcome"
         tally={sumByEnd(outcome)}
         label={(key) => ENDS[key] ?? key}

@@ -1,16 +1,16 @@
-// The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event
-// that has the words, such as its prompt.
+// The view "Find". Its headings call a hit a "result". The condition `place` is the part of an
+// Event that has the words, such as its prompt.
 import type { HitCounts } from '@aepkit/api';
 import { after, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { CopyButton } from '../controls.js';
+import { CopyButton, withValues } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatCount, formatTime, visible } from '../format.js';
-import { useKeys, useListener } from '../keys.js';
 import { agents, now, sessions } from '../live.js';
 import { LoadError, useAction } from '../load.js';
+import { Menu } from '../menu.js';
 import { address, setQuery } from '../route.js';
 import { type Condition, CONDITIONS, ENDS, PLACES, TIMES, toCommand } from './conditions.js';
 import { Facets, Histogram } from './counts.js';
@@ -106,7 +106,7 @@ function Summary({
         >
           {isFollowing.value ? 'Following new ones' : 'Follow new ones'}
         </button>
-        {searchParams.has('text') && (
+        {(searchParams.has('text') || searchParams.has('changed')) && (
           <CopyButton text={toCommand(search, chosen?.session)} label="Copy as command" />
         )}
         {hits > 0 && (
@@ -126,7 +126,7 @@ function describeFound({ counts, hits, error }: Found): string {
   const turns = Object.keys(counts.by.turn).length;
   return counts.hits === 0
     ? 'Nothing found'
-    : `${formatCount(counts.hits, 'place')} in ${formatCount(turns, 'turn')}`;
+    : `${formatCount(counts.hits, 'result')} in ${formatCount(turns, 'turn')}`;
 }
 
 /**
@@ -151,7 +151,7 @@ function Conditions({ named }: { named: HitCounts['sessions'] }) {
       <WordsInput text={searchParams.get('text') ?? ''} />
       {CONDITIONS.filter((name) => searchParams.has(name)).map((name) => (
         <button key={name} class="condition chip" onClick={() => setQuery({ [name]: null })}>
-          <span class="sr-only">Remove</span> {name === 'outcome' ? 'ended' : name}
+          <span class="sr-only">Remove</span> {name === 'place' ? 'found in' : name}
           <b class="cut">{visible(describe(name, searchParams.get(name) ?? ''))}</b>
           <Icon shape="close" />
         </button>
@@ -205,43 +205,50 @@ const menu = computed((): MenuGroup[] => [
     choices: [...agents.value].map(([id, { title }]) => [id, title]),
   },
   { name: 'place', title: 'Found in', choices: Object.entries(PLACES) },
-  { name: 'outcome', title: 'How it ended', choices: Object.entries(ENDS) },
+  { name: 'outcome', title: 'Outcome', choices: Object.entries(ENDS) },
 ]);
 
 function AddCondition() {
-  const [isOpen, setOpen] = useState(false);
-  const opener = useRef<HTMLButtonElement>(null);
-  const close = (): void => {
-    setOpen(false);
-    opener.current?.focus();
-  };
-  useKeys({ Escape: isOpen ? close : undefined });
-  useListener('pointerdown', ({ target }) => {
-    if ((target as Element).closest('.menu') === null) setOpen(false);
-  });
-  const add = (name: Condition, value: string): void => {
+  const add = (name: Condition, value: string): void =>
     setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
-    close();
-  };
   return (
-    <div class="menu">
-      <button ref={opener} class="text-btn" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        Add a condition
-      </button>
-      {isOpen && (
-        <div class="overlay box wrap">
+    <Menu label="Add a condition" look="wrap">
+      {(close) => (
+        <>
           {menu.value.map(({ name, title, choices }) => (
             <section key={name} class="list">
               <h2 class="note">{title}</h2>
               {choices.map(([value, label]) => (
-                <button key={value} class="link" onClick={() => add(name, value)}>
+                <button
+                  key={value}
+                  class="link"
+                  onClick={() => {
+                    add(name, value);
+                    close();
+                  }}
+                >
                   {label}
                 </button>
               ))}
             </section>
           ))}
-        </div>
+          <form
+            class="list"
+            onSubmit={withValues((values) => {
+              add('changed', (values.get('path') as string).trim());
+              close();
+            })}
+          >
+            <label class="note" for="changed">
+              Changed this file or folder
+            </label>
+            <div class="line">
+              <input id="changed" class="field" name="path" placeholder="src/cart.ts" required />
+              <button class="btn">Add</button>
+            </div>
+          </form>
+        </>
       )}
-    </div>
+    </Menu>
   );
 }

@@ -13,6 +13,7 @@ import {
   withQuery,
 } from '../format.js';
 import { now, questions } from '../live.js';
+import { toPlainLine } from '../text.js';
 import { ENDS, PLACES } from './conditions.js';
 import type { Found } from './search.js';
 
@@ -62,9 +63,9 @@ function HitGroup({
       <header class="line">
         <h2 class="cut">{visible(session?.name ?? 'No session')}</h2>
         <a class="link quiet cut" href={hitAddress({ sessionId, turn })}>
-          {hitInPrompt ? <Marked hit={hitInPrompt} /> : visible(title)}
+          {hitInPrompt ? <Marked hit={hitInPrompt} /> : toPlainLine(title)}
         </a>
-        <small class="push desktop">{formatCount(Math.max(count, hits.length), 'place')}</small>
+        <small class="push desktop">{formatCount(Math.max(count, hits.length), 'result')}</small>
         <time class="num desktop">{formatTime(latestAt, now.value)}</time>
       </header>
       <ul>
@@ -83,10 +84,11 @@ function HitGroup({
   );
 }
 
-function hitAddress({ sessionId, turn, call }: Partial<Hit>): string {
-  return sessionId === undefined
-    ? 'find'
-    : withQuery(`s/${sessionId}`, { turn: turn?.number, call: call?.number });
+/** Returns the address of the call of a hit, or else of its Event in the conversation. */
+function hitAddress({ sessionId, turn, call, event }: Partial<Hit>): string {
+  if (sessionId === undefined) return 'find';
+  const at = call === undefined ? event : undefined;
+  return withQuery(`s/${sessionId}`, { turn: turn?.number, call: call?.number, at });
 }
 
 function HitRow({ hit }: { hit: Hit }) {
@@ -119,7 +121,7 @@ function describeHit(hit: Hit) {
   if (hit.call !== undefined) {
     return { label: visible(hit.call.tool), text: visible(hit.call.text ?? ''), isCode: true };
   }
-  return { label: PLACES.prompt, text: visible(hit.turn?.prompt ?? '') };
+  return { label: PLACES.prompt, text: toPlainLine(hit.turn?.prompt ?? '') };
 }
 
 /**

@@ -4,6 +4,7 @@ import { ApiError } from '@aepkit/api/client';
 import { useState } from 'preact/hooks';
 
 import { api } from '../api.js';
+import { download } from '../controls.js';
 import { formatCount } from '../format.js';
 import { now } from '../live.js';
 import { useTask } from '../load.js';
@@ -118,14 +119,12 @@ export async function saveHits(search: string): Promise<void> {
     before = next;
   } while (before !== undefined && lines.length < MAX_SAVED);
 
-  const href = URL.createObjectURL(new Blob(lines, { type: 'application/x-ndjson' }));
-  Object.assign(document.createElement('a'), { href, download: 'found.jsonl' }).click();
-  URL.revokeObjectURL(href);
+  download('found.jsonl', 'application/x-ndjson', lines);
   if (before === undefined) return;
   // No request has failed, but the page shows the message of an error only if it has a status.
   throw new ApiError(
     'too-many',
-    `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`,
+    `the file has only the latest ${formatCount(lines.length, 'result')}. Narrow the time to save older ones`,
     { status: 413 },
   );
 }

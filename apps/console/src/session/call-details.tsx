@@ -1,10 +1,12 @@
 // The right column in the view of a session: one call in full.
-import type { Call, Cost, Session, StoredEvent, Turn } from '@aepkit/api';
+import type { Call, Cost, Edit, Session, StoredEvent, Turn } from '@aepkit/api';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { type Payload } from '../api.js';
+import { EDITS, PagedEdit } from '../changes/edit.js';
 import { CopyButton } from '../controls.js';
+import { DiffCounts } from '../diff.js';
 import { Icon } from '../drawing.js';
 import {
   formatCallDuration,
@@ -50,7 +52,9 @@ export function CallDetails({ session, number, turn, cost, onClose }: CallDetail
   const start = useEvent(sessionId, call?.startEvent);
   const end = useEvent(sessionId, call?.endEvent);
 
-  const failed = [calls, start, end].find(({ error }) => error !== undefined);
+  const edits = useLoad(EDITS, { sessionId, call: number }, { revision: call?.outcome });
+
+  const failed = [calls, start, end, edits].find(({ error }) => error !== undefined);
   const isLoaded = call !== undefined && (call.startEvent === null || start.data !== undefined);
   return (
     <aside class="details box stack" aria-label="Call">
@@ -66,8 +70,9 @@ export function CallDetails({ session, number, turn, cost, onClose }: CallDetail
         </button>
       </header>
       {failed && <LoadError {...failed} />}
-      {isLoaded && (
+      {isLoaded && edits.data && (
         <CallBody
+          edits={edits.data.edits}
           call={call}
           same={same}
           start={start.data}
@@ -94,11 +99,12 @@ function useSameCalls(call: Call | undefined): readonly Call[] {
 interface CallBodyProps extends Pick<CallDetailsProps, 'turn' | 'cost'> {
   readonly call: Call;
   readonly same: readonly Call[];
+  readonly edits: readonly Edit[];
   readonly start: StoredEvent | undefined;
   readonly end: StoredEvent | undefined;
 }
 
-function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
+function CallBody({ call, same, edits, start, end, turn, cost }: CallBodyProps) {
   const [showsEvents, setShowsEvents] = useState(false);
   const link = new URL(callAddress(call), ROOT).href;
   const hasTokens = turn !== undefined && turn.inputTokens + turn.outputTokens > 0;
@@ -110,13 +116,15 @@ function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
         </p>
       )}
       {same.length > 1 && <Repeats call={call} same={same} />}
-      <Texts call={call} start={start?.data ?? {}} end={end?.data ?? {}} />
+      {edits.length > 0 ? (
+        <Edits sessionId={call.sessionId} edits={edits} />
+      ) : (
+        <Texts call={call} start={start?.data ?? {}} end={end?.data ?? {}} />
+      )}
       {hasTokens && <TurnTokens turn={turn} cost={cost} />}
       <footer class="wrap">
         <CopyButton text={link} label="Copy link" look="btn small" />
-        <a class="btn small" href={withQuery('find', { tool: call.tool, session: call.sessionId })}>
-          Find others
-        </a>
+        <Related call={call} edit={edits[0]} />
         <button
           class="btn small"
           aria-expanded={showsEvents}
@@ -135,11 +143,23 @@ function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
   );
 }
 
+function Related({ call: { sessionId, tool }, edit }: { call: Call; edit: Edit | undefined }) {
+  return edit === undefined ? (
+    <a class="btn small" href={withQuery('find', { tool, session: sessionId })}>
+      Find others
+    </a>
+  ) : (
+    <a class="btn small" href={withQuery(`s/${sessionId}`, { tab: 'changes', file: edit.path })}>
+      All edits of this file
+    </a>
+  );
+}
+
 function Heading({ call: { outcome, tool, ms } }: { call: Call }) {
   return (
     <>
       {outcome === 'failed' && <Icon shape="failed" />}
-      <h2 class="mono cut">{visible(tool)}</h2>
+      <h2 class="mono">{visible(tool)}</h2>
       <span class={outcome === 'failed' ? 'num fail' : 'num quiet'}>
         {OUTCOMES[outcome]} {ms === null ? '' : formatCallDuration(ms)}
       </span>
@@ -178,21 +198,13 @@ function Repeats({ call, same }: { call: Call; same: readonly Call[] }) {
 function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload }) {
   const input = start.args ?? start.args_redacted;
   const output = toText(end.result ?? end.result_redacted);
-  // Tools that edit a file, such as Edit of Claude Code, have `old_string` and `new_string`.
-  const removed = ownString(input, 'old_string');
-  const added = ownString(input, 'new_string');
-  const isEdit = removed !== undefined && added !== undefined;
-  const inputText = isEdit ? call.text : toText(input);
+  const inputText = toText(input);
   // `call.error` is only the beginning of the message, so prefer the Event.
   const error = ownString(end.error, 'message') ?? call.error;
 
   return (
     <>
-      {isEdit ? (
-        <Edit file={inputText} removed={removed} added={added} />
-      ) : (
-        <Input input={input} text={inputText} />
-      )}
+      <Input input={input} text={inputText} />
       {error !== null && <Failure message={error} />}
       {output === '' && <p class="quiet">No output.</p>}
       {output && <Part title="Output" text={output} />}
@@ -210,14 +222,17 @@ function Input({ input, text }: { input: unknown; text: string | null }) {
   return text !== null && <Part title={title} text={text} />;
 }
 
-function Edit({ file, removed, added }: { file: string | null; removed: string; added: string }) {
-  return (
-    <>
-      {file !== null && <Part title="File" text={file} />}
-      {removed !== '' && <Part title="Removed" text={removed} look="well fail" />}
-      {added !== '' && <Part title="Added" text={added} />}
-    </>
-  );
+/** What a call changed. These diffs replace its input and output. */
+function Edits({ sessionId, edits }: { sessionId: number; edits: readonly Edit[] }) {
+  return edits.map((edit) => (
+    <div key={edit.number} class="patch">
+      <header class="line">
+        <code class="grow">{visible(edit.name ?? '')}</code>
+        <DiffCounts {...edit} />
+      </header>
+      <PagedEdit sessionId={sessionId} edit={edit} showsOld={false} />
+    </div>
+  ));
 }
 
 /** Claude Code reports a failed command as its exit code, followed by its output. */

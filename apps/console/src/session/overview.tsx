@@ -22,8 +22,10 @@ import { windowSize } from './virtual-list.js';
 interface OverviewProps {
   readonly session: Session;
   readonly turns: readonly Turn[];
-  /** Times of the first and the last row that are visible in the list of calls. */
+  /** Times of the first and the last row that are visible in the open tab. */
   readonly sight: Signal<Span | undefined>;
+  /** Number of the turn in sight. */
+  readonly turn: number | undefined;
   readonly onSeek: (time: number) => void;
   readonly onStep: (turns: number) => void;
 }
@@ -35,6 +37,8 @@ const MIN_WAIT_WIDTH = 6;
 const MIN_WINDOW_WIDTH = 8;
 /** Width of the longest label of a turn, such as `Wed 13:02`, in pixels. */
 const LABEL_PX = 76;
+/** Width of a usual label of a wait, such as `12 min`. */
+const WAIT_LABEL_PX = 40;
 /** A bar needs at least this many calls for the full height. */
 const FULL_BAR_CALLS = 4;
 const TURNS_BY_KEY: Readonly<Record<string, number>> = {
@@ -48,7 +52,7 @@ const TURNS_BY_KEY: Readonly<Record<string, number>> = {
  * The whole session: calls as bars, failures below the line, waiting as blocks. A rectangle, the
  * window, marks the rows in sight. Drag it to scroll.
  */
-export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps) {
+export function Overview({ session, turns, turn = 1, sight, onSeek, onStep }: OverviewProps) {
   const { data } = useLoad(
     'GET /api/sessions/{sessionId}/overview',
     { sessionId: session.sessionId },
@@ -70,8 +74,6 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
     return blocks.join('');
   };
 
-  const [left = 0, right = 0] = sight.value?.map(toX) ?? [];
-  const inSight = turnAt(turns, sight.value?.[0])?.number ?? 1;
   const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
 
   const seek = (event: TargetedPointerEvent<Element>): void => {
@@ -92,8 +94,8 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
       aria-label="Turn in sight"
       aria-valuemin={1}
       aria-valuemax={session.turns}
-      aria-valuenow={inSight}
-      aria-valuetext={`Turn ${inSight} of ${session.turns}, ${totals}`}
+      aria-valuenow={turn}
+      aria-valuetext={`Turn ${turn} of ${session.turns}, ${totals}`}
       onKeyDown={step}
       onPointerDown={seek}
       onPointerMove={(event) => {
@@ -102,33 +104,64 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
     >
       <svg
         class="ribbon"
-        height="68"
-        viewBox={`0 -52 ${width} 68`}
+        height="72"
+        viewBox={`0 -44 ${width} 72`}
         preserveAspectRatio="none"
         aria-hidden="true"
       >
         <path class="base" d={`M0 .5h${width}`} />
         <path
           data-tone="pale"
-          d={turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-52`).join('')}
+          d={turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-44`).join('')}
         />
-        {sight.value && (
-          <rect
-            class="window"
-            x={Math.min(left, width - MIN_WINDOW_WIDTH)}
-            y="-54"
-            width={Math.max(MIN_WINDOW_WIDTH, right - left)}
-            height="72"
-          />
-        )}
+        <SightWindow sight={sight} toX={toX} width={width} />
         <path data-tone="dark" d={bars(calls, scale)} />
         <path data-tone="waited" d={waitsPath({ isOpen: false })} />
         <path data-tone="asks" d={waitsPath({ isOpen: true })} />
         <path class="crosses" d={crosses(calls)} />
       </svg>
       <TurnTimes turns={turns} axis={axis} />
+      <WaitTimes timeline={data} />
+      <p class="key axis line" aria-hidden="true">
+        <i data-tone="dark" /> calls <b class="fail">×</b> failed <i data-tone="waited" /> waited
+        for you <span class="push">Long pauses are shortened</span>
+      </p>
     </div>
   );
+}
+
+interface SightWindowProps extends Pick<OverviewProps, 'sight'> {
+  readonly toX: (time: number) => number;
+  readonly width: number;
+}
+
+/** Only this part is drawn again while a person scrolls. */
+function SightWindow({ sight, toX, width }: SightWindowProps) {
+  if (sight.value === undefined) return null;
+  const [left = 0, right = 0] = sight.value.map(toX);
+  return (
+    <rect
+      class="window"
+      x={Math.min(left, width - MIN_WINDOW_WIDTH)}
+      y="-46"
+      width={Math.max(MIN_WINDOW_WIDTH, right - left)}
+      height="55"
+    />
+  );
+}
+
+/** The axis shortens waits, so each one says how long it was, if its block has room. */
+function WaitTimes({ timeline: { axis, waits } }: { timeline: Timeline }) {
+  return waits.map(([from, until]) => {
+    if (until === null) return null;
+    const x = interpolate(axis, from);
+    if ((interpolate(axis, until) - x) * windowSize.value.width < WAIT_LABEL_PX) return null;
+    return (
+      <span class="wait axis" style={{ left: `${x * 100}%` }} aria-hidden="true">
+        {formatDuration(until - from)}
+      </span>
+    );
+  });
 }
 
 /**

@@ -1,9 +1,12 @@
 // One row of a turn: a call, a fold, a question, a pause, or a gap of missing Events. A fold stands
 // for several quick calls of the same tool. `data-row` marks a row for keyboard navigation. A link
 // with `data-replace` adds no step for the back button.
+import { shortenPaths } from '@aepkit/activity';
 import type { Call, Request, TurnRow } from '@aepkit/api';
 import type { Signal } from '@preact/signals';
 
+import { CALL_ICONS, describeRequest } from '../conversation/parts.js';
+import { DiffCounts } from '../diff.js';
 import { block, clamp, Icon, type Span, type Tone } from '../drawing.js';
 import {
   formatCallDuration,
@@ -13,24 +16,20 @@ import {
   visible,
 } from '../format.js';
 import { now } from '../live.js';
-import { describeApprover, describeDecision, describeUnconfirmed } from '../requests.js';
+import { describeApprover } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
+import { toPlainLine } from '../text.js';
 
 const BAR_WIDTH = 144;
 /** Number of inputs that a fold shows. */
 const FOLD_TEXTS = 3;
 /** The folders in front of a file name. */
 const FOLDERS = /^\S*[\\/](?=[^\\/\s]+$)/;
-const CALL_ICONS = {
-  failed: 'failed',
-  denied: 'failed',
-  running: 'working',
-  completed: undefined,
-  unfinished: undefined,
-} as const;
 
 interface RowProps<Kind = TurnRow['kind']> {
   readonly row: TurnRow & { readonly kind: Kind };
+  /** Folder of the session. Paths are shown relative to it. */
+  readonly folder: string | null;
   /** Time of the whole turn. The bar of a row shows its part of it. */
   readonly span: Span;
   /** Numbers of the folds whose calls are shown. */
@@ -55,7 +54,7 @@ export function RowView({ row, ...props }: RowProps) {
   );
 }
 
-function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
+function CallRow({ row: { call, sameAs, request }, folder, span }: RowProps<'call'>) {
   // The session was deleted or rebuilt during the request.
   if (call === undefined) return <div class="row" />;
 
@@ -73,10 +72,8 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
     >
       <time class="desktop">{timeWithSeconds(startedAt)}</time>
       {icon ? <Icon shape={icon} label={outcome} /> : <i />}
-      <span class="mono quiet cut" title={visible(tool)}>
-        {visible(tool)}
-      </span>
-      <CallSummary call={call} sameAs={sameAs} />
+      <span class="mono quiet cut">{visible(tool)}</span>
+      <CallSummary {...{ call, sameAs, request, folder }} />
       <span class="num note">
         {outcome === 'running'
           ? formatDuration(endedAt - startedAt)
@@ -91,19 +88,22 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
   );
 }
 
-function CallSummary({ call, sameAs }: { call: Call; sameAs: number | undefined }) {
+interface CallSummaryProps extends Pick<RowProps, 'folder'> {
+  readonly call: Call;
+  readonly sameAs: number | undefined;
+  readonly request: Request | undefined;
+}
+
+function CallSummary({ call, sameAs, request, folder }: CallSummaryProps) {
   const { text, outcome, linesAdded, linesRemoved } = call;
   return (
     <span class="summary line">
-      {text !== null && <span class="mono cut">{visible(text)}</span>}
-      {linesAdded !== null && (
-        <small>
-          +{linesAdded} −{linesRemoved}
-        </small>
-      )}
+      {text !== null && <span class="mono cut">{visible(shortenPaths(text, folder))}</span>}
+      <DiffCounts linesAdded={linesAdded ?? 0} linesRemoved={linesRemoved ?? 0} />
       {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
       {text === null && outcome === 'failed' && <small class="fail">failed</small>}
-      {outcome === 'denied' && <small>denied</small>}
+      {request && <Decision request={request} />}
+      {outcome === 'denied' && request?.decision !== 'deny' && <small>denied</small>}
       {outcome === 'unfinished' && <small>no end reported</small>}
     </span>
   );
@@ -152,24 +152,22 @@ function FoldRow({
 }
 
 function SettledQuestion({ request }: { request: Request }) {
-  const decision = describeDecision(request);
-  const approver = describeApprover(request);
-  const results: Record<string, string> = {
-    answered: approver === undefined ? `You ${decision.toLowerCase()}` : `${decision} ${approver}:`,
-    expired: 'Nobody answered',
-  };
   return (
     <>
-      <Icon shape="asks-you" />
-      <span class="note cut">
-        {results[request.outcome] ?? describeUnconfirmed(request) ?? 'Asked you'}{' '}
-        <span class="mono">{visible(request.text ?? request.tool ?? '')}</span>
+      <i />
+      <span class="note line">
+        <span class="cut">Asked: {toPlainLine(request.text ?? request.tool ?? '')}</span>
+        <Decision request={request} />
       </span>
       <span class="num note">
         {request.settledAt !== null && formatCallDuration(request.settledAt - request.askedAt)}
       </span>
     </>
   );
+}
+
+function Decision({ request }: { request: Request }) {
+  return <small>{describeRequest(request, describeApprover(request))}</small>;
 }
 
 /**

@@ -1,21 +1,28 @@
 // The view of one session, at `/s/{sessionId}`.
-import type { Cost, SessionDetails, Turn } from '@aepkit/api';
+import type { Session, SessionDetails, Todo, Turn } from '@aepkit/api';
 import { useSignal } from '@preact/signals';
-import { useEffect, useState } from 'preact/hooks';
+import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import { api, asErrorResponse } from '../api.js';
 import { hasBrowserKey } from '../browser-key.js';
+import { Changes, Files, useChangedFiles } from '../changes/changes.js';
+import { Tabs } from '../controls.js';
+import { Conversation } from '../conversation/conversation.js';
+import type { Place } from '../conversation/window.js';
 import type { Span } from '../drawing.js';
-import { callCount, formatCost, formatTime, visible } from '../format.js';
 import { useKeys } from '../keys.js';
-import { deletions, minute, now, sessions } from '../live.js';
+import { deletions, now, sessions } from '../live.js';
 import { LoadError, useCosts, useLoad } from '../load.js';
-import { isDrawerOpen } from '../requests.js';
+import { isDrawerOpen, Requests } from '../requests.js';
 import { address, chosenCall, setQuery } from '../route.js';
 import { CallDetails } from './call-details.js';
 import { Overview, turnAt } from './overview.js';
+import { Side } from './side.js';
+import { findTab, FlowHead, type Tab, type Tabbed, TABS } from './tabs.js';
 import { Title } from './title.js';
 import { TurnFlow } from './turn-flow.js';
+import { Turns } from './turns.js';
+import { scroller } from './virtual-list.js';
 
 /**
  * Pause between two loads of a session, in milliseconds. The collector reports the changes of a
@@ -64,61 +71,90 @@ export function SessionPage({ sessionId }: { sessionId: number }) {
 }
 
 /**
- * The session at a glance, its turns (the latest first), the rows of one turn, and one call in
- * full. The address says which turn and call.
+ * The session at a glance, and three columns: its turns or files, the open tab, and one call in
+ * full. The address says which tab, turn, call and file.
  */
 function SessionView({ session, turns, reload }: SessionDetails & { reload: () => Promise<void> }) {
-  // The time span of the rows on the screen. `TurnFlow` sets it for `Overview`, and scrolls to
-  // `seekTime` when that changes.
-  const sight = useSignal<Span | undefined>(undefined);
-  const [seekTime, setSeekTime] = useState<number>();
-
-  const wantedTurn = address.value.searchParams.get('turn');
-  const wantedIndex = turns.findIndex(({ number }) => String(number) === wantedTurn);
-  // If the address names none of these turns, the latest one is shown.
-  const index = Math.max(0, wantedIndex);
-  const turn = turns[index];
+  const { sessionId } = session;
+  const tab = findTab(turns);
   const call = chosenCall.value;
+  // The open tab sets these for the other parts. Signals spare it a render while it scrolls.
+  const sight = useSignal<Span | undefined>(undefined);
+  const todos = useSignal<readonly Todo[]>([]);
+  const { place, seek, turnInSight, number } = usePlace(tab, turns);
+  const turn = useTurn(session, turns, number);
+
+  const onlyTurn = findOnlyTurn(tab, number);
+  const changes = useChangedFiles(session, { turn: onlyTurn });
   // The costs are reloaded when the tokens change, and when a turn ends: an agent can then state a
   // cost without tokens.
-  const { each: costs, total: totalCost } = useCosts(
+  const costs = useCosts(
     'turn',
-    { sessionId: session.sessionId },
+    { sessionId },
     `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`,
   );
 
-  const show = (wanted: Turn | undefined): void => {
-    setSeekTime(undefined);
-    if (wanted !== undefined) setQuery({ turn: wanted.number, call: null }, { replace: true });
+  const showTurn = useCallback((wanted: number) => seek({ turn: wanted }), [seek]);
+  const stepBy = (count: number): void => {
+    const wanted = (number ?? 1) + count;
+    if (wanted >= 1 && wanted <= (turns[0]?.number ?? 0)) showTurn(wanted);
   };
-  const seek = (moment: number): void => {
-    if (turnAt(turns, moment) !== turn) show(turnAt(turns, moment));
-    setSeekTime(moment);
-  };
-  const stepBy = (count: number): void => show(turns[index - count]);
-  const closeCall = (): void => show(turn);
+  const closeCall = (): void => setQuery({ call: null }, { replace: true });
+  const showTab = (wanted: Tab): void =>
+    openTab(wanted, number === turns[0]?.number ? null : number);
+  useLayoutEffect(() => {
+    sight.value = undefined;
+  }, [tab]);
   useKeys({
     '[': () => stepBy(-1),
     ']': () => stepBy(1),
+    v: () => showTab(NEXT_TABS[tab]),
     Escape: call && !isDrawerOpen.value ? closeCall : undefined,
   });
+
+  // An empty Changes has no number, since the reason can be that no text is stored.
+  const files = changes.data?.total === 0 ? undefined : changes.data?.total;
+  const counts = { conversation: undefined, calls: turn?.calls, changes: files };
+  const tabs = (
+    <Tabs
+      label="Tabs"
+      choices={TABS}
+      value={tab}
+      onChoose={showTab}
+      getCount={(each) => counts[each]}
+    />
+  );
+  const contents = {
+    conversation: (
+      <Conversation {...{ tabs, session, place, sight, turnInSight, todos }} onSeek={seek} />
+    ),
+    calls: turn ? (
+      <TurnFlow key={turn.number} {...{ tabs, session, turn, sight }} seekTime={place.time} />
+    ) : (
+      <NoTurn tabs={tabs} />
+    ),
+    changes: <Changes {...{ tabs, sessionId, changes }} turn={onlyTurn} />,
+  };
   return (
     <main class="session-view stack">
-      <Title session={session} cost={totalCost} onChange={reload} />
-      <Overview session={session} turns={turns} sight={sight} onSeek={seek} onStep={stepBy} />
-      <div class={call ? 'session stack has-call' : 'session stack'}>
-        <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
-        <section class="flow" aria-label="Calls">
-          {turn && (
-            <TurnFlow
-              key={turn.number}
-              turn={turn}
-              previous={turns[index + 1]}
-              seekTime={seekTime}
-              sight={sight}
-            />
-          )}
-          {!turn && <p class="nothing">No prompt yet.</p>}
+      <Title session={session} cost={costs.total} onChange={reload} />
+      <Overview
+        session={session}
+        turns={turns}
+        turn={number}
+        sight={sight}
+        onSeek={(time) => seek({ time: Math.round(time) }, turnAt(turns, time)?.number)}
+        onStep={stepBy}
+      />
+      <div class={`session stack on-${tab}${call ? ' has-call' : ''}`}>
+        {tab === 'changes' ? (
+          <Files changes={changes.data} />
+        ) : (
+          <Turns {...{ session, turns }} costs={costs.each} chosen={number} onChoose={showTurn} />
+        )}
+        <section class="flow" aria-label="Session">
+          <div class="flow-body">{contents[tab]}</div>
+          <Questions sessionId={sessionId} />
         </section>
         {call && (
           <CallDetails
@@ -126,61 +162,106 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
             session={session}
             number={call}
             turn={turn}
-            cost={costs.get(turn?.number)}
+            cost={costs.each.get(turn?.number)}
             onClose={closeCall}
           />
         )}
-        {!call && (
-          <aside class="details box empty quiet">Choose a call to see its input and output.</aside>
+        {!call && tab === 'conversation' && (
+          <Side {...{ session, todos }} turn={number} hasFiles={files !== undefined} />
         )}
       </div>
     </main>
   );
 }
 
-interface TurnsProps {
-  readonly costs: ReadonlyMap<number | undefined, Cost>;
-  readonly turns: readonly Turn[];
-  readonly total: number;
-  readonly chosen: Turn | undefined;
-  readonly onChoose: (turn: Turn) => void;
+const NEXT_TABS = { conversation: 'calls', calls: 'changes', changes: 'conversation' } as const;
+
+function readQuery(name: string): string | undefined {
+  return address.value.searchParams.get(name) ?? undefined;
 }
 
-function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps) {
+/** Returns the turn to which the changes are limited. Undefined for the whole session. */
+function findOnlyTurn(tab: Tab, turn: number | undefined): number | undefined {
+  return tab === 'changes' && readQuery('only') === 'turn' ? turn : undefined;
+}
+
+/** Opens a tab at a turn. Without a turn, it shows the latest one. */
+function openTab(tab: Tab, turn: number | null | undefined): void {
+  const hasFocus = document.querySelector('.flow-head :focus') !== null;
+  setQuery({ tab, turn, call: null, at: null }, { replace: true });
+  scroller().scrollTo(0, 0);
+  // Each tab draws the buttons anew.
+  requestAnimationFrame(() => {
+    if (hasFocus) document.querySelector<HTMLElement>('.flow-head [aria-pressed=true]')?.focus();
+  });
+}
+
+/** Returns the most exact place that the address names. */
+function readPlace(): Place {
+  const at = readQuery('at');
+  if (at !== undefined) return { at };
+  if (chosenCall.value !== undefined) return { call: chosenCall.value };
+  return { turn: Number(readQuery('turn')) || undefined };
+}
+
+/**
+ * Returns the place that the open tab goes to, and the `number` of the current turn. In the
+ * conversation that is the turn in sight. Otherwise the address names it, or it is the latest.
+ */
+function usePlace(tab: Tab, turns: readonly Turn[]) {
+  const turnInSight = useSignal<number | undefined>(undefined);
+  const [, redraw] = useState({});
+  // A tab starts at the place in the address. Later, only `seek` moves it.
+  const state = useMemo(() => ({ place: readPlace() }), [tab]);
+  const seek = useCallback(
+    (place: Place, turn = place.turn) => {
+      state.place = place;
+      redraw({});
+      if (place.call === undefined) setQuery({ turn, call: null, at: null }, { replace: true });
+    },
+    [state],
+  );
+  useLayoutEffect(() => {
+    turnInSight.value = undefined;
+  }, [tab]);
+
+  const inSight = tab === 'conversation' ? turnInSight.value : undefined;
+  const number = inSight ?? (Number(readQuery('turn')) || turns[0]?.number);
+  return { place: state.place, seek, turnInSight, number };
+}
+
+/** Returns a turn by its number. A long session comes with its latest turns only. */
+function useTurn({ sessionId }: Session, turns: readonly Turn[], number: number | undefined) {
+  const listed = turns.find((turn) => turn.number === number);
+  const isOlder = number !== undefined && listed === undefined;
+  const input = isOlder ? { sessionId, after: number - 1, limit: 1 } : undefined;
+  const { data } = useLoad('GET /api/sessions/{sessionId}/turns', input);
+  return listed ?? data?.rows.find((turn) => turn.number === number);
+}
+
+function NoTurn({ tabs }: Tabbed) {
   return (
-    <nav class="turns" aria-label="Turns">
-      <ol reversed>
-        {turns.map((turn) => (
-          <li key={turn.number}>
-            <button
-              class="choice"
-              ref={turn === chosen ? bringIntoSight : null}
-              aria-current={turn === chosen}
-              onClick={() => onChoose(turn)}
-            >
-              <span class={turn === chosen ? 'strong' : undefined}>
-                {visible(turn.prompt ?? `Turn ${turn.number}`)}
-              </span>
-              <small class="line">
-                {formatTime(turn.startedAt, minute.value)}
-                <span class="cut">{callCount(turn)}</span>
-                {costs.has(turn.number) && (
-                  <span class="num push">{formatCost(costs.get(turn.number)?.usd)}</span>
-                )}
-              </small>
-            </button>
-          </li>
-        ))}
-      </ol>
-      {total > turns.length && (
-        <p class="nothing">
-          The latest {turns.length} of {total} turns. <a href="find">Find</a> looks through all.
-        </p>
-      )}
-    </nav>
+    <>
+      <FlowHead tabs={tabs} />
+      <p class="nothing">No calls yet.</p>
+    </>
   );
 }
 
-function bringIntoSight(element: Element | null): void {
-  element?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+/** The end of the middle column, in every tab. It stays in sight while the tab scrolls. */
+function Questions({ sessionId }: { sessionId: number }) {
+  const gap = useRef<HTMLDivElement>(null);
+  const [heightAbove, setHeightAbove] = useState(0);
+  useEffect(() => {
+    const body = gap.current?.previousElementSibling;
+    const observer = new ResizeObserver(() => setHeightAbove(body?.clientHeight ?? 0));
+    if (body) observer.observe(body);
+    return () => observer.disconnect();
+  }, []);
+  return (
+    <>
+      <div ref={gap} class="grow" />
+      <Requests sessionId={sessionId} heightAbove={heightAbove} />
+    </>
+  );
 }

@@ -1,31 +1,32 @@
-// The first line in the view of a session.
+// The first two lines in the view of a session: its name, its state, and what you can do with it.
+import { findTitle } from '@aepkit/activity';
 import type { Cost, Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
 import { api } from '../api.js';
 import { hasBrowserKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
+import { splitPath } from '../conversation/parts.js';
 import { Icon } from '../drawing.js';
-import { formatCost, formatCount, formatDuration, visible } from '../format.js';
-import { agentName, agents, describeSession, now } from '../live.js';
+import { formatCost, formatCount, STATE_NAMES, visible } from '../format.js';
+import { ConnectionState } from '../header.js';
+import { agentName, agents, connection, describeSession, isNameShared } from '../live.js';
 import { useAction } from '../load.js';
+import { Menu } from '../menu.js';
 import { go } from '../route.js';
-import { SessionName } from '../strip.js';
+import { CopyMarkdown, SaveAs } from './export.js';
 
-/** Name of the session, which people can change, and its numbers. */
-export function Title({
-  session,
-  cost,
-  onChange,
-}: {
-  session: Session;
-  cost: Cost | undefined;
-  onChange: () => Promise<void>;
-}) {
+interface TitleProps {
+  readonly session: Session;
+  readonly cost: Cost | undefined;
+  readonly onChange: () => Promise<void>;
+}
+
+/** Name of the session, which people can change, its state and its actions. */
+export function Title({ session, cost, onChange }: TitleProps) {
   const [isEditing, setEditing] = useState(false);
   const { run, alert } = useAction();
-  const { sessionId, name, agent, pinned } = session;
-  const limits = agents.value.get(agent)?.limits.map((limit) => <p key={limit}>{limit}</p>) ?? [];
+  const { sessionId, name, pinned } = session;
   const mark = (marks: { readonly name: string | null } | { readonly pinned: boolean }): void => {
     setEditing(false);
     run(async () => {
@@ -33,11 +34,14 @@ export function Title({
       void onChange();
     });
   };
-  // An empty name brings back the name of the folder.
+  // An empty name brings back the title of the agent, or the name of the folder.
   const rename = (values: FormData): void =>
     mark({ name: (values.get('name') as string).trim() || null });
+
+  // A narrow window has these in the menu.
+  const links = <CopyMarkdown session={session} />;
   return (
-    <div class="title wrap apart">
+    <div class="title">
       <div class="line">
         <a class="square" href="./">
           <Icon shape="back" label="Back" />
@@ -60,67 +64,84 @@ export function Title({
           </form>
         ) : (
           <h1 class="large line">
-            <SessionName name={name} id={sessionId} />
+            <span class="cut">{visible(findTitle(session))}</span>
+            {isNameShared(name) && <span class="num quiet">#{sessionId}</span>}
+            {pinned && <Icon shape="pin" label="Pinned" />}
           </h1>
         )}
-        <span class="grow quiet cut">{describeSession(session)}</span>
       </div>
-      <div class="actions wrap apart">
-        {hasBrowserKey() && (
-          <button class="text-btn" onClick={() => setEditing(!isEditing)}>
-            {isEditing ? 'Cancel' : 'Rename'}
-          </button>
-        )}
-        {hasBrowserKey() && (
-          <button class="text-btn" onClick={() => mark({ pinned: !pinned })}>
-            {pinned ? 'Unpin' : 'Pin'}
-          </button>
-        )}
-        {hasBrowserKey() && <Delete session={session} />}
-        {limits.length > 0 && (
-          <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>
-            {limits}
-          </Dialog>
-        )}
+      <About session={session} cost={cost} />
+      <div class="actions line apart">
         {alert}
+        <div class="links line apart">{links}</div>
+        <Menu label="More" look="list">
+          {(close) => (
+            <>
+              <div class="links list">{links}</div>
+              <SaveAs session={session} format="Markdown" />
+              <SaveAs session={session} format="HTML" />
+              {hasBrowserKey() && (
+                <div class="list" onClick={close}>
+                  <button class="text-btn" onClick={() => setEditing(true)}>
+                    Rename
+                  </button>
+                  <button class="text-btn" onClick={() => mark({ pinned: !pinned })}>
+                    {pinned ? 'Unpin' : 'Pin'}
+                  </button>
+                </div>
+              )}
+              <Missing agent={session.agent} />
+              {hasBrowserKey() && <Delete session={session} />}
+            </>
+          )}
+        </Menu>
       </div>
-      <Totals session={session} cost={cost} />
     </div>
   );
 }
 
-function Totals({ session, cost }: { session: Session; cost: Cost | undefined }) {
-  const { turns, calls, failedCalls, inputTokens, outputTokens } = session;
-  // `session.waitedMs` counts only waits that have ended, so add the current one.
-  const waitedMs =
-    session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
+function About({ session, cost }: Pick<TitleProps, 'session' | 'cost'>) {
+  const { state } = session;
+  const { folder, base } = splitPath(session.folder ?? '');
   return (
-    <div class="totals wrap apart num quiet">
-      <span>
-        <b>{turns}</b> {turns === 1 ? 'turn' : 'turns'}
-      </span>
-      <span class="desktop">
-        <b>{calls.toLocaleString('en')}</b> {calls === 1 ? 'call' : 'calls'}
-      </span>
-      <span>
-        <b>{failedCalls}</b> failed{turns > 1 && <span class="desktop"> in all turns</span>}
-      </span>
-      {waitedMs > 0 && (
-        <span>
-          <b>{formatDuration(waitedMs)}</b> waited<span class="desktop"> for you</span>
+    <div class="about line quiet">
+      {/* On a phone, a session has no header that could say this. */}
+      {!connection.value.live && (
+        <span class="offline">
+          <ConnectionState />
         </span>
       )}
-      {inputTokens + outputTokens > 0 && (
-        <span class="desktop">
-          <b>{(inputTokens + outputTokens).toLocaleString('en')}</b> tokens
+      <span class={`line num state-${state}`}>
+        <Icon shape={state} />
+        <span class="word">{STATE_NAMES[state]}</span>
+      </span>
+      <span class="cut">
+        <span class="desktop">{visible(folder)}</span>
+        {visible(base)}
+        <span class={base === '' ? undefined : 'desktop'}>
+          {base !== '' && ', '}
+          {describeSession(session)}
         </span>
-      )}
+      </span>
       {cost !== undefined && (
-        <span>
-          <b>{formatCost(cost.usd)}</b> {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}
+        <span class="num desktop">
+          {formatCost(cost.usd)} {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}
         </span>
       )}
     </div>
+  );
+}
+
+/** Says what an agent cannot report. */
+function Missing({ agent }: { agent: string }) {
+  const limits = agents.value.get(agent)?.limits ?? [];
+  if (limits.length === 0) return null;
+  return (
+    <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>
+      {limits.map((limit) => (
+        <p key={limit}>{limit}</p>
+      ))}
+    </Dialog>
   );
 }
 

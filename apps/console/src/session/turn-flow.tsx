@@ -1,50 +1,47 @@
-// The middle column in the view of a session: one turn from its prompt to its answer.
-import type { Turn } from '@aepkit/api';
+// The tab "Calls": the calls of one turn, with their lengths.
+import type { Session, Turn } from '@aepkit/api';
 import { type Signal, useSignal } from '@preact/signals';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { aep } from '../aep-command.js';
+import { hasBrowserKey } from '../browser-key.js';
 import { Tabs } from '../controls.js';
-import type { Span } from '../drawing.js';
-import { formatCount, formatDuration } from '../format.js';
-import { useKeys, useListener } from '../keys.js';
+import { Icon, type Span } from '../drawing.js';
+import { formatCount, formatDuration, timeWithSeconds } from '../format.js';
+import { useKeys } from '../keys.js';
 import { now, questions } from '../live.js';
 import { LoadError } from '../load.js';
-import { Requests } from '../requests.js';
 import { callAddress, chosenCall, go } from '../route.js';
-import { Message } from './message.js';
+import { toPlainLine } from '../text.js';
+import { FollowButton, useFollow } from './follow.js';
 import { RowView } from './row.js';
 import { fetchRows, type RowSelection, useRows } from './rows.js';
-import { LARGE_WINDOW, scroller, VirtualList } from './virtual-list.js';
+import { FlowHead, NoText, type Tabbed } from './tabs.js';
+import { VirtualList } from './virtual-list.js';
 
 const FILTERS = [
-  [undefined, 'Everything'],
+  [undefined, 'All'],
   ['failed', 'Failed'],
   ['repeated', 'Repeated'],
   ['slow', 'Slow'],
 ] as const;
 type Filter = (typeof FILTERS)[number][0];
 
-/** The page counts as scrolled to its end if it is this close, in pixels. */
-const END_PX = 8;
 /** After this time without a call, the page suggests checking the hooks. */
 const NO_CALLS_MS = 180_000;
 
-interface TurnFlowProps {
+interface TurnFlowProps extends Tabbed {
+  readonly session: Session;
   /** A new object loads the rows again. */
   readonly turn: Turn;
-  readonly previous: Turn | undefined;
   /** Scrolls to the rows of this time when it changes. */
   readonly seekTime: number | undefined;
-  /**
-   * `TurnFlow` writes the time span of the rows in sight here. A signal avoids a render during a
-   * scroll, in which `useFollow` could jump back to the end.
-   */
+  /** `TurnFlow` writes the time span of the rows in sight here. */
   readonly sight: Signal<Span | undefined>;
 }
 
-/** One turn: its prompt, its calls, its answer, and what it asks. */
-export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
+/** One turn: its prompt and its calls. */
+export function TurnFlow({ tabs, session, turn, seekTime, sight }: TurnFlowProps) {
   const [filter, setFilter] = useState<Filter>();
   // A fold is one row for several similar calls. The number of its first call identifies it.
   const openFolds = useSignal<readonly number[]>([]);
@@ -54,9 +51,10 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   const isWorking = turn.endedAt === null;
 
   const targetRow = useTargetRow({ ...selection, open: openFolds.value }, seekTime, isLoaded);
-  const { isFollowing, newCalls, toEnd } = useFollow(turn.calls, {
-    startsAtEnd: shouldStartAtEnd(turn, seekTime),
-  });
+  const follow = useFollow({ startsAtEnd: shouldStartAtEnd(turn, seekTime), hasEnd: true });
+  const toEnd = (): void => follow.set(true);
+  const seenCalls = useRef(turn.calls);
+  if (follow.isFollowing) seenCalls.current = turn.calls;
   useKeys({
     e: () => void goToFailure(selection, 'next'),
     E: () => void goToFailure(selection, 'previous'),
@@ -74,14 +72,19 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   const rowAt = (index: number) => {
     const row = rows.at(index);
     return row ? (
-      <RowView row={row} span={[turn.startedAt, end]} openFolds={openFolds} />
+      <RowView
+        row={row}
+        folder={session.folder}
+        span={[turn.startedAt, end]}
+        openFolds={openFolds}
+      />
     ) : (
       <div class="row" aria-busy="true" />
     );
   };
   return (
     <>
-      <div class="flow-head line">
+      <FlowHead tabs={tabs}>
         <Tabs
           label="Show"
           choices={FILTERS}
@@ -89,23 +92,19 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
           onChoose={setFilter}
           getCount={(each) => each && rows.counts?.[each]}
         />
-        {isWorking && (
-          <button class="text-btn push desktop" aria-pressed={isFollowing} onClick={toEnd}>
-            {isFollowing ? 'Following' : 'Follow'}
-          </button>
-        )}
-      </div>
-      {filter === undefined && <PreviousAnswer turn={previous} />}
-      <Message turn={turn} part="prompt" />
+        {isWorking && <FollowButton isFollowing={follow.isFollowing} onClick={toEnd} />}
+      </FlowHead>
+      <Prompt turn={turn} />
       <LoadError error={rows.error} reload={rows.reload} />
       {askedAt === undefined && <MissingCalls turn={turn} />}
+      {rows.total === 0 && filter === undefined && !isWorking && (
+        <p class="nothing">This turn has no calls.</p>
+      )}
       {rows.total === 0 && filter !== undefined && (
         <p class="nothing">No call of this turn is {filter}.</p>
       )}
       <VirtualList total={rows.total ?? 0} target={targetRow} onSight={onSight} row={rowAt} />
-      {!isWorking && isLoaded && <Message turn={turn} part="answer" />}
-      <Requests sessionId={turn.sessionId} rowsAbove={rows.total} />
-      {isWorking && <NewCalls count={newCalls} onClick={toEnd} />}
+      {isWorking && <NewCalls count={turn.calls - seenCalls.current} onClick={toEnd} />}
     </>
   );
 }
@@ -113,7 +112,7 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
 /** A turn that still works starts at its end, unless a person has chosen a time or a call. */
 function shouldStartAtEnd(turn: Turn, seekTime: number | undefined): boolean {
   const hasTarget = (seekTime ?? chosenCall.value) !== undefined;
-  return turn.endedAt === null && !hasTarget && LARGE_WINDOW.matches;
+  return turn.endedAt === null && !hasTarget;
 }
 
 /** Returns when the latest open question in the session of a turn was asked. */
@@ -121,8 +120,18 @@ function findAskedAt(turn: Turn): number | undefined {
   return questions.value.findLast(({ sessionId }) => sessionId === turn.sessionId)?.askedAt;
 }
 
-function PreviousAnswer({ turn }: { turn: Turn | undefined }) {
-  return turn && <Message turn={turn} part="answer" title={turn.prompt ?? `Turn ${turn.number}`} />;
+function Prompt({ turn: { prompt, startedAt } }: { turn: Turn }) {
+  return (
+    <div class="turn-start cells">
+      <time class="desktop">{timeWithSeconds(startedAt)}</time>
+      <Icon shape="prompt" label="You" />
+      {prompt === null ? (
+        <NoText state={hasBrowserKey() ? 'not-stored' : 'hidden'} />
+      ) : (
+        <h2 class="cut">{toPlainLine(prompt)}</h2>
+      )}
+    </div>
+  );
 }
 
 /** Suggests checking the hooks if a turn has worked for long without a call. */
@@ -189,36 +198,4 @@ async function goToFailure(selection: RowSelection, direction: 'next' | 'previou
   const failures = response?.rows.flatMap((row) => (row.kind === 'call' ? (row.call ?? []) : []));
   const failure = failures?.find(({ number }) => (isNext ? number > chosen : number < chosen));
   if (failure !== undefined) go(callAddress(failure), { replace: true });
-}
-
-/**
- * Scrolls with new rows while the list is at its end, unless text is selected. Otherwise it counts
- * the new calls.
- */
-function useFollow(calls: number, { startsAtEnd }: { startsAtEnd: boolean }) {
-  const [isFollowing, setFollowing] = useState(startsAtEnd);
-  const seenCalls = useRef(calls);
-  const isAtEnd = (): boolean => {
-    const { scrollTop, clientHeight, scrollHeight } = scroller();
-    return scrollTop + clientHeight >= scrollHeight - END_PX;
-  };
-  const scrollToEnd = (): void => scroller().scrollTo(0, scroller().scrollHeight);
-
-  useListener('scroll', ({ target }) => {
-    if (target === document || target === scroller()) setFollowing(isAtEnd());
-  });
-  // A fold that opens must stay in its place.
-  useListener('click', ({ target }) => {
-    if ((target as Element).closest('button.row')) setFollowing(false);
-  });
-  useLayoutEffect(() => {
-    if (!isFollowing) return;
-    seenCalls.current = calls;
-    if (getSelection()?.type !== 'Range' && !isAtEnd()) scrollToEnd();
-  });
-  const toEnd = (): void => {
-    scrollToEnd();
-    setFollowing(true);
-  };
-  return { isFollowing, newCalls: isFollowing ? 0 : calls - seenCalls.current, toEnd };
 }

@@ -104,7 +104,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
 }
 
 /** Matches a window that is large enough for the rows to scroll in their own panel. */
-export const LARGE_WINDOW = matchMedia('(width >= 900px) and (height >= 560px)');
+const LARGE_WINDOW = matchMedia('(width >= 900px) and (height >= 560px)');
 
 /** Returns the element that scrolls the rows: their panel, or the page if the window is small. */
 export function scroller(): Element {
@@ -116,7 +116,7 @@ export function scroller(): Element {
  * Returns the part of the window in which rows show. It starts below the head of the panel, and
  * ends above the first card of a question.
  */
-function rowWindow(): { readonly top: number; readonly bottom: number } {
+export function rowWindow(): { readonly top: number; readonly bottom: number } {
   const covered = document.querySelector('.flow-head')?.getBoundingClientRect().bottom ?? 0;
   const questions = document.querySelector('.flow .card')?.getClientRects()[0]?.top ?? Infinity;
   const { top, bottom } = scroller().getBoundingClientRect();

@@ -14,9 +14,9 @@ import {
 } from '../format.js';
 import { Columns, Legend, type PanelContent, Table, ToolBars } from './panel.js';
 
-/** Tones of the most expensive models. All other models are `pale` too. */
-const TONES: readonly Tone[] = ['dark', 'grey', 'pale'];
-const MAX_MODELS = 5;
+/** Tones of the most expensive models. All other models are `pale`. */
+const TONES: readonly Tone[] = ['dark', 'blue', 'grey', 'pale-blue', 'hatched'];
+const MAX_MODELS = TONES.length;
 /** A smaller amount of US dollars is an error of rounding. */
 const MIN_USD = 1e-6;
 /** A tool with fewer calls says little about how often it fails. */

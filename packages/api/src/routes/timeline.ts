@@ -32,6 +32,7 @@ export const TURN_ROW = Type.Union([
     number: NUMBER,
     call: Type.Optional(CALL),
     sameAs: Type.Optional(NUMBER),
+    request: Type.Optional(REQUEST),
   }),
   Type.Object({
     kind: Type.Literal('fold'),
@@ -50,7 +51,8 @@ export const TURN_ROW = Type.Union([
 /**
  * A row of a turn. `fold` is for several calls of one tool, `pause` for a time without calls, `gap`
  * for Events that are missing. `sameAs` is the time of the first call in this turn with the same
- * input. `different` is the number of different inputs in a fold.
+ * input. `different` is the number of different inputs in a fold. A settled question is the
+ * `request` of its call. It has a row of its own if it has no call, or with the filter `asks`.
  */
 export type TurnRow = Data<typeof TURN_ROW>;
 

@@ -8,8 +8,8 @@ import { findSummary } from './views.js';
 
 /** Bars across the width of an overview. The page stretches them, so any number would do. */
 const BARS = 345;
-/** Maximum width of one pause on the axis, as a fraction of the time that the agent worked. */
-const PAUSE_FRACTION = 0.08;
+/** Pauses shrink on the axis from about this fraction of the time that the agent worked. */
+const PAUSE_FRACTION = 0.025;
 
 type Span = readonly [from: number, to: number];
 type Point = readonly [time: number, x: number];
@@ -97,13 +97,15 @@ export function buildAxis(turns: readonly Span[], waits: readonly Span[]): reado
   const sortedWaits = waits.toSorted(byStart);
   const working = mergeSpans(turns.flatMap((turn) => withoutWaits(turn, sortedWaits)));
   const workedMs = working.reduce((sum, [from, to]) => sum + to - from, 0);
-  const maxPause = workedMs * PAUSE_FRACTION;
+  // With a logarithm, a night takes little room, and a longer pause is still the wider one.
+  const unit = workedMs * PAUSE_FRACTION;
+  const shorten = (ms: number): number => unit * Math.log1p(ms / unit);
 
   const points: Point[] = [];
   let x = 0;
   let lastTime: number | undefined;
   for (const [from, to] of working) {
-    x += Math.min(from - (lastTime ?? from), maxPause);
+    x += shorten(from - (lastTime ?? from));
     points.push([from, x]);
     x += to - from;
     points.push([to, x]);
@@ -112,7 +114,7 @@ export function buildAxis(turns: readonly Span[], waits: readonly Span[]): reado
 
   const end = [...turns, ...waits].reduce((latest, span) => Math.max(latest, span[1]), 0);
   if (lastTime !== undefined && end > lastTime) {
-    x += Math.min(end - lastTime, maxPause);
+    x += shorten(end - lastTime);
     points.push([end, x]);
   }
   return points.map(([time, at]) => [time, at / x]);

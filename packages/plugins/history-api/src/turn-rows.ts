@@ -1,6 +1,6 @@
 // The rows of a turn in the page. Only the rows in sight get their whole calls.
 import { type SessionStatus, viewCall } from '@aepkit/activity';
-import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
+import type { Request, RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
 import { readNumbered } from './read-rows.js';
@@ -82,7 +82,7 @@ interface RowChoice {
 
 /**
  * Returns the rows of a turn. Without a filter, quick calls of one tool that follow each other
- * share a row, and pauses have rows.
+ * share a row, and pauses have rows. The question about a call is in the row of that call.
  *
  * @param others questions and gaps, by time
  */
@@ -105,13 +105,17 @@ function foldRows(
   open: ReadonlySet<number>,
 ): readonly TurnRow[] {
   const rows: TurnRow[] = [];
-  const waiting = [...others];
+  const requests = findRequestsByCall(calls, others);
+  const waiting = others.filter(
+    (other) => other.kind !== 'request' || requests.get(other.request.call) !== other.request,
+  );
   let similar: CallOutline[] = [];
   let lastAt: number | undefined;
 
   for (const call of calls) {
     const earlier = takeUntil(waiting, call.startedAt);
-    if (earlier.length > 0 || !continues(similar.at(-1), call)) {
+    const request = requests.get(call.number);
+    if (earlier.length > 0 || request !== undefined || !continues(similar.at(-1), call)) {
       addSimilar(rows, similar, open);
       similar = [];
     }
@@ -124,12 +128,23 @@ function foldRows(
       rows.push({ kind: 'pause', at: lastAt, ms: call.startedAt - lastAt });
     }
 
-    similar.push(call);
+    if (request === undefined) similar.push(call);
+    else rows.push({ kind: 'call', at: call.startedAt, number: call.number, request });
     lastAt = Math.max(lastAt ?? 0, call.endedAt ?? call.startedAt);
   }
 
   addSimilar(rows, similar, open);
   return [...rows, ...waiting];
+}
+
+/** Returns the last question about each of the calls, by the number of the call. */
+function findRequestsByCall(
+  calls: readonly CallOutline[],
+  others: readonly GapOrQuestion[],
+): ReadonlyMap<number | null, Request> {
+  const numbers = new Set<number | null>(calls.map(({ number }) => number));
+  const requests = others.flatMap((other) => (other.kind === 'request' ? other.request : []));
+  return new Map(requests.filter(({ call }) => numbers.has(call)).map((each) => [each.call, each]));
 }
 
 /** Removes the first rows of a list, up to a time, and returns them. */
@@ -233,7 +248,7 @@ export function indexOfRow(
   }
   if (time === undefined) return undefined;
 
-  const question = rows.findIndex((row) => row.kind === 'request' && row.request.event === event);
+  const question = rows.findIndex((row) => 'request' in row && row.request?.event === event);
   if (question >= 0) return question;
   const last = rows.findLastIndex(({ at }) => at <= time);
   return Math.max(0, last);

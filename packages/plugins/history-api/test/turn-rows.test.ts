@@ -1,3 +1,4 @@
+import type { Request } from '@aepkit/api';
 import { expect, it } from 'vitest';
 
 import { buildAxis } from '../src/overview.js';
@@ -59,6 +60,13 @@ it('buildRows shows failures, pauses and missing Events as rows of their own', (
   ]);
 });
 
+it('buildRows puts a question into the row of its call, which then joins no fold', () => {
+  const request = { call: 2, outcome: 'answered' } as Request;
+  const question = { kind: 'request', at: 1500, until: 1800, request } as const;
+  const rows = buildRows(calls({ at: 0 }, { at: 1 }, { at: 2 }), [question], {});
+  expect(rows).toMatchObject([{ number: 1 }, { kind: 'call', request }, { number: 3 }]);
+});
+
 it('buildRows filters calls that failed, were slow, or had the same input before', () => {
   const given = calls(
     { at: 0, tool: 'Bash', inputDigest: 'a', outcome: 'failed' },
@@ -74,7 +82,7 @@ it('buildRows filters calls that failed, were slow, or had the same input before
   expect(given[2]?.firstSame?.number).toBe(1);
 });
 
-it('buildAxis gives little room to pauses and to waiting', () => {
+it('buildAxis gives little room to pauses and to waiting, and more to a longer one', () => {
   const axis = buildAxis(
     [
       [0, 10 * MINUTE],
@@ -84,9 +92,9 @@ it('buildAxis gives little room to pauses and to waiting', () => {
   );
   const [, firstEnd, secondStart, secondEnd, end] = axis;
   expect(end).toEqual([600 * MINUTE, 1]);
-  expect(firstEnd![1]).toBeGreaterThan(0.4);
-  expect(secondStart![1] - firstEnd![1]).toBeLessThan(0.1);
-  expect(end![1] - secondEnd![1]).toBeLessThan(0.1);
+  expect(firstEnd![1]).toBeGreaterThan(0.35);
+  expect(secondStart![1] - firstEnd![1]).toBeLessThan(0.15);
+  expect(end![1] - secondEnd![1]).toBeLessThan(secondStart![1] - firstEnd![1]);
 });
 
 it('the axis has room for more waits than a function can have arguments', () => {

@@ -1,0 +1,74 @@
+// Reads all that an exported file shows.
+import { shortenPaths } from '@aepkit/activity';
+import type { Call, ChangedFiles, ConversationItem, Edit, Session } from '@aepkit/api';
+import { type Client, MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
+
+/** The largest values that the routes for files and edits accept. */
+const MAX_FILES = 5000;
+const MAX_LINES = 100_000;
+
+/** A session, or one turn of it. */
+export interface Selection {
+  readonly sessionId: number;
+  readonly turn?: number | undefined;
+}
+
+/** The content of an exported file. */
+export interface Content {
+  readonly session: Session;
+  /** Name of the agent for people. */
+  readonly agent: string;
+  readonly items: readonly ConversationItem[];
+  readonly calls: readonly Call[];
+  readonly changes: ChangedFiles;
+  readonly edits: readonly Edit[];
+}
+
+type Reader = Pick<Client, 'call'>;
+
+/** Returns the content of a file. Rejects with ApiError. */
+export async function loadContent(client: Reader, selection: Selection): Promise<Content> {
+  const { sessionId } = selection;
+  const { session } = await client.call('GET /api/sessions/{sessionId}', { sessionId });
+  const { agents } = await client.call('GET /api/agents');
+  const changes = await client.call('GET /api/sessions/{sessionId}/files', {
+    ...selection,
+    count: MAX_FILES,
+  });
+
+  const calls = await loadCalls(client, selection);
+
+  const items: ConversationItem[] = [];
+  for await (const item of readConversation(client, selection)) items.push(item);
+  return {
+    session,
+    agent: agents.find(({ agent }) => agent === session.agent)?.title ?? session.agent,
+    items,
+    calls: calls.map((call) => ({
+      ...call,
+      text: call.text && shortenPaths(call.text, session.folder),
+    })),
+    changes,
+    edits: await loadEdits(client, selection),
+  };
+}
+
+async function loadCalls(client: Reader, selection: Selection): Promise<Call[]> {
+  const calls: Call[] = [];
+  for (;;) {
+    const input = { ...selection, after: calls.at(-1)?.number, limit: MAX_PAGE_ROWS };
+    const { rows } = await client.call('GET /api/sessions/{sessionId}/calls', input);
+    calls.push(...rows);
+    if (rows.length < MAX_PAGE_ROWS) return calls;
+  }
+}
+
+async function loadEdits(client: Reader, selection: Selection): Promise<Edit[]> {
+  const edits: Edit[] = [];
+  for (;;) {
+    const input = { ...selection, from: edits.length, count: MAX_PAGE_ROWS, lines: MAX_LINES };
+    const page = await client.call('GET /api/sessions/{sessionId}/edits', input);
+    edits.push(...page.edits);
+    if (page.edits.length === 0 || edits.length >= page.total) return edits;
+  }
+}

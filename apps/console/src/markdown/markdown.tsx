@@ -1,0 +1,125 @@
+// Draws Markdown from its tokens. It never becomes HTML, images never load, and no word of the
+// source is left out: the agent reads all of it.
+import type { MarkedToken, Token, Tokens } from 'marked';
+import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
+
+import { Address, MarkedText } from '../marked-text.js';
+import { CodeBlock } from './code-block.js';
+import { parse } from './parse.js';
+
+/** Text of an agent in Markdown, for a parent with the class `markdown`. */
+export function Markdown({ text }: { text: string }) {
+  return useMemo(() => {
+    const tokens = parse(text);
+    return tokens === undefined ? <p>{plain(text)}</p> : <>{draw(tokens)}</>;
+  }, [text]);
+}
+
+function plain(text: string): ComponentChildren {
+  return <MarkedText text={text} />;
+}
+
+function draw(tokens: readonly Token[]): ComponentChildren {
+  return tokens.map((token) => drawBlock(token as MarkedToken));
+}
+
+function drawBlock(token: MarkedToken): ComponentChildren {
+  switch (token.type) {
+    case 'space':
+      return null;
+    // The headings of an agent are not part of the outline of the page.
+    case 'heading':
+      return <b class="heading">{draw(token.tokens)}</b>;
+    case 'paragraph':
+      return <p>{draw(token.tokens)}</p>;
+    case 'blockquote':
+      return <blockquote>{draw(token.tokens)}</blockquote>;
+    case 'list':
+      return drawList(token);
+    case 'table':
+      return drawTable(token);
+    case 'code':
+      return <CodeBlock code={token.text} info={token.lang ?? ''} />;
+    case 'def':
+      return <p>{plain(token.raw.trimEnd())}</p>;
+    case 'html':
+      return token.block ? <p>{plain(token.raw.trimEnd())}</p> : plain(token.raw);
+    case 'hr':
+      return <hr />;
+    default:
+      return drawInline(token);
+  }
+}
+
+function drawInline(token: MarkedToken): ComponentChildren {
+  switch (token.type) {
+    case 'text':
+      return token.tokens === undefined ? plain(token.raw) : draw(token.tokens);
+    case 'escape':
+      return plain(token.text);
+    case 'strong':
+      return <b>{draw(token.tokens)}</b>;
+    case 'em':
+      return <em>{draw(token.tokens)}</em>;
+    case 'codespan':
+      return <code>{plain(token.text)}</code>;
+    // A single tilde is more often a home folder.
+    case 'del':
+      return token.raw.startsWith('~~') ? <s>{draw(token.tokens)}</s> : plain(token.raw);
+    case 'checkbox':
+      return token.checked ? '☑ ' : '☐ ';
+    // A reference stays as it is. Otherwise a long address could repeat thousands of times.
+    case 'link':
+      return token.raw.includes(token.href) ? drawLink(token) : plain(token.raw);
+    // Images and the rest stay as they were written.
+    default:
+      return plain(token.raw);
+  }
+}
+
+function drawList({ ordered, start, items }: Tokens.List): ComponentChildren {
+  const children = items.map(({ tokens }, index) => <li key={index}>{draw(tokens)}</li>);
+  return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
+}
+
+function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
+  return (
+    // A wide table scrolls in its own box, which the keyboard must reach.
+    <div class="table" tabIndex={0} role="group" aria-label="Table">
+      <table>
+        <thead>
+          <tr>
+            {header.map(({ tokens }, column) => (
+              <th key={column} data-align={align[column]}>
+                {draw(tokens)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((cells, row) => (
+            <tr key={row}>
+              {cells.map(({ tokens }, column) => (
+                <td key={column} data-align={align[column]}>
+                  {draw(tokens)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function drawLink({ href, text, title, tokens }: Tokens.Link): ComponentChildren {
+  const address = <Address href={href} />;
+  if (text === href && !title) return address;
+  return (
+    <>
+      {draw(tokens)} ({address}
+      {title && plain(` ${title}`)})
+    </>
+  );
+}

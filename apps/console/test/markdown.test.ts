@@ -1,0 +1,48 @@
+import { h } from 'preact';
+import { renderToString } from 'preact-render-to-string';
+import { expect, it } from 'vitest';
+
+import { loadHighlighter } from '../src/markdown/code-block.js';
+import { Markdown } from '../src/markdown/markdown.js';
+import { Secrets } from '../src/marked-text.js';
+import { toPlainLine } from '../src/text.js';
+
+const render = (text: string): string => renderToString(h(Markdown, { text }));
+const listTags = (html: string): string[] => [...new Set(html.match(/(?<=<)\w+/g))];
+
+it.each([
+  '<img src=x onerror=alert(1)> <script>alert(1)</script>',
+  '![a](https://example.com/a.png)',
+  '[a](javascript:alert(1)) <data:text/html,a> [b](//example.com) [c](setup)',
+  '[a][b]\n\n[b]: https://example.com',
+])('the Markdown %j becomes only text', (text) => {
+  expect(listTags(render(text))).toEqual(['p']);
+});
+
+it('a link shows the address that it opens', () => {
+  expect(render('[bank.example](https://evil.example)')).toMatch(
+    /bank\.example \(<a [^>]*href="https:\/\/evil\.example"[^>]*>https:\/\/evil\.example<\/a>\)/,
+  );
+});
+
+it.each([
+  ['deep lists', `${'- '.repeat(10_000)}end`],
+  ['deep quotes', `${'> '.repeat(10_000)}end`],
+  ['a long paragraph', `${'**a** '.repeat(10_000)}end`],
+  ['a wide table', `${'|a'.repeat(2000)}\n${'|-'.repeat(2000)}\n${'b\n'.repeat(2000)}end`],
+])('Markdown with %s is shown as it was written', (_name, text) => {
+  const html = render(text);
+  expect(listTags(html).filter((tag) => tag !== 'wbr')).toEqual(['p']);
+  expect(html).toContain('end');
+});
+
+it('code has colours, except on a card', async () => {
+  await loadHighlighter();
+  const text = '```js\nconst a = "<b>";\n```';
+  expect(render(text)).toContain('<span class="hljs-string">&quot;&lt;b>&quot;</span>');
+  expect(renderToString(h(Secrets, { value: '' }, h(Markdown, { text })))).not.toContain('hljs');
+});
+
+it('toPlainLine removes the marks of Markdown, and keeps names with underscores', () => {
+  expect(toPlainLine('## Done\n- **Two** files use `a_b_c`')).toBe('Done\nTwo files use a_b_c');
+});

@@ -1,0 +1,121 @@
+import { readFileSync } from 'node:fs';
+
+import { takePictures } from '../lib/page.mjs';
+import { createTurns, prepareProject } from '../lib/refund-story.mjs';
+
+const click = (t, name) => t.page.getByRole('button', { name }).first().click();
+const withText = (selector, text) => `${selector}:has-text("${text}")`;
+
+async function rename(t, name) {
+  await click(t, 'More');
+  await click(t, 'Rename');
+  await t.page.getByLabel('Name of the session').fill(name);
+  await t.page.keyboard.press('Enter');
+}
+
+async function checkConversation(t) {
+  await t.shows('the prompts', '.you h2', [/explain it/, /be 422/, /Add a reason/]);
+  await t.shows('a list', '.talk ol > li', [/^routes\.ts checks/, /^queue/, /^currency/]);
+  await t.shows('a table between calls', '.talk th', ['File', 'Today', 'Change']);
+  await t.shows('coloured code', '.talk .hljs-string', ["'2min'"]);
+  await t.shows('thinking', withText('.fold', 'Thinking'), [/Old refunds have no reason/]);
+  await t.shows('a failure', withText('.fold', 'migrate.sh'), [/failed 2 times[^]*lock timeout/]);
+  await t.shows('the to-do list', '.side .is-in-progress', ['Add the column, and run the tests']);
+  await click(t, 'Subagent: Who keeps a lock');
+  await t.shows('the report', '.inside .markdown', [/^The hourly export/]);
+  await t.shows('the call of the subagent', '.inside .row', [/^Read\s+src\/export\.ts/]);
+  await click(t, 'Follow');
+}
+
+async function checkChanges(t) {
+  await click(t, 'Changes 3');
+  await t.shows('the files', '.files li', [/^0042[^]*db, new/, /^queue\.ts/, /^routes\.ts/]);
+  await t.shows('the commit', '.commits div', [/^Reject an unknown currency[^]*on main/]);
+  await click(t, 'routes.ts');
+  await t.shows('the edits', '.edit-head', [/be 422/, /Add a reason/]);
+  await t.shows('the removed lines', '.diff .removed', [/^6\s[^]*CURRENCIES/, /^19\s[^]*note/]);
+  await takePictures(t.page, 'changes');
+  await click(t, 'This turn');
+  await t.shows('the edits of the turn', '.edit-head', [/Add a reason/]);
+
+  await t.page.getByRole('link', { name: 'Other sessions' }).click();
+  await t.shows('Find, by the changed file', '.hit-group header a', [/Add a reason/, /be 422/]);
+  await t.page.goBack();
+}
+
+async function checkExport(t) {
+  await click(t, 'More');
+  const saved = t.page.waitForEvent('download');
+  await click(t, 'Save as HTML');
+  const html = readFileSync(await (await saved).path(), 'utf8');
+  t.expectNow('the saved file', html, /Three places write[^]*findCurrency/);
+  const { stdout } = await t.aep.run('show', await t.sessionId(), '--format', 'html');
+  const body = (text) => text.slice(text.indexOf('<body>')).trim();
+  t.expectNow('aep show prints the same document', body(stdout) === body(html), true);
+}
+
+async function checkWithoutText(t, steps) {
+  await t.aep.stop();
+  await t.aep.start('--capture', 'metadata');
+  await t.say('/clear');
+  await t.terminal.waitForNo('Refunds store a reason now.');
+  await t.say('Look again', [steps[0], ...steps.slice(3, 5), { text: 'Seen.' }]);
+  await t.idle('Seen.');
+  const [{ sessionId }] = await t.aep.sessions();
+  await t.page.goto(`${t.aep.url}/s/${sessionId}`);
+  await t.shows('the tab without text', '.flow-head > .tabs [aria-pressed=true]', ['Calls 5']);
+  await t.shows('the calls without text', '.rows .row', [/Read/, /Bash/, /Bash[^]*same as/]);
+  await takePictures(t.page, 'without-text');
+  for (const tab of ['Conversation', 'Changes']) {
+    await click(t, tab);
+    await t.shows(`${tab} without text`, '.flow .nothing', [/are not stored/]);
+  }
+}
+
+/** The view of a session, beside the terminal. */
+export const scenarios = [
+  {
+    name: 'three-tabs',
+    agents: ['claude'],
+    answersFromElsewhere: true,
+    expects:
+      'The page shows conversation, calls and changes while the agent works, and saves them.',
+    prepare: prepareProject,
+    async run(t) {
+      const [first, second, third] = createTurns(t);
+      await t.say(...first);
+      await t.idle('lists what we accept');
+      const page = await t.openPage();
+      await page.locator('a.strip').click();
+      await rename(t, 'Refund reasons and currencies');
+      await t.say(...second);
+      await t.idle('It is 422 now');
+      await t.say(...third);
+      await t.dialog();
+
+      await t.shows('the card', '.flow .card', [/sh deploy\.sh/]);
+      await click(t, /Edited .*queue\.ts/);
+      await page.locator(withText('.inside .row', 'queue.ts')).click();
+      await t.shows('the diff of a call', '.details .added', [/chargeback/]);
+      await takePictures(page, 'call');
+      await click(t, 'Close');
+      await click(t, /Edited .*queue\.ts/);
+      await page.getByRole('button', { name: 'Allow', exact: true }).click();
+      await t.started('deploy.sh');
+      await checkConversation(t);
+      await t.shows('the card, afterwards', '.flow .card', []);
+      await takePictures(page, 'conversation');
+
+      t.finish('deploy.sh');
+      await t.idle('Refunds store a reason now.');
+      await t.shows('the answer', withText('.message', 'a reason now'), [/a reason now\.$/]);
+      await click(t, /^Calls/);
+      await t.shows('an allowed call', withText('.row', 'deploy.sh'), [/you allowed/]);
+      await takePictures(page, 'calls');
+
+      await checkChanges(t);
+      await checkExport(t);
+      await checkWithoutText(t, third[1]);
+    },
+  },
+];
