@@ -5,7 +5,7 @@ import { connect, type SocketClient } from '@aepkit/client';
 import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
-import type { HistoryReader } from '@aepkit/history';
+import type { History } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
@@ -39,7 +39,7 @@ const PEER: PeerConnection = {
 
 /** Returns the open questions that the central collector has from before this start. */
 export async function readSentQuestions(
-  history: HistoryReader,
+  history: History,
   uplink: UplinkSettings,
 ): Promise<WireEvent[]> {
   const sentOffset = await readSentOffset(history, uplink);

@@ -1,0 +1,203 @@
+// Entry `@aepkit/storage/forwarder`: sends a history to another program.
+import type { WireEvent } from '@aepkit/envelope';
+import type { History, StoredEvent } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
+import { delay, own, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+import { Slices } from '@aepkit/utils/slices';
+
+/** Time in which new Events join the same batch, in milliseconds. */
+const GATHER_MS = 100;
+const DRAIN_POLL_MS = 20;
+const BACKOFF = { minMs: 500, maxMs: 60_000 };
+/**
+ * Longest wait in milliseconds, whatever the receiver asks for. An idle forwarder calls `agree`
+ * this often.
+ */
+const MAX_WAIT_MS = 3_600_000;
+
+/** An Event of a batch. */
+export interface Outgoing extends Pick<StoredEvent, 'offset' | 'sender'> {
+  /** The result of {@link Destination.select}. */
+  readonly wire: WireEvent;
+}
+
+/** The place where a {@link Forwarder} sends. */
+export interface Destination {
+  /** Its name in the log, such as `the uplink`. */
+  readonly name: string;
+  readonly url: string;
+  /** A batch ends at this number of Events, or once its Events have this many characters. */
+  readonly batch: { readonly maxEvents: number; readonly maxChars: number };
+  /** Returns the stored offset after which to continue. See {@link SentOffset}. */
+  readOffset(): Promise<number>;
+  /**
+   * Compares offsets with a receiver that has its own, and returns the one that counts. It is
+   * called at the start, after each failure, and once an hour while nothing happens.
+   */
+  agree?(offset: number): Promise<number>;
+  /** Returns an Event as the receiver may see it, or undefined to leave it out. */
+  select(stored: StoredEvent): WireEvent | undefined;
+  /**
+   * Sends a batch, which can be empty, and then stores its progress with {@link SentOffset}. If it
+   * rejects, the forwarder waits longer each time, and also for `retryAfterMs` of the error.
+   *
+   * @param through offset of the last Event that is in the batch or was left out
+   */
+  send(batch: readonly Outgoing[], through: number): Promise<void>;
+}
+
+/** Parts of a {@link Forwarder}. */
+export interface ForwarderParts {
+  readonly history: Pick<History, 'events' | 'offset' | 'onCommit'>;
+  readonly log: Log;
+  readonly destination: Destination;
+  /** Aborts when the forwarder has to end. Pass it to the requests of the destination, too. */
+  readonly signal: AbortSignal;
+}
+
+/** The offset up to which a receiver has acknowledged a history. Each URL has its own. */
+export class SentOffset {
+  readonly #history: Pick<History, 'checkpoint' | 'setCheckpoint'>;
+  readonly #name: string;
+
+  constructor(history: Pick<History, 'checkpoint' | 'setCheckpoint'>, url: string) {
+    this.#history = history;
+    // A rescue gives new Events offsets above the checkpoints with this prefix. Otherwise a
+    // forwarder would skip them.
+    this.#name = `sent to ${url}`;
+  }
+
+  /** Resolves with undefined if nothing was ever saved. */
+  read(): Promise<number | undefined> {
+    return this.#history.checkpoint(this.#name);
+  }
+
+  save(offset: number): Promise<void> {
+    return this.#history.setCheckpoint(this.#name, offset);
+  }
+}
+
+/**
+ * Sends a history in batches, in the order of the log, and then follows it. The offset is stored
+ * after a batch, so a crash loses nothing, and repeats at most that batch.
+ */
+export class Forwarder {
+  /** Resolves after the signal has aborted, when the forwarder has ended. Never rejects. */
+  readonly ended: Promise<void>;
+  readonly #parts: ForwarderParts;
+  /** Offset of the last Event that was sent or left out. */
+  #read = 0;
+  #error: string | null = null;
+  #failures = 0;
+
+  /** Starts at once. */
+  constructor(parts: ForwarderParts) {
+    this.#parts = parts;
+    this.ended = this.#run();
+  }
+
+  /** Number of Events that are not sent yet. */
+  get waiting(): number {
+    return this.#parts.history.offset() - this.#read;
+  }
+
+  /** Why the last attempt has failed. Null if it has not. */
+  get error(): string | null {
+    return this.#error;
+  }
+
+  /** Waits until all Events are sent, an attempt fails, or the time is up. */
+  async drain(maxMs: number): Promise<void> {
+    const deadline = performance.now() + maxMs;
+    while (this.#error === null && this.waiting > 0 && performance.now() < deadline) {
+      await delay(systemTimers, DRAIN_POLL_MS);
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { history, signal } = this.#parts;
+    const commits = new Wakeup();
+    const stopListening = history.onCommit(() => commits.wake());
+    let mustResume = true;
+    while (!signal.aborted) {
+      try {
+        if (mustResume) await this.#resume();
+        mustResume = false;
+        await this.#sendNext();
+        this.#recordSuccess();
+        if (this.waiting > 0) continue;
+        await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
+        mustResume = this.#read >= history.offset();
+        await delay(systemTimers, GATHER_MS, signal);
+      } catch (error) {
+        mustResume = true;
+        await delay(systemTimers, this.#recordFailure(error), signal);
+      }
+    }
+    stopListening();
+  }
+
+  async #resume(): Promise<void> {
+    const { destination } = this.#parts;
+    this.#read = await destination.readOffset();
+    this.#read = (await destination.agree?.(this.#read)) ?? this.#read;
+  }
+
+  async #sendNext(): Promise<void> {
+    const { history, destination } = this.#parts;
+    const { maxEvents, maxChars } = destination.batch;
+    const batch: Outgoing[] = [];
+    const slices = new Slices();
+    let through = history.offset();
+    let chars = 0;
+    if (through <= this.#read) return;
+
+    for await (const stored of history.events({ after: this.#read })) {
+      if (stored.offset > through) break;
+      await slices.next();
+      const wire = destination.select(stored);
+      if (wire === undefined) continue;
+      batch.push({ offset: stored.offset, sender: stored.sender, wire });
+      chars += wire.json.length;
+      if (batch.length === maxEvents || chars >= maxChars) through = stored.offset;
+    }
+    await destination.send(batch, through);
+    this.#read = through;
+  }
+
+  #recordSuccess(): void {
+    const { log, destination } = this.#parts;
+    if (this.#error !== null) log.info({ url: destination.url }, `${destination.name} works again`);
+    this.#error = null;
+    this.#failures = 0;
+  }
+
+  /**
+   * Returns the delay before the next attempt, in milliseconds. It is random, so that senders that
+   * failed together do not return together.
+   */
+  #recordFailure(error: unknown): number {
+    const { log, destination, signal } = this.#parts;
+    const reason = describeSendError(error);
+    if (reason !== this.#error && !signal.aborted) {
+      const message = `${destination.name} cannot send. Events wait in the history`;
+      log.warn({ url: destination.url, reason }, message);
+    }
+    this.#error = reason;
+
+    const asked = own(error, 'retryAfterMs');
+    const backoff = backoffMs(this.#failures, BACKOFF);
+    this.#failures += 1;
+    return backoff + (typeof asked === 'number' ? Math.min(asked, MAX_WAIT_MS) : 0);
+  }
+}
+
+/** Returns why a request has failed. `fetch` puts the reason into the cause of its error. */
+export function describeSendError(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if (error.name === 'AbortError') return 'it did not answer in time';
+  return error instanceof TypeError && error.cause instanceof Error
+    ? error.cause.message || 'it does not accept connections'
+    : error.message;
+}
