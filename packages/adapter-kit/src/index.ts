@@ -44,6 +44,7 @@ export {
 export { own, ownString } from '@aepkit/utils';
 export { SessionCalls } from './session-calls.js';
 export { sessionReader } from './session-reader.js';
+export { isFromTraces, TRACE_HOST } from './trace-source.js';
 
 export type {
   AdapterDefinition,

@@ -19,6 +19,7 @@ const LAYERS = [
     packages: [
       'taxonomy',
       'activity',
+      'cloudevents',
       'preview',
       'attr-match',
       'redaction',
@@ -29,7 +30,7 @@ const LAYERS = [
   },
   { pure: true, packages: ['adapter-kit'] },
   { pure: true, packages: family('adapters', 'adapter-') },
-  { packages: ['access', 'client', 'config', 'identity', 'quic', 'spool'] },
+  { packages: ['access', 'client', 'config', 'identity', 'otlp', 'quic', 'spool'] },
   { packages: ['weida'] },
   { packages: ['installation'] },
   { packages: ['agents', 'service'] },
@@ -54,7 +55,15 @@ const LAYERS = [
       'plugin-retention',
     ],
   },
-  { packages: ['plugin-local-agents', 'plugin-notify', 'plugin-uplink'] },
+  {
+    packages: [
+      'plugin-local-agents',
+      'plugin-notify',
+      'plugin-otlp-export',
+      'plugin-otlp-ingest',
+      'plugin-uplink',
+    ],
+  },
 ];
 
 /** Packages that our bindings may use. Other people's bindings can use the same. */

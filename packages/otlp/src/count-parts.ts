@@ -1,0 +1,79 @@
+// An empty span takes two bytes in a body, and some hundred once it is decoded. So a body is
+// counted first, which allocates nothing.
+import { endOfString } from '@aepkit/utils';
+import protobuf from 'protobufjs';
+
+import { OtlpError } from './errors.js';
+
+/** Enough for a usual batch of 512 spans with 128 attributes each. */
+const MAX_MESSAGES = 200_000;
+/** JSON has no schema, so its containers and commas are counted. */
+const MAX_JSON_PARTS = 2 * MAX_MESSAGES;
+/** The limit of protobufjs. It also bounds the recursion of those who read the result. */
+const MAX_DEPTH = 100;
+
+/** Throws {@link OtlpError} if a body exceeds the limits, and another error if it is broken. */
+export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void {
+  const reader = protobuf.Reader.create(bytes);
+  let parts = 0;
+
+  function walk({ fieldsById }: protobuf.Type, end: number, depth: number): void {
+    if (depth > MAX_DEPTH) throw tooDeep();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      const wireType = tag & 0b111;
+      const field = fieldsById[tag >>> 3];
+      const nested = field?.resolvedType;
+      const isMessage = nested instanceof protobuf.Type && wireType === 2;
+      // A decoder may keep a copy of each unknown field.
+      if (isMessage || field === undefined) parts += 1;
+      if (parts > MAX_MESSAGES) throw tooManyParts();
+
+      if (isMessage) {
+        const length = reader.uint32();
+        walk(nested, reader.pos + length, depth + 1);
+      } else {
+        reader.skipType(wireType);
+      }
+    }
+  }
+
+  walk(type, bytes.length, 1);
+}
+
+/** Throws {@link OtlpError} if a JSON text exceeds the limits. */
+export function checkJsonParts(text: string): void {
+  let parts = 0;
+  let depth = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    switch (text[at]) {
+      case '"':
+        at = endOfString(text, at);
+        break;
+      case '{':
+      case '[':
+        depth += 1;
+        parts += 1;
+        break;
+      case '}':
+      case ']':
+        depth -= 1;
+        break;
+      case ',':
+        parts += 1;
+        break;
+      default:
+    }
+    if (depth > MAX_DEPTH) throw tooDeep();
+    if (parts > MAX_JSON_PARTS) throw tooManyParts();
+  }
+}
+
+function tooDeep(): OtlpError {
+  return new OtlpError('invalid-body', `the body is nested deeper than ${MAX_DEPTH} levels`);
+}
+
+function tooManyParts(): OtlpError {
+  const message = 'the body has too many spans and attributes. Send smaller batches';
+  return new OtlpError('too-many-parts', message);
+}

@@ -1,0 +1,124 @@
+import { isToken, MAX_IDENTIFIER_LENGTH, type ResponseTokens } from '@aepkit/adapter-kit';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { isCount, ownString } from '@aepkit/utils';
+
+import type { Span } from '../span.js';
+import { type Meaning, type Role, ROLES } from './names.js';
+import { findAnswer, findPrompt, findString, findValue } from './read-texts.js';
+
+const MAX_AGENT_CHARS = 64;
+
+/**
+ * The parts of a span that become Events. Nothing else of it is kept: senders also add the ids of
+ * users, command lines and system prompts.
+ */
+export interface AgentSpan extends Pick<
+  Span,
+  'traceId' | 'spanId' | 'parentSpanId' | 'startMs' | 'endMs' | 'error'
+> {
+  /** `service.name`, reduced to lower-case letters, digits, `-` and `_`. */
+  readonly agent: string;
+  /** Whether its sender has no span above it. */
+  readonly isRoot: boolean;
+  /** Undefined if the span only connects others. */
+  readonly role: Role | undefined;
+  readonly session?: string | undefined;
+  /** Name of the tool or of the agent. */
+  readonly name?: string | undefined;
+  /** The prompt, or the arguments of a tool. JSON in a string is not parsed yet. */
+  readonly input?: JsonValue | undefined;
+  /** The answer, or the result of a tool. */
+  readonly output?: JsonValue | undefined;
+  readonly tokens?: ResponseTokens | undefined;
+  /** For the role `permission`: who has denied the call. */
+  readonly deniedBy?: 'person' | 'rule' | undefined;
+}
+
+type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'tokens' | 'deniedBy'>;
+
+/** Reads a span in the GenAI conventions, or those of OpenInference, the AI SDK or Claude Code. */
+export function readSpan(span: Span): AgentSpan {
+  const { traceId, spanId, parentSpanId, startMs, endMs, attributes } = span;
+  const role = ROLES.get(findString(attributes, 'operation') ?? '') ?? ROLES.get(span.name);
+  const position = {
+    traceId,
+    spanId,
+    parentSpanId,
+    startMs,
+    endMs,
+    agent: toAgentName(ownString(span.resource, 'service.name') ?? ''),
+    isRoot: parentSpanId === undefined || span.hasRemoteParent === true,
+    role,
+  };
+  if (role === undefined) return position;
+
+  const session = toIdentifier(findString(attributes, 'session'));
+  return { ...position, session, error: span.error, ...readDetails(span, role) };
+}
+
+function readDetails(span: Span, role: Role): Details {
+  const { attributes } = span;
+  switch (role) {
+    case 'tool':
+      return readTool(span);
+    case 'permission':
+      return { deniedBy: findDenier(attributes) };
+    case 'execution':
+      return {};
+    default:
+      return {
+        name: toIdentifier(findString(attributes, 'agentName')),
+        input: findPrompt(attributes),
+        output: findAnswer(attributes),
+        // The tokens of an agent span repeat the sum of its model spans.
+        tokens: role === 'model' ? readTokens(attributes) : undefined,
+      };
+  }
+}
+
+function readTool({ name, attributes, events = [] }: Span): Details {
+  const command = findString(attributes, 'command');
+  const outputEvent = events.find((event) => event.name === 'tool.output');
+  // The name of a tool is metadata, and that of a span can be any text.
+  const spanName = isToken(name) ? name : 'tool';
+  return {
+    name: toIdentifier(findString(attributes, 'toolName')) ?? spanName,
+    input: findValue(attributes, 'arguments') ?? (command && { command }),
+    output: findValue(attributes, 'result') ?? ownString(outputEvent?.attributes, 'output'),
+  };
+}
+
+function readTokens(attributes: JsonObject): ResponseTokens {
+  const count = (meaning: Meaning): number => {
+    const value = findValue(attributes, meaning);
+    return isCount(value) ? value : 0;
+  };
+  const input = count('inputTokens');
+  const cacheRead = count('cacheReadTokens');
+  const cacheWrite = count('cacheWriteTokens');
+  // By the conventions, the input includes the cache. If it is too small for that, it does not.
+  const cached = cacheRead + cacheWrite;
+  return {
+    model: toIdentifier(findString(attributes, 'responseModel') ?? findString(attributes, 'model')),
+    input: input < cached ? input + cached : input,
+    output: count('outputTokens'),
+    cacheRead,
+    cacheWrite,
+  };
+}
+
+function findDenier(attributes: JsonObject): Details['deniedBy'] {
+  if (ownString(attributes, 'decision') !== 'reject') return undefined;
+  return ownString(attributes, 'source')?.startsWith('user') === true ? 'person' : 'rule';
+}
+
+function toIdentifier(text: string | undefined): string | undefined {
+  return text !== undefined && text.length <= MAX_IDENTIFIER_LENGTH ? text : undefined;
+}
+
+function toAgentName(service: string): string {
+  // SDKs without a name send `unknown_service:` and the path of their program.
+  const name = service.startsWith('unknown_service:') ? '' : service.slice(0, MAX_AGENT_CHARS);
+  const dashed = name.toLowerCase().replace(/[^a-z0-9_-]+/g, '-');
+  return dashed.replace(/^[_-]+|-+$/g, '').slice(0, MAX_AGENT_CHARS) || 'unknown_service';
+}

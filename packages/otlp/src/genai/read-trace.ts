@@ -1,0 +1,149 @@
+import {
+  type CommonHook,
+  type HookEvent,
+  permissionRequest,
+  type TranscriptStep,
+  transcriptStep,
+  withExit,
+} from '@aepkit/adapter-kit';
+
+import { findTurns, type Part, type TurnSpans } from './find-turns.js';
+import type { AgentSpan } from './read-span.js';
+import { parseEmbedded } from './read-texts.js';
+
+/** A turn, as the hook calls that would have reported it. */
+export interface TraceTurn {
+  readonly agent: string;
+  /** The session that the spans name, or else the id of the trace. */
+  readonly session: string;
+  /**
+   * Calls for `commonSpec` of `@aepkit/adapter-kit`, in order. Their texts are not redacted. A span
+   * always gives the same step ids, so an adapter stores it once.
+   */
+  readonly steps: readonly TranscriptStep[];
+  /** Ids of the steps that tool and model spans give. Only set if the turn has no agent span. */
+  readonly looseSteps?: readonly string[];
+}
+
+/** A step, before it is known to which turn it belongs. */
+interface Call {
+  readonly hook: CommonHook | 'PermissionRequest' | 'PermissionDenied';
+  readonly time: number;
+  readonly members?: object;
+  readonly event?: HookEvent;
+}
+
+/**
+ * Returns the turns in the spans of one trace from one agent, the earliest first. The order of the
+ * spans does not matter, but each may come only once.
+ *
+ * An outermost agent span is a turn, and an agent span below a tool span is a subagent. Tool and
+ * model spans without an agent span form one turn together.
+ *
+ * @param options.isComplete false: leave out the spans whose parent may still come. Default true
+ */
+export function readTrace(
+  spans: readonly AgentSpan[],
+  { isComplete = true }: { readonly isComplete?: boolean } = {},
+): TraceTurn[] {
+  const [first] = spans;
+  if (first === undefined) return [];
+  const turns = findTurns(spans, isComplete).map((turn) => readTurn(turn, first));
+  turns.sort((a, b) => (a.steps[0]?.time ?? 0) - (b.steps[0]?.time ?? 0));
+
+  // A session that is only a trace cannot continue.
+  const last = turns.findLast(({ session }) => session === first.traceId);
+  return turns.map((turn) => (turn === last ? { ...turn, steps: withExit(turn.steps) } : turn));
+}
+
+function readTurn({ span, parts }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
+  const inner = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
+  const all = [...(span === undefined ? [] : [span]), ...inner.map((part) => part.span)];
+  const session = all.find((each) => each.session !== undefined)?.session ?? traceId;
+  const run = span?.spanId ?? traceId;
+
+  const toStep = (name: string, { hook, ...rest }: Call, subagent?: string): TranscriptStep => {
+    const common = { hook_event_name: hook, session_id: session, turn_id: run, agent_id: subagent };
+    return transcriptStep(common, { id: `${hook} ${name}`, ...rest });
+  };
+  const innerSteps = inner
+    .flatMap((part) =>
+      readPart(part).map((call) => toStep(`${traceId} ${part.span.spanId}`, call, part.subagent)),
+    )
+    .sort((a, b) => a.time - b.time);
+
+  const { model, prompt, answer, error, startMs, endMs } = summarize(span, inner);
+  const end: Call =
+    error === undefined
+      ? { hook: 'Stop', time: endMs, members: { last_assistant_message: answer } }
+      : { hook: 'StopFailure', time: endMs, members: { error_details: error } };
+  const steps = [
+    toStep(session, { hook: 'SessionStart', time: startMs, members: { model } }),
+    toStep(`${traceId} ${run}`, { hook: 'UserPromptSubmit', time: startMs, members: { prompt } }),
+    ...innerSteps,
+    toStep(`${traceId} ${run}`, end),
+  ];
+  if (span !== undefined) return { agent, session, steps };
+  return { agent, session, steps, looseSteps: innerSteps.map(({ id }) => id) };
+}
+
+/** What the agent span does not say about its turn comes from the first or last model span. */
+function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
+  const own = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
+  const models = own.filter(({ role }) => role === 'model');
+  const [first] = models;
+  const last = models.at(-1);
+  const whole = span ?? {
+    startMs: own[0]?.startMs ?? 0,
+    endMs: own.reduce((latest, { endMs }) => Math.max(latest, endMs), 0),
+    error: last?.error,
+  };
+  return {
+    model: first?.tokens?.model,
+    prompt: span?.input ?? first?.input,
+    answer: span?.output ?? last?.output,
+    error: whole.error,
+    startMs: whole.startMs,
+    endMs: whole.endMs,
+  };
+}
+
+function readPart({ span, children }: Part): Call[] {
+  const { role, startMs, endMs, tokens } = span;
+  if (role === 'tool') return readToolCall(span, children);
+  if (role === 'model') return [{ hook: 'Usage', time: endMs, members: { ...tokens } }];
+  const members = { agent_type: span.name };
+  return [
+    { hook: 'SubagentStart', time: startMs, members },
+    { hook: 'SubagentStop', time: endMs, members },
+  ];
+}
+
+function readToolCall(span: AgentSpan, children: readonly AgentSpan[]): Call[] {
+  const { name = '', spanId, startMs, endMs } = span;
+  // Some models repeat their own ids of calls in each turn, and a repeated id is a duplicate.
+  const tool = { name, call: spanId, input: parseEmbedded(span.input) ?? null };
+  const members = { tool_name: name, tool_call_id: spanId, tool_input: tool.input };
+  const start: Call = { hook: 'PreToolUse', time: startMs, members };
+
+  const deniedBy = children.find((child) => child.deniedBy !== undefined)?.deniedBy;
+  if (deniedBy === 'rule') {
+    const event: HookEvent = { type: 'tool.denied', tool, data: { by: 'policy' } };
+    return [start, { hook: 'PermissionDenied', time: endMs, event }];
+  }
+  // `tool.denied` is only for rules (AEP-0002 §4.1).
+  if (deniedBy === 'person') {
+    return [
+      start,
+      { hook: 'PermissionRequest', time: startMs, event: permissionRequest(tool) },
+      { hook: 'PermissionReply', time: endMs, members: { ...members, allowed: false } },
+    ];
+  }
+
+  const error = span.error ?? children.find(({ role }) => role === 'execution')?.error;
+  if (error !== undefined) {
+    return [start, { hook: 'PostToolUseFailure', time: endMs, members: { ...members, error } }];
+  }
+  const withResult = { ...members, tool_response: parseEmbedded(span.output) };
+  return [start, { hook: 'PostToolUse', time: endMs, members: withResult }];
+}

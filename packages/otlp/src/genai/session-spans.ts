@@ -1,0 +1,279 @@
+import {
+  addEvent,
+  type Call,
+  type Change,
+  emptyActivity,
+  isNext,
+  type Request,
+  type SessionActivity,
+  type Turn,
+} from '@aepkit/activity';
+import { type AepEvent, digest, timeMs } from '@aepkit/envelope';
+import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
+
+import { OWN_SCOPE, parseTraceparent, type Span, type SpanLink } from '../span.js';
+import {
+  describeCall,
+  describeSubagent,
+  describeTurn,
+  describeUsage,
+  describeWait,
+  readText,
+  type SpanParts,
+  toAttributes,
+} from './span-parts.js';
+
+/** An activity changes only its latest rows, so older ones can be forgotten. */
+const MAX_ROWS = 300;
+const MAX_SUBAGENTS = 100;
+
+/** The place of a span in its trace. */
+type Place = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
+
+/** What is known about the span of a turn, a call or a wait. */
+interface RowSpan {
+  readonly place: Place;
+  /** The prompt or the arguments, until the span has ended. */
+  input: string | undefined;
+  state: 'open' | 'ended' | 'failed';
+}
+
+interface Subagent {
+  readonly place: Place;
+  readonly type: string;
+  readonly startMs: number;
+  hasEnded: boolean;
+}
+
+/** The Event that is being added, and the spans that it ends. */
+interface Step {
+  readonly event: AepEvent;
+  readonly time: number;
+  readonly spans: Span[];
+}
+
+/**
+ * Turns the Events of one session into GenAI spans. One turn is one trace, with its calls,
+ * subagents, waits and tokens. The same Events always give the same ids.
+ *
+ * The spans have the texts of the Events. Lower each Event first, with `gate` of
+ * `@aepkit/taxonomy`.
+ */
+export class SessionSpans {
+  readonly #activity: SessionActivity;
+  readonly #rows = new BoundedMap<RowSpan>(MAX_ROWS);
+  readonly #subagents = new BoundedMap<Subagent>(MAX_SUBAGENTS);
+  /** The root span of the latest turn that was looked up. Its ids take time to compute. */
+  #root: { readonly name: string; readonly link: SpanLink } | undefined;
+
+  constructor(source: string, session: string) {
+    this.#activity = emptyActivity(source, session);
+  }
+
+  /** Characters of text that wait for the end of their span. */
+  get waitingChars(): number {
+    let chars = 0;
+    for (const { input } of this.#rows.values()) chars += input?.length ?? 0;
+    return chars;
+  }
+
+  /** Returns whether an Event is of this session, and comes after all that were added. */
+  isNext(event: AepEvent): boolean {
+    return isNext(this.#activity, event);
+  }
+
+  /**
+   * Adds the next Event, and returns the spans that it ends. Each span is returned once. If a turn
+   * or call turns out later to have failed, that gives a child span with the error.
+   *
+   * @throws RangeError unless {@link isNext} is true
+   */
+  add(event: AepEvent): Span[] {
+    const changes = addEvent(this.#activity, event);
+    const step: Step = { event, time: timeMs(event.time), spans: [] };
+    if (event.type === 'delegation.subagent.started') this.#startSubagent(step);
+    if (event.type === 'delegation.subagent.stopped') {
+      this.#endSubagent(step, this.#subagents.get(event.subject ?? ''), 'finished');
+    }
+    for (const change of changes) this.#addChange(step, change);
+    return step.spans;
+  }
+
+  #addChange(step: Step, { kind, row }: Change): void {
+    switch (kind) {
+      case 'turn':
+        this.#changeTurn(step, row);
+        break;
+      case 'call':
+        this.#changeCall(step, row);
+        break;
+      case 'request':
+        this.#changeWait(step, row);
+        break;
+      case 'failure':
+        this.#addFailure(step, this.#rows.get(`call ${row.number}`), null);
+        break;
+      case 'usage': {
+        // One Event can report several models.
+        const place = this.#placeChild(step, row.turn, `usage ${step.spans.length}`);
+        this.#addSpan(step, place, describeUsage(row));
+        break;
+      }
+      default:
+    }
+  }
+
+  #changeTurn(step: Step, turn: Turn): void {
+    const { data, traceparent } = step.event;
+    const span = this.#findRow(`turn ${turn.number}`, () => ({
+      place: { ...this.#findRoot(turn.run ?? turn.number), links: toLinks(traceparent) },
+      input: readText(data, 'prompt'),
+    }));
+    if (turn.outcome === 'working') return;
+
+    for (const subagent of this.#subagents.values()) {
+      const isOfTurn = subagent.place.traceId === span.place.traceId;
+      if (isOfTurn && span.state === 'open') this.#endSubagent(step, subagent, 'unfinished');
+    }
+    const texts = { input: span.input, output: readText(data, 'summary') };
+    this.#endRow(step, span, describeTurn(turn, this.#activity.agent, texts));
+  }
+
+  #changeCall(step: Step, call: Call): void {
+    const { data } = step.event;
+    const span = this.#findRow(`call ${call.number}`, () => {
+      const place = this.#placeChild(step, call.turn, 'call');
+      const subagent = this.#subagents.touch(call.subagent ?? '')?.place;
+      const isBelowSubagent = subagent?.traceId === place.traceId;
+      return {
+        place: isBelowSubagent ? { ...place, parentSpanId: subagent.spanId } : place,
+        input: readText(data, 'args', 'args_redacted'),
+      };
+    });
+    if (call.outcome === 'running') return;
+
+    const isItsEnd = call.endEvent === step.event.id;
+    const output = isItsEnd ? readText(data, 'result', 'result_redacted') : undefined;
+    this.#endRow(step, span, describeCall(call, step.time, { input: span.input, output }));
+  }
+
+  #changeWait(step: Step, request: Request): void {
+    const span = this.#findRow(`wait ${request.number}`, () => ({
+      place: this.#placeChild(step, request.turn, 'wait'),
+      input: undefined,
+    }));
+    // An answer that is only sent has no outcome yet.
+    const isOpen = request.outcome === 'open' || request.outcome === 'sent';
+    if (!isOpen) this.#endRow(step, span, describeWait(request));
+  }
+
+  #startSubagent(step: Step): void {
+    const { subject, data } = step.event;
+    if (subject === undefined) return;
+    this.#subagents.set(subject, {
+      place: this.#placeChild(step, this.#activity.recentTurns.at(-1)?.number ?? null, 'subagent'),
+      type: readText(data, 'agent_type') ?? 'subagent',
+      startMs: step.time,
+      hasEnded: false,
+    });
+  }
+
+  #endSubagent(step: Step, subagent: Subagent | undefined, outcome: string): void {
+    if (subagent === undefined || subagent.hasEnded) return;
+    subagent.hasEnded = true;
+    const { type, startMs, place } = subagent;
+    this.#addSpan(step, place, describeSubagent(type, { startMs, endMs: step.time, outcome }));
+  }
+
+  #findRow(key: string, start: () => Omit<RowSpan, 'state'>): RowSpan {
+    const span = this.#rows.get(key) ?? { ...start(), state: 'open' };
+    this.#rows.set(key, span);
+    return span;
+  }
+
+  #endRow(step: Step, span: RowSpan, parts: SpanParts): void {
+    const hasFailed = parts.outcome === 'failed';
+    if (span.state !== 'open') {
+      if (hasFailed) this.#addFailure(step, span, parts.error);
+      return;
+    }
+    span.state = hasFailed ? 'failed' : 'ended';
+    span.input = undefined;
+    this.#addSpan(step, span.place, parts);
+  }
+
+  /** A receiver cannot change a span that it has. */
+  #addFailure(step: Step, span: RowSpan | undefined, error: SpanParts['error']): void {
+    if (span?.state !== 'ended') return;
+    span.state = 'failed';
+    const { traceId, spanId: parentSpanId } = span.place;
+    const place = { traceId, spanId: this.#toSpanId('failure', parentSpanId), parentSpanId };
+    const times = { startMs: step.time, endMs: step.time };
+    this.#addSpan(step, place, {
+      name: 'failure',
+      ...times,
+      attributes: {},
+      outcome: 'failed',
+      error,
+    });
+  }
+
+  #addSpan({ event, spans }: Step, place: Place, parts: SpanParts): void {
+    const { name, startMs, endMs, attributes, outcome } = parts;
+    const { agent, session } = this.#activity;
+    const hasFailed = outcome === 'failed';
+    const errorType = ownString(own(event.data, 'error'), 'type') ?? '_OTHER';
+    spans.push({
+      ...place,
+      name,
+      startMs,
+      endMs: Math.max(startMs, endMs),
+      attributes: defined({
+        ...attributes,
+        ...toAttributes({ session }),
+        'session.id': session,
+        'aep.outcome': outcome,
+        'error.type': hasFailed ? errorType : undefined,
+      }),
+      error: hasFailed ? (parts.error ?? '') : undefined,
+      resource: { 'service.name': agent },
+      scope: OWN_SCOPE,
+    });
+  }
+
+  /** Places a span that this Event starts. Outside of turns, it has a trace of its own. */
+  #placeChild({ event }: Step, turn: number | null, kind: string): Place {
+    const spanId = this.#toSpanId(kind, event.id);
+    const links = toLinks(event.traceparent);
+    // A late Event names its run, even if the activity has forgotten that turn.
+    const recent = this.#activity.recentTurns.find(({ number }) => number === turn);
+    const turnName = event.run ?? recent?.run ?? turn;
+    if (turnName === null) return { traceId: this.#toId('trace', spanId), spanId, links };
+
+    const root = this.#findRoot(turnName);
+    return { traceId: root.traceId, spanId, parentSpanId: root.spanId, links };
+  }
+
+  /** @param turn its run, or else its number */
+  #findRoot(turn: string | number): SpanLink {
+    const name = JSON.stringify(turn);
+    if (this.#root?.name !== name) {
+      const link = { traceId: this.#toId('trace', name), spanId: this.#toSpanId('turn', name) };
+      this.#root = { name, link };
+    }
+    return this.#root.link;
+  }
+
+  #toSpanId(kind: string, name: string): string {
+    return this.#toId(kind, name).slice(0, 16);
+  }
+
+  #toId(kind: string, name: string): string {
+    return digest([this.#activity.source, this.#activity.session, kind, name]);
+  }
+}
+
+function toLinks(traceparent: string | undefined): SpanLink[] | undefined {
+  const parent = parseTraceparent(traceparent);
+  return parent && [{ traceId: parent.traceId, spanId: parent.spanId }];
+}

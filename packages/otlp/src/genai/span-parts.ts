@@ -1,0 +1,114 @@
+// The name and attributes of the span for each kind of row.
+import type { Call, Request, Turn, Usage } from '@aepkit/activity';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { cutText, own } from '@aepkit/utils';
+
+import { type Meaning, NAMES, PROVIDERS } from './names.js';
+
+/** Longest text in an attribute, in characters. */
+const MAX_TEXT_CHARS = 16_384;
+
+/** A span without its ids. */
+export interface SpanParts {
+  readonly name: string;
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly attributes: JsonObject;
+  readonly outcome?: string | undefined;
+  readonly error?: string | null | undefined;
+}
+
+/** The whole texts of a row, from its Events. A row itself has only their beginnings. */
+export interface Texts {
+  readonly input: string | undefined;
+  readonly output: string | undefined;
+}
+
+/** Returns the first of these members of a payload as text, or undefined. */
+export function readText(data: JsonValue | undefined, ...names: string[]): string | undefined {
+  const value = names.map((name) => own(data, name) ?? null).find((found) => found !== null);
+  if (value === undefined) return undefined;
+  return cutText(typeof value === 'string' ? value : JSON.stringify(value), MAX_TEXT_CHARS);
+}
+
+/** Describes a turn that has ended. */
+export function describeTurn(turn: Turn, agent: string, { input, output }: Texts): SpanParts {
+  return {
+    name: `invoke_agent ${agent}`,
+    startMs: turn.startedAt,
+    endMs: turn.endedAt ?? turn.startedAt,
+    attributes: toAttributes({
+      operation: 'invoke_agent',
+      agentName: agent,
+      inputMessages: input && toMessages({ role: 'user' }, input),
+      outputMessages: output && toMessages({ role: 'assistant', finish_reason: 'stop' }, output),
+    }),
+    outcome: turn.outcome,
+    error: turn.error,
+  };
+}
+
+/** Describes a call. If no end of it was reported, it lasts until `nowMs`. */
+export function describeCall(call: Call, nowMs: number, { input, output }: Texts): SpanParts {
+  return {
+    name: `execute_tool ${call.tool}`,
+    startMs: call.startedAt,
+    endMs: call.endedAt ?? nowMs,
+    attributes: toAttributes({
+      operation: 'execute_tool',
+      toolName: call.tool,
+      callId: call.callId,
+      arguments: input,
+      result: output,
+    }),
+    outcome: call.outcome,
+    error: call.error,
+  };
+}
+
+/** Describes the work of a subagent. */
+export function describeSubagent(
+  type: string,
+  rest: Pick<SpanParts, 'startMs' | 'endMs' | 'outcome'>,
+): SpanParts {
+  const attributes = toAttributes({ operation: 'invoke_agent', agentName: type });
+  return { name: `invoke_agent ${type}`, attributes, ...rest };
+}
+
+/** Describes the wait for a person. The conventions have no such operation. */
+export function describeWait({ kind, askedAt, settledAt, outcome }: Request): SpanParts {
+  const endMs = settledAt ?? askedAt;
+  return { name: `wait ${kind}`, startMs: askedAt, endMs, attributes: {}, outcome };
+}
+
+/** Describes tokens. Agents do not report when a request to the model began. */
+export function describeUsage(usage: Usage): SpanParts {
+  const { model, time, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens } = usage;
+  return {
+    name: model === null ? 'chat' : `chat ${model}`,
+    startMs: time,
+    endMs: time,
+    attributes: toAttributes({
+      operation: 'chat',
+      provider: PROVIDERS.find(({ models }) => models.test(model ?? ''))?.name,
+      model,
+      inputTokens,
+      outputTokens,
+      cacheReadTokens,
+      cacheWriteTokens,
+    }),
+  };
+}
+
+/** Returns the attributes for some values, without those that are missing. */
+export function toAttributes(values: Partial<Record<Meaning, JsonValue | undefined>>): JsonObject {
+  const attributes: Record<string, JsonValue> = {};
+  for (const [meaning, value = null] of Object.entries(values)) {
+    if (value !== null) attributes[NAMES[meaning as Meaning][0]] = value;
+  }
+  return attributes;
+}
+
+function toMessages(message: object, content: string): string {
+  return JSON.stringify([{ ...message, parts: [{ type: 'text', content }] }]);
+}

@@ -1,0 +1,12 @@
+export { type DecodedTraces, decodeTraces } from './decode-traces.js';
+export { encodeLogs, encodeTraces } from './encode.js';
+export { OtlpError } from './errors.js';
+export {
+  fromSeverityNumber,
+  type LogRecord,
+  type LogRecordOptions,
+  toLogRecord,
+} from './log-record.js';
+export { CONTENT_TYPES, type Encoding, findEncoding } from './messages.js';
+export { decodeResponse, encodeFailure, encodeResponse, type Rejection } from './responses.js';
+export { OWN_SCOPE, type Span, type SpanEvent, type SpanLink } from './span.js';

@@ -1,0 +1,68 @@
+// OTLP wraps each value in an object that names its type (AEP-0005 digest §3e).
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
+
+/** Receivers stop at 100 levels, and one level of an object takes up to four. */
+const MAX_DEPTH = 20;
+const INT64_LIMIT = 2 ** 63;
+
+/** Returns attributes as a list of `KeyValue`. */
+export function writeAttributes(attributes: JsonObject, depth = 0): object[] {
+  return Object.entries(attributes).map(([key, value]) => ({
+    key,
+    value: writeValue(value, depth),
+  }));
+}
+
+/** Returns a value as an `AnyValue`. What is nested too deeply becomes JSON text. */
+export function writeValue(value: JsonValue | undefined, depth = 0): object {
+  if (value === null || value === undefined) return {};
+  if (typeof value === 'string') return { stringValue: value };
+  if (typeof value === 'boolean') return { boolValue: value };
+  if (typeof value === 'number') {
+    const isInteger = Number.isInteger(value) && Math.abs(value) < INT64_LIMIT;
+    return isInteger ? { intValue: String(BigInt(value)) } : { doubleValue: value };
+  }
+  if (depth >= MAX_DEPTH) return { stringValue: JSON.stringify(value) };
+  if (isObject(value)) return { kvlistValue: { values: writeAttributes(value, depth + 1) } };
+  return { arrayValue: { values: value.map((item) => writeValue(item, depth + 1)) } };
+}
+
+/** Returns a list of `KeyValue` as an object. Anything else gives an empty one. */
+export function readAttributes(list: unknown): JsonObject {
+  // `fromEntries` defines members. Assigning would let the key `__proto__` set the prototype.
+  return Object.fromEntries(
+    elementsOf(list).map((pair) => [ownString(pair, 'key') ?? '', readValue(own(pair, 'value'))]),
+  );
+}
+
+function readValue(any: unknown): JsonValue {
+  const string = own(any, 'stringValue');
+  if (typeof string === 'string') return string;
+  const boolean = own(any, 'boolValue');
+  if (typeof boolean === 'boolean') return boolean;
+  const double = own(any, 'doubleValue');
+  if (typeof double === 'number') return Number.isFinite(double) ? double : null;
+  const integer = readInteger(own(any, 'intValue'));
+  if (integer !== undefined) return Number(integer);
+
+  const array = own(any, 'arrayValue');
+  if (isObject(array)) return elementsOf(own(array, 'values')).map(readValue);
+  const object = own(any, 'kvlistValue');
+  return isObject(object) ? readAttributes(own(object, 'values')) : null;
+}
+
+/** Returns an integer of 64 bits. JSON has it as a string or a number, protobufjs in two halves. */
+export function readInteger(value: unknown): bigint | undefined {
+  if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : undefined;
+  if (typeof value === 'string') return /^-?\d{1,20}$/.test(value) ? BigInt(value) : undefined;
+
+  const low = readHalf(own(value, 'low'));
+  const high = readHalf(own(value, 'high'));
+  if (low === undefined || high === undefined) return undefined;
+  return (BigInt(high) << 32n) + BigInt(low >>> 0);
+}
+
+function readHalf(value: unknown): number | undefined {
+  return typeof value === 'number' && Number.isInteger(value) ? value : undefined;
+}
