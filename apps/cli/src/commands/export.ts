@@ -2,8 +2,10 @@ import { formatCount } from '@aepkit/activity';
 import { type Leftover, writeLogs } from '@aepkit/binding-jsonl/logs';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
-import type { WireEvent } from '@aepkit/envelope';
+import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
+import { Option } from '@commander-js/extra-typings';
 
 import { connect } from '../api.js';
 import { inBatches } from '../batches.js';
@@ -18,6 +20,7 @@ import {
   UNTIL_FLAG,
 } from '../command.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
+import type { Formatter } from '../export/formats.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher } from '../log-input.js';
 import { print, say, showProgress } from '../terminal.js';
@@ -34,18 +37,34 @@ export const exportCommand = filterCommand('export')
   )
   .option(...SINCE_FLAG)
   .option(...UNTIL_FLAG)
+  .addOption(
+    new Option(
+      '--format <format>',
+      'Write CloudEvents, or OTLP requests in JSON, to standard output',
+    ).choices(['cloudevents', 'otlp-traces', 'otlp-logs'] as const),
+  )
+  .addOption(
+    new Option(
+      '--capture <level>',
+      'The most to write of each Event (default: all that is stored; for OTLP: metadata)',
+    ).choices(CAPTURES),
+  )
   .option('--force', 'Replace an earlier export in this folder')
   .addHelpText(
     'after',
-    '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history',
+    '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history\n          aep export --format otlp-traces --since 7d > traces.jsonl',
   );
 exportCommand.action((target, flags) => exportEvents(target, flags, interruptSignal()));
+
+type ExportFlags = FlagsOf<typeof exportCommand>;
 
 /**
  * Size of a batch in characters. Batches are large, because writing one may open the file of every
  * session.
  */
 const BATCH_CHARS = 4_194_304;
+/** A batch becomes one OTLP request, which has to fit the limit of a receiver: often 4 MiB. */
+const FORMAT_BATCH_CHARS = 524_288;
 
 /**
  * Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard
@@ -53,21 +72,13 @@ const BATCH_CHARS = 4_194_304;
  */
 async function exportEvents(
   target: string,
-  flags: FlagsOf<typeof exportCommand>,
+  flags: ExportFlags,
   signal: AbortSignal,
 ): Promise<void> {
-  const { data, since, until, force = false } = flags;
-  if (data !== undefined && flags.url !== undefined) {
-    throw new CliError('use --url or --data, not both', EXIT.usage);
-  }
-  if (force && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
-  if (target.endsWith(LOG_EXTENSION)) {
-    throw new CliError(
-      `an export is a folder. To write one file, run: aep export - > ${target}`,
-      EXIT.usage,
-    );
-  }
-
+  checkFlags(target, flags);
+  const { data, since, until, format, force = false } = flags;
+  // AEP-0005 §3.3 sets the default for OTLP.
+  const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
   const selection = { filter: toFilter(await withWholeIds(flags)), since, until };
   const events =
     data === undefined
@@ -76,20 +87,19 @@ async function exportEvents(
 
   let count = 0;
   async function* batches(): AsyncGenerator<WireEvent[]> {
-    for await (const batch of inBatches(events, BATCH_CHARS, ({ json }) => json.length)) {
+    const maxChars = format === undefined ? BATCH_CHARS : FORMAT_BATCH_CHARS;
+    for await (const batch of inBatches(events, maxChars, ({ json }) => json.length)) {
       signal.throwIfAborted();
       count += batch.length;
       if (target !== '-') showProgress(formatCount(count, 'Event'));
-      yield batch;
+      yield batch.map((wire) => gate(wire, ceiling));
     }
   }
 
   try {
     if (target === '-') {
-      for await (const batch of batches()) {
-        const lines = batch.map(({ json }) => json);
-        await print(lines, signal);
-      }
+      const toLines = await loadFormatter(format, ceiling);
+      for await (const batch of batches()) await print(toLines(batch), signal);
     } else {
       const files = await writeLogs(target, batches(), {
         replace: force,
@@ -109,6 +119,33 @@ async function exportEvents(
       `cannot write the export: ${error.message}. Free some space, or name another folder`,
     );
   }
+}
+
+function checkFlags(target: string, { data, url, force, format }: ExportFlags): void {
+  if (data !== undefined && url !== undefined) {
+    throw new CliError('use --url or --data, not both', EXIT.usage);
+  }
+  if (force === true && target === '-') {
+    throw new CliError('--force needs a folder to replace', EXIT.usage);
+  }
+  if (format !== undefined && target !== '-') {
+    throw new CliError(
+      `--format writes to standard output. Run: aep export --format ${format} > ${target}`,
+      EXIT.usage,
+    );
+  }
+  if (target.endsWith(LOG_EXTENSION)) {
+    throw new CliError(
+      `an export is a folder. To write one file, run: aep export - > ${target}`,
+      EXIT.usage,
+    );
+  }
+}
+
+async function loadFormatter(format: ExportFlags['format'], ceiling: Capture): Promise<Formatter> {
+  if (format === undefined) return (events) => events.map(({ json }) => json);
+  const { createFormatter } = await import('../export/formats.js');
+  return createFormatter(format, ceiling);
 }
 
 function reportLeftover({ type, path }: Leftover): void {

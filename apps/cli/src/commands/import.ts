@@ -1,6 +1,6 @@
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import { findLogs } from '@aepkit/binding-jsonl/logs';
+import { findLogs, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
 import { Option } from '@commander-js/extra-typings';
 
 import {
@@ -13,6 +13,7 @@ import {
   positive,
 } from '../command.js';
 import { importPast } from '../import/import-past.js';
+import { readCloudEvents } from '../import/read-cloud-events.js';
 import { FROM_OWN_FOLDERS, sendLogs } from '../import/send-logs.js';
 import { MAX_LINE_BYTES } from '../log-input.js';
 import { print, say } from '../terminal.js';
@@ -36,6 +37,11 @@ export const importCommand = clientCommand('import')
   )
   .option('--project <folder>', 'With --from: only sessions in this folder')
   .option('--dry-run', 'With --from: show how much there is, and import nothing')
+  .addOption(
+    new Option('--format <format>', 'The files have CloudEvents in JSON, alone or in batches')
+      .choices(['cloudevents'])
+      .conflicts('from'),
+  )
   .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
   .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
   .addHelpText(
@@ -75,16 +81,11 @@ async function importLogs(paths: readonly string[], flags: ImportFlags): Promise
     throw new CliError('use - only once: it is standard input', EXIT.usage);
   }
 
-  const leftOut: string[] = [];
-  const groups = await findLogs(paths, (path) => leftOut.push(path));
-  for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
-  if (leftOut.length > MAX_NAMED) {
-    say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
-  }
-
+  const signal = interruptSignal();
+  const send = flags.format === undefined ? sendJsonl : sendCloudEvents;
   // After an error, an open pipe would keep this process running.
-  const { accepted, duplicates, bad } = await sendLogs(groups, flags, interruptSignal()).finally(
-    () => process.stdin.destroy(),
+  const { accepted, duplicates, bad } = await send(paths, flags, signal).finally(() =>
+    process.stdin.destroy(),
   );
   if (flags.json === true) {
     await print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
@@ -96,4 +97,44 @@ async function importLogs(paths: readonly string[], flags: ImportFlags): Promise
     );
   }
   if (bad > 0) process.exitCode = EXIT.failure;
+}
+
+async function sendJsonl(paths: readonly string[], flags: ImportFlags, signal: AbortSignal) {
+  const leftOut: string[] = [];
+  const groups = await findLogs(paths, (path) => leftOut.push(path));
+  for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
+  if (leftOut.length > MAX_NAMED) {
+    say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
+  }
+
+  const options = { maxLineBytes: flags.maxLineBytes, signal };
+  const logs = groups.map(
+    (group) => () => mergeByTime(group.map((files) => readLines(files, options))),
+  );
+  return await sendLogs(logs, flags, signal);
+}
+
+async function sendCloudEvents(paths: readonly string[], flags: ImportFlags, signal: AbortSignal) {
+  const dropped = new Set<string>();
+  let foreign = 0;
+  const options = {
+    maxLineBytes: flags.maxLineBytes,
+    signal,
+    onForeign() {
+      foreign += 1;
+    },
+    onDropped(name: string) {
+      if (dropped.size < MAX_NAMED) dropped.add(name);
+    },
+  };
+  const logs = paths.map((path) => () => readCloudEvents(path, options));
+  const counts = await sendLogs(logs, flags, signal);
+
+  if (foreign > 0) {
+    say(`skipped ${formatCount(foreign, 'CloudEvent')} whose type does not start with dev.aep.`);
+  }
+  if (dropped.size > 0) {
+    say(`left out attributes that no Event can have: ${[...dropped].join(', ')}`);
+  }
+  return counts;
 }

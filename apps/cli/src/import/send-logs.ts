@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 
 import { formatCount } from '@aepkit/activity';
-import { type Line, type LogFiles, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
+import type { Line } from '@aepkit/binding-jsonl/logs';
 import { ClientError, connect } from '@aepkit/client/http';
 import type { FetchLike } from '@aepkit/utils/http';
 
@@ -15,7 +15,6 @@ import { say, showProgress } from '../terminal.js';
 interface LogFlags {
   readonly url?: string;
   readonly keepGoing?: boolean;
-  readonly maxLineBytes: number;
 }
 
 type EventLine = Extract<Line, { type: 'event' }>;
@@ -34,8 +33,8 @@ export const FROM_OWN_FOLDERS =
  * duplicates, so an import can be repeated.
  */
 export async function sendLogs(
-  groups: readonly LogFiles[][],
-  { url, keepGoing, maxLineBytes }: LogFlags,
+  logs: readonly (() => AsyncIterable<Line>)[],
+  { url, keepGoing }: LogFlags,
   signal: AbortSignal,
 ) {
   const endpoint = await findEndpoint({ url });
@@ -61,10 +60,10 @@ export async function sendLogs(
   });
 
   async function* readAll(): AsyncGenerator<Line> {
-    for (const group of groups) {
+    for (const read of logs) {
       if (signal.aborted) return;
       counts.logs += 1;
-      yield* mergeByTime(group.map((files) => readLines(files, { maxLineBytes, signal })));
+      yield* read();
     }
   }
 
@@ -77,7 +76,7 @@ export async function sendLogs(
     }
     if (counts.accepted === 0 && lacksVersion(line)) {
       throw new CliError(
-        `${where}: this is not an Event. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep import --from all`,
+        `${where}: this is not an Event. For CloudEvents, add --format cloudevents. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep import --from all`,
       );
     }
     throw new CliError(`${where}: ${reason}. ${soFar()} before it. --keep-going skips such lines`);
@@ -123,7 +122,7 @@ export async function sendLogs(
       reportInvalid(line, issueText(line));
     }
     await sendEvents(events);
-    showProgress(`${soFar()}, log ${counts.logs} of ${groups.length}`);
+    showProgress(`${soFar()}, log ${counts.logs} of ${logs.length}`);
   }
 
   // The stream reads the next batch while one is in flight.

@@ -1,0 +1,51 @@
+// The formats of `aep export` besides its own. Each has one JSON value on each line.
+import { toCloudEvent } from '@aepkit/cloudevents';
+import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit/envelope';
+import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/otlp';
+import { SessionSpans } from '@aepkit/otlp/genai';
+
+import { say } from '../terminal.js';
+
+/** Returns the lines for the next Events. */
+export type Formatter = (events: readonly WireEvent[]) => string[];
+
+/** Creates a formatter for Events that are lowered to `ceiling` already. */
+export function createFormatter(
+  format: 'cloudevents' | 'otlp-traces' | 'otlp-logs',
+  ceiling: Capture,
+): Formatter {
+  if (format === 'cloudevents') return createCloudEventFormatter();
+  if (format === 'otlp-traces') return createTraceFormatter();
+  return (events) => {
+    const records = events.map(({ event }) => toLogRecord(event, { maxCapture: ceiling }));
+    return [new TextDecoder().decode(encodeLogs(records, 'json'))];
+  };
+}
+
+function createCloudEventFormatter(): Formatter {
+  const dropped = new Set<string>();
+  const onDropped = (name: string): void => {
+    if (!dropped.has(name)) say(`left out the attribute ${name}: a CloudEvent needs that name`);
+    dropped.add(name);
+  };
+  return (events) => events.map((wire) => toCloudEvent(wire, { onDropped }));
+}
+
+function createTraceFormatter(): Formatter {
+  const sessions = new Map<string, SessionSpans>();
+
+  function findSpans(event: AepEvent): Span[] {
+    const { source, session, seq } = event;
+    if (session === undefined || seq === undefined) return [];
+    const key = sessionKey({ source, session });
+    const state = sessions.get(key) ?? new SessionSpans(source, session);
+    sessions.set(key, state);
+    // An Event that was stored out of order still has its tokens, or the end of its call.
+    return (state.isNext(event) ? state : new SessionSpans(source, session)).add(event);
+  }
+
+  return (events) => {
+    const spans = events.flatMap(({ event }) => findSpans(event));
+    return spans.length === 0 ? [] : [new TextDecoder().decode(encodeTraces(spans, 'json'))];
+  };
+}

@@ -1,0 +1,99 @@
+import { createReadStream } from 'node:fs';
+import { addAbortSignal } from 'node:stream';
+
+import type { Line } from '@aepkit/binding-jsonl/logs';
+import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
+import { decodeUtf8, EnvelopeError } from '@aepkit/envelope';
+import { type BufferedLine, LineBuffer } from '@aepkit/utils';
+
+import { CliError } from '../command.js';
+
+const LF = 0x0a;
+
+/** Options of {@link readCloudEvents}. */
+interface CloudEventOptions {
+  readonly maxLineBytes: number;
+  readonly signal: AbortSignal;
+  /** Called for each CloudEvent that carries no Event. */
+  readonly onForeign: () => void;
+  readonly onDropped: (name: string) => void;
+}
+
+type Place = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
+
+/**
+ * Yields the Events in a file of CloudEvents. Each line is a CloudEvent or a batch. A file whose
+ * first line is only an opening bracket is one indented value. `-` is standard input.
+ */
+export async function* readCloudEvents(
+  file: string,
+  options: CloudEventOptions,
+): AsyncGenerator<Line, void> {
+  let place: Place = { file, line: 0, start: 0, end: 0 };
+  try {
+    for await (const value of readValues(file, options)) {
+      place = { file, line: place.line + 1, start: place.end, end: place.end + value.size + 1 };
+      yield* toLines(value, place, options);
+    }
+  } catch (error) {
+    if (options.signal.aborted) return;
+    const advice = 'Name files of CloudEvents, or - for standard input';
+    throw new CliError(`cannot read ${file}: ${(error as Error).message}. ${advice}`);
+  }
+}
+
+async function* readValues(
+  file: string,
+  { maxLineBytes, signal }: CloudEventOptions,
+): AsyncGenerator<BufferedLine> {
+  const input = addAbortSignal(signal, file === '-' ? process.stdin : createReadStream(file));
+  const pending = new LineBuffer(maxLineBytes);
+  let isIndented: boolean | undefined;
+  for await (const chunk of input as AsyncIterable<Buffer>) {
+    isIndented ??= /^[[{]\r?\n/.test(chunk.toString('latin1', 0, 3));
+    let start = 0;
+    for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
+      yield pending.finish(chunk.subarray(start, end));
+      start = end + 1;
+    }
+    pending.append(chunk.subarray(start));
+  }
+  yield pending.finish(new Uint8Array());
+}
+
+function* toLines(
+  { bytes, size }: BufferedLine,
+  place: Place,
+  { maxLineBytes: maxBytes, onForeign, onDropped }: CloudEventOptions,
+): Generator<Line> {
+  if (size > maxBytes) {
+    const message = `the line has more than ${maxBytes} bytes`;
+    yield { ...place, type: 'bad', code: 'line-too-long', path: '$', message };
+    return;
+  }
+
+  let texts: string[] = [];
+  try {
+    const text = decodeUtf8(bytes).trim();
+    if (text !== '') texts = splitBatch(text, { maxBytes });
+  } catch (error) {
+    yield toBadLine(error, place);
+  }
+  for (const text of texts) {
+    try {
+      const event = fromCloudEvent(text, { maxBytes, onDropped });
+      if (event === undefined) onForeign();
+      else yield { ...place, type: 'event', event };
+    } catch (error) {
+      yield toBadLine(error, place);
+    }
+  }
+}
+
+function toBadLine(error: unknown, place: Place): Line {
+  if (error instanceof CloudEventError) {
+    return { ...place, type: 'bad', code: 'invalid-attribute', path: '$', message: error.message };
+  }
+  if (!(error instanceof EnvelopeError)) throw error;
+  return { ...place, type: 'bad', code: error.code, path: error.path, message: error.message };
+}
