@@ -23,6 +23,8 @@ import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
 import { identityPlugin } from '@aepkit/plugin-identity';
 import { localAgentsPlugin } from '@aepkit/plugin-local-agents';
 import { notifyPlugin } from '@aepkit/plugin-notify';
+import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
+import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
 import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { redactPlugin } from '@aepkit/plugin-redact';
 import { retentionPlugin } from '@aepkit/plugin-retention';
@@ -44,12 +46,14 @@ export const COLLECTOR = {
     browserKeysPlugin,
     historyApiPlugin,
     retentionPlugin,
-    // Plugins stop in reverse order. So the uplink still sends the last Events of those below.
+    // Plugins stop in reverse order. So these two still send the last Events of those below.
     uplinkPlugin,
+    otlpExportPlugin,
     hooksPlugin,
     redactPlugin,
     identityPlugin,
     localAgentsPlugin,
+    otlpIngestPlugin,
     notifyPlugin,
     upstreamPlugin,
     followPlugin,

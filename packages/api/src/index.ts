@@ -103,4 +103,5 @@ export {
   WAITS,
   type Waits,
 } from './routes/trends.js';
+export type { OtlpExportState } from './routes/otlp.js';
 export { UPLINK_STATE, type UplinkState } from './routes/uplink.js';

@@ -6,6 +6,7 @@ import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
+import { OTLP_ROUTES } from './otlp.js';
 import { PREVIEW_ROUTES } from './previews.js';
 import { REQUEST_ROUTES } from './requests.js';
 import { ROW_ROUTES } from './rows.js';
@@ -43,6 +44,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof SENDER_ROUTES &
   typeof STORAGE_ROUTES &
   typeof UPLINK_ROUTES &
+  typeof OTLP_ROUTES &
   typeof BROWSER_KEY_ROUTES &
   typeof AUDIT_ROUTES &
   typeof SETUP_ROUTES &
@@ -65,6 +67,7 @@ export const ROUTES: Routes = {
   ...SENDER_ROUTES,
   ...STORAGE_ROUTES,
   ...UPLINK_ROUTES,
+  ...OTLP_ROUTES,
   ...BROWSER_KEY_ROUTES,
   ...AUDIT_ROUTES,
   ...SETUP_ROUTES,

@@ -1,6 +1,13 @@
 import { parentPort } from 'node:worker_threads';
 
-import { AdapterError, own, parsePayload } from '@aepkit/adapter-kit';
+import {
+  type AdapterDefinition,
+  AdapterError,
+  commonSpec,
+  defineAdapter,
+  own,
+  parsePayload,
+} from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/hook-client/protocol';
 
@@ -15,7 +22,7 @@ parentPort?.on('message', (call: LargeCall | LargeRecord) => {
 
 async function read(call: LargeCall | LargeRecord): Promise<ThreadResult> {
   try {
-    const { adapter: definition } = await loadAgent(call.agent);
+    const definition = await findDefinition(call);
     // A record has no host, so any name works here.
     const adapter = definition.create({ host: 'localhost', ...captureOptions(call.settings) });
     if ('json' in call) return { record: adapter.parse(JSON.parse(call.json)), transcript: null };
@@ -31,4 +38,9 @@ async function read(call: LargeCall | LargeRecord): Promise<ThreadResult> {
     // The message starts with `path: `, and the main thread adds that again.
     return { code, path, message: message.slice(path.length + 2) };
   }
+}
+
+async function findDefinition(call: LargeCall | LargeRecord): Promise<AdapterDefinition> {
+  if ('bytes' in call && call.hasCommonHooks === true) return defineAdapter(commonSpec(call.agent));
+  return (await loadAgent(call.agent)).adapter;
 }

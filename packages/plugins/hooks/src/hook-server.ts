@@ -38,6 +38,7 @@ import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
 import { lowerCommand } from './stored-commands.js';
+import { TraceWriter } from './trace-steps.js';
 import { createImports, type Imports } from './transcripts/import-job.js';
 
 /** What a {@link HookServer} needs. */
@@ -56,6 +57,7 @@ export class HookServer {
   values: HookValues;
   readonly imports: Imports;
   readonly previews = new Previews();
+  readonly traces: TraceWriter;
   /** Handles `POST /hooks/{agent}`. */
   readonly take: RouteHandler;
   readonly #parts: HookServerParts;
@@ -117,6 +119,15 @@ export class HookServer {
       history,
       flushSpools: () => this.#spools.flush(),
     };
+    this.traces = new TraceWriter({
+      history,
+      hub,
+      largeCalls: this.#largeCalls,
+      settings: () => this.values,
+      adapterOptions: () => this.#adapterOptions,
+      hookAdapters: adapters,
+      flushSpools: transcripts.flushSpools,
+    });
     this.imports = createImports(data, transcripts, log);
     this.#reconciler = new Reconciler({ ...transcripts, agents, adapters, data, log });
 
@@ -252,6 +263,7 @@ export class HookServer {
     this.#adapterOptions = options;
     // The new adapters restore their sessions from the history.
     this.#createAdapters();
+    this.traces.reload();
   }
 
   async stop(): Promise<void> {

@@ -63,7 +63,7 @@ export type HookIngest = ReturnType<typeof createHookIngest>;
 /** Parts of a {@link HookIngest}. */
 export interface HookIngestParts {
   /** By name of the agent. */
-  readonly adapters: ReadonlyMap<string, HookAdapter>;
+  readonly adapters: { get(agent: string): HookAdapter | undefined; keys(): Iterable<string> };
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
   /** Returns what other sources know about a call, or will report. Default: nothing. */
@@ -303,6 +303,12 @@ export function createHookIngest({
       const { events, rejected } = await takeCalls([{ index: 0, record }], from);
       if (rejected[0] !== undefined) throw rejected[0].error;
       return events;
+    },
+
+    /** Takes records that were read in this process, in their order. Rejects as `takeAll` does. */
+    takeRead(records: readonly HookRecord[], from: Ingress): Promise<RecordsTaken> {
+      const calls = records.map((record, index) => ({ index, record }));
+      return takeCalls(calls, from);
     },
 
     /**

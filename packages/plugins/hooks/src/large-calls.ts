@@ -32,6 +32,8 @@ export interface LargeCall {
   readonly agent: string;
   readonly bytes: Uint8Array;
   readonly options: ReadOptions;
+  /** Whether to read it with `commonSpec`, and not with the adapter of the agent. */
+  readonly hasCommonHooks?: boolean;
   readonly settings: CaptureSettings;
 }
 

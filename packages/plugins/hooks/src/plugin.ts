@@ -15,6 +15,7 @@ import { previewRoute } from './previews.js';
 import { approvalTimes, loadCapture } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
 import { setupRoutes } from './setup-routes.js';
+import { TRACE_STEPS } from './trace-steps.js';
 import { importRoutes } from './transcripts/import-routes.js';
 
 /** The program that runs the collector. */
@@ -39,7 +40,7 @@ export const hooksPlugin = definePlugin({
     data: DATA_FOLDER,
     program: optional(PROGRAM),
   },
-  provides: [REDACTOR_OPTIONS],
+  provides: [REDACTOR_OPTIONS, TRACE_STEPS],
   check(values) {
     loadCapture(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
@@ -53,6 +54,7 @@ export const hooksPlugin = definePlugin({
     if (values.store !== undefined) {
       agentsRoute(api);
       previewRoute(api);
+      host.provide(TRACE_STEPS, undefined);
       return undefined;
     }
 
@@ -71,6 +73,7 @@ export const hooksPlugin = definePlugin({
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.mapErrors(mapHookError);
+    host.provide(TRACE_STEPS, server.traces);
 
     return {
       start: (url) => server.start(url),

@@ -6,6 +6,7 @@ import {
   type Ceilings,
   deriveIdempotencyKey,
   type HookAdapter,
+  isFromTraces,
   nameEvent,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
@@ -227,6 +228,10 @@ function createWriter(
 
   async function storeSession(session: string, events: readonly AepEvent[]): Promise<void> {
     if (events.some(({ type }) => type === 'session.started')) wantedSessions?.add(session);
+    // Traces name their turns and calls in another way, so the import would repeat each of them.
+    const known = await history.sessions({ session });
+    if (known.some(({ source }) => isFromTraces(source))) return;
+
     const stored = sessions.get(session) ?? new StoredSession(history, agent, session);
     sessions.set(session, stored);
 

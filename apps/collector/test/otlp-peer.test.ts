@@ -1,0 +1,69 @@
+// otel-tui contains the receiver of the OpenTelemetry Collector, and shows what that has decoded.
+import { execFile, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { promisify } from 'node:util';
+
+import { createClient } from '@aepkit/api/client';
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { startCollector } from '../src/index.js';
+import { buildTurn, closing } from './otlp-support.js';
+import { ndjson, post } from './support.js';
+
+const PROGRAM = process.env.AEPKIT_OTEL_TUI ?? 'otel-tui';
+
+/** The program cannot tell which port it has got. */
+async function findPort(): Promise<string> {
+  await using server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return String((server.address() as AddressInfo).port);
+}
+
+it('a real receiver accepts and shows traces and logs', async ({ skip }) => {
+  const hasPrograms =
+    spawnSync('tmux', ['-V']).status === 0 && spawnSync(PROGRAM, ['-v']).status === 0;
+  skip(!hasPrograms, 'needs tmux and otel-tui. Install them, or set AEPKIT_OTEL_TUI');
+  await using dir = await tempDir();
+  const tmux = async (...words: string[]) =>
+    (await promisify(execFile)('tmux', ['-S', dir.file('tmux'), '-f', '/dev/null', ...words]))
+      .stdout;
+  const port = await findPort();
+  const flags = [
+    '--host',
+    '127.0.0.1',
+    '--http',
+    port,
+    '--grpc',
+    '0',
+    '--disable-internal-metrics',
+  ];
+  await tmux('new-session', '-d', '-x', '220', '-y', '50', PROGRAM, ...flags);
+  await using _terminal = { [Symbol.asyncDispose]: async () => void (await tmux('kill-server')) };
+  const url = `http://127.0.0.1:${port}`;
+  await expect.poll(() => fetch(url).then(({ status }) => status, String)).toBe(404);
+
+  const collector = await startCollector({
+    port: 0,
+    data: dir.file('data'),
+    spool: 'off',
+    'otlp-export': url,
+    'otlp-signals': ['traces', 'logs'],
+  });
+  await using _running = closing(collector);
+  await post(collector.url, ndjson(buildTurn('one')));
+
+  const done = { waiting: 0, rejected: 0, error: null };
+  await expect
+    .poll(() => createClient({ url: collector.url }).call('GET /api/otlp-export'))
+    .toMatchObject({
+      signals: [
+        { ...done, sent: 3 },
+        { ...done, sent: 5 },
+      ],
+    });
+  await expect.poll(() => tmux('capture-pane', '-p')).toContain('invoke_agent a1');
+  await tmux('send-keys', 'Tab', 'Tab');
+  await expect.poll(() => tmux('capture-pane', '-p')).toContain('"model":"gpt-5"');
+});

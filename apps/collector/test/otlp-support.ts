@@ -1,0 +1,73 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+
+import { createClient } from '@aepkit/api/client';
+import type { WireEvent } from '@aepkit/envelope';
+import { decodeTraces, type Span } from '@aepkit/otlp';
+import { buildWire } from '@aepkit/testkit';
+
+import type { Collector } from '../src/index.js';
+import { asOwner } from './support.js';
+
+/** Returns a client of the API with all rights. */
+export async function connectAsOwner(collector: Collector) {
+  const { authorization } = await asOwner(collector);
+  return createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
+}
+
+/** Lets `await using` close a collector before its folder is removed. */
+export const closing = (collector: Collector) => ({
+  [Symbol.asyncDispose]: () => collector.close(),
+});
+
+/** A request that a receiver has got. */
+export interface Received {
+  readonly request: IncomingMessage;
+  readonly body: Buffer;
+  readonly spans: readonly Span[];
+}
+
+/** Starts a receiver that notes each request. Replace `respond` to let it misbehave. */
+export async function startReceiver() {
+  const server = createServer((request, response) => {
+    void buffer(request).then((body) => {
+      const spans = request.url === '/v1/traces' ? decodeTraces(body, 'protobuf').spans : [];
+      receiver.received.push({ request, body, spans });
+      receiver.respond(response, spans);
+      if (response.writableEnded && response.statusCode === 200) receiver.accepted.push(...spans);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const receiver = {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    received: [] as Received[],
+    accepted: [] as Span[],
+    respond: (response: ServerResponse, _spans: readonly Span[]): unknown => response.end(),
+    [Symbol.dispose]() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+  return receiver;
+}
+
+/** Returns the Events of a turn that happens now. It gives three spans. */
+export function buildTurn(
+  session: string,
+  { tool = 'Bash', text = 'some text' } = {},
+): WireEvent[] {
+  const call = { name: tool, call_id: 'c1' };
+  const events = [
+    ['run.started', 'redacted', { trigger: 'user', prompt: text }],
+    ['tool.requested', 'redacted', { tool: call, args_redacted: { command: text } }],
+    ['tool.failed', 'redacted', { tool: call, error: { message: text } }],
+    ['x.a1.run.usage', 'metadata', { models: [{ model: 'gpt-5', input: 100, output: 7 }] }],
+    ['run.finished', 'redacted', { summary: text }],
+  ] as const;
+  const time = new Date().toISOString();
+  return events.map(([type, capture, data], seq) =>
+    buildWire({ id: `${session}-${seq}`, session, run: 'r1', time, type, capture, data, seq }),
+  );
+}

@@ -1,0 +1,28 @@
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, METADATA, nullable, NUMBER } from '../schema.js';
+
+const OTLP_EXPORT_STATE = Type.Object({
+  signal: Type.Enum(['traces', 'logs']),
+  url: METADATA,
+  capture: METADATA,
+  waiting: NUMBER,
+  sent: NUMBER,
+  rejected: NUMBER,
+  error: nullable(METADATA),
+});
+/**
+ * State of the export of one signal. `waiting` Events are not exported yet. `sent` and `rejected`
+ * count spans or log records since the start of the collector. `error` is from the last attempt.
+ */
+export type OtlpExportState = Data<typeof OTLP_EXPORT_STATE>;
+
+/** Routes of the export to OpenTelemetry. */
+export const OTLP_ROUTES = routeTable(
+  defineRoute('GET /api/otlp-export', {
+    summary: 'where this collector exports traces and logs, how many Events wait, and why',
+    scope: 'observe',
+    response: Type.Object({ signals: Type.Array(OTLP_EXPORT_STATE) }),
+  }),
+);

@@ -1,0 +1,150 @@
+import {
+  CONTENT_TYPES,
+  decodeResponse,
+  type Encoding,
+  findEncoding,
+  type Rejection,
+} from '@aepkit/otlp';
+import type { Log } from '@aepkit/plugin';
+import { systemTimers, withDeadline } from '@aepkit/utils';
+import { parseRetryAfter } from '@aepkit/utils/http';
+
+import type { ExportSettings } from './settings.js';
+
+const TIMEOUT_MS = 30_000;
+const MAX_RESPONSE_BYTES = 65_536;
+const MAX_REASON_CHARS = 200;
+/** If this many single items get 400 before any is accepted, the fault is not in the items. */
+const MAX_REJECTED_IN_A_ROW = 32;
+
+const ADVICE: Readonly<Record<number, string>> = {
+  400: 'It rejects everything. Check which headers it needs',
+  401: 'Check otlp-headers-file',
+  403: 'Check otlp-headers-file',
+  404: 'Check the URL, and whether it takes this signal',
+  415: 'It has to take OTLP over HTTP in protobuf',
+};
+
+/** The receiver has taken nothing, so the batch is tried again. */
+class ReceiverError extends Error {
+  override readonly name = 'ReceiverError';
+  /** Delay that the receiver asks for, in milliseconds. */
+  readonly retryAfterMs: number;
+
+  constructor({ status, message, retryAfterMs }: Answer) {
+    const isRedirect = status >= 300 && status < 400;
+    const advice = isRedirect ? 'Set otlp-export to the new address' : ADVICE[status];
+    const reason = message === '' ? '' : ` (${message})`;
+    super(`it answered ${status}${reason}. ${advice ?? 'The export tries again'}`);
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+interface Answer extends Rejection {
+  readonly status: number;
+  readonly retryAfterMs: number;
+}
+
+/** The client side of OTLP over HTTP, for one signal. */
+export class OtlpClient {
+  /** Numbers of spans or log records since the start. */
+  sent = 0;
+  rejected = 0;
+  readonly #settings: ExportSettings;
+  readonly #log: Log;
+  readonly #closing: AbortSignal;
+  #lastReason: string | undefined;
+
+  constructor(settings: ExportSettings, log: Log, closing: AbortSignal) {
+    this.#settings = settings;
+    this.#log = log;
+    this.#closing = closing;
+  }
+
+  /**
+   * Sends items. If the receiver rejects their size or content, it halves them until the item at
+   * fault is alone, and drops that one. Rejects if the whole batch should be tried again.
+   */
+  async send<T>(
+    items: readonly T[],
+    encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
+  ): Promise<void> {
+    const parts = items.length === 0 ? [] : [items];
+    const dropped: Answer[] = [];
+    let hasAccepted = false;
+    for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
+      const answer = await this.#post(encode(part, 'protobuf'));
+      const { status } = answer;
+      if (status < 300) {
+        hasAccepted = true;
+        this.#count(part.length, answer);
+      } else if (status !== 400 && status !== 413) {
+        throw new ReceiverError(answer);
+      } else if (part.length > 1) {
+        const middle = Math.floor(part.length / 2);
+        parts.push(part.slice(middle), part.slice(0, middle));
+      } else {
+        dropped.push(answer);
+        const isHopeless = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
+        if (status === 400 && isHopeless && !hasAccepted) throw new ReceiverError(answer);
+      }
+    }
+    for (const answer of dropped) this.#count(1, { ...answer, rejected: 1 });
+  }
+
+  /** OTLP forbids to send the rejected items of a partial success again. */
+  #count(items: number, answer: Answer): void {
+    const rejected = Math.min(items, answer.rejected);
+    this.sent += items - rejected;
+    this.rejected += rejected;
+
+    const { status, message: reason } = answer;
+    if ((rejected === 0 && reason === '') || reason === this.#lastReason) return;
+    this.#lastReason = reason;
+    const info = { url: this.#settings.url, status, rejected, reason };
+    this.#log.warn(info, 'the OTLP receiver has not taken everything as it was sent');
+  }
+
+  #post(body: Uint8Array): Promise<Answer> {
+    const { url, headers } = this.#settings;
+    return withDeadline(systemTimers, TIMEOUT_MS, this.#closing, async (signal) => {
+      const response = await fetch(url, {
+        method: 'POST',
+        body,
+        headers: { ...headers, 'content-type': CONTENT_TYPES.protobuf },
+        // A redirect could take the headers and the history to another host.
+        redirect: 'manual',
+        signal,
+      });
+      const { status } = response;
+      // Some receivers respond in JSON, whatever they were sent.
+      const encoding = findEncoding(response.headers.get('content-type')) ?? 'protobuf';
+      const { rejected, message } = decodeResponse(await readStart(response), encoding, status);
+      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
+      return { status, rejected, message: this.#hideSecrets(message), retryAfterMs };
+    });
+  }
+
+  /** The reason is logged, and a receiver may quote the request. */
+  #hideSecrets(reason: string): string {
+    // The last word of `Bearer abc` is the secret.
+    const secrets = Object.values(this.#settings.headers).map((value) => value.split(' ').at(-1));
+    const hidden = secrets.reduce<string>(
+      (text, secret = '') => text.replaceAll(secret, '[header]'),
+      reason,
+    );
+    return hidden.slice(0, MAX_REASON_CHARS);
+  }
+}
+
+/** Returns the beginning of a body, and cancels the rest. */
+async function readStart(response: Response): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > MAX_RESPONSE_BYTES) break;
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,122 @@
+import { isLoopbackHost } from '@aepkit/access';
+import { type Filter, parseFilter } from '@aepkit/attr-match';
+import { choice, list, string } from '@aepkit/config';
+import { wrapErrors } from '@aepkit/endpoint';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import type { PluginValues } from '@aepkit/plugin';
+import { ignoreErrors } from '@aepkit/utils';
+import { readPrivateFile } from '@aepkit/utils/files';
+import { endpointUrl } from '@aepkit/utils/http';
+
+/**
+ * Settings of the export. It ignores `OTEL_EXPORTER_OTLP_*`: a variable that is meant for another
+ * program must not make the history leave the machine.
+ */
+export const settings = {
+  'otlp-export': string({
+    help: 'Base URL of an OpenTelemetry receiver, such as `http://127.0.0.1:4318`. The collector sends it all that happens from now on.',
+  }),
+  'otlp-signals': list({
+    default: ['traces'],
+    help: 'What `otlp-export` sends: `traces`, `logs`, or both.',
+  }),
+  'otlp-capture': choice({
+    values: CAPTURES,
+    default: 'metadata',
+    help: 'The most that `otlp-export` sends of each Event. `metadata` is names and numbers, `redacted` is text without secrets.',
+  }),
+  'otlp-filter': string({
+    help: 'Only Events that match this filter become log records, such as `{"severity":"warning"}`. Traces are always whole.',
+  }),
+  'otlp-headers-file': string({
+    help: 'File with headers for `otlp-export`, one `name=value` on each line.',
+  }),
+  'otlp-headers': string({
+    secret: true,
+    flag: false,
+    help: 'Headers for `otlp-export`, in place of a file: `name=value,name=value`. It has no flag, because other users can see command lines.',
+  }),
+};
+
+/** A kind of telemetry. It is also the last part of its path. */
+export type Signal = 'traces' | 'logs';
+
+/** Checked settings of the export of one signal. */
+export interface ExportSettings {
+  readonly signal: Signal;
+  /** The whole URL, such as `http://127.0.0.1:4318/v1/traces`. */
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly capture: Capture;
+  readonly filter: Filter | undefined;
+}
+
+/**
+ * Returns the settings of each signal to export. Rejects with EndpointError `config-unreadable`.
+ */
+export async function loadExports(
+  values: PluginValues<typeof settings>,
+): Promise<readonly ExportSettings[]> {
+  const { 'otlp-export': given, 'otlp-capture': capture, 'otlp-filter': filterText } = values;
+  if (given === undefined) return [];
+  return await wrapErrors('config-unreadable', 'cannot use otlp-export', async () => {
+    if (values.store !== undefined) {
+      throw new Error(
+        'collectors that share a database cannot export. Remove otlp-export or store',
+      );
+    }
+    const base = parseBase(given);
+    const signals = parseSignals(values['otlp-signals']);
+    if (filterText !== undefined && !signals.includes('logs')) {
+      throw new Error('otlp-filter is only for logs. Add logs to otlp-signals');
+    }
+    const filter = filterText === undefined ? undefined : parseFilter(filterText);
+    const headers = await readHeaders(values);
+    return signals.map((signal) => ({
+      signal,
+      url: `${base}/v1/${signal}`,
+      headers,
+      capture,
+      filter: signal === 'logs' ? filter : undefined,
+    }));
+  });
+}
+
+function parseBase(given: string): string {
+  const { protocol, hostname, origin, pathname, search } = endpointUrl(given);
+  // AEP-0003 §8.1 requires TLS between machines.
+  if (protocol === 'http:' && !isLoopbackHost(hostname)) {
+    throw new Error(`${hostname} is another machine. Use https`);
+  }
+  if (search !== '') throw new Error('the URL must have no query. Put keys into otlp-headers-file');
+  // Many receivers name their address with the path of a signal.
+  return origin + pathname.replace(/(?:\/v1\/(?:traces|logs))?\/?$/, '');
+}
+
+function parseSignals(names: readonly string[]): Signal[] {
+  const signals = (['traces', 'logs'] as const).filter((signal) => names.includes(signal));
+  if (signals.length === 0 || signals.length < new Set(names).size) {
+    throw new Error('otlp-signals must be traces, logs, or traces,logs');
+  }
+  return signals;
+}
+
+/** No error may quote a header. */
+async function readHeaders(values: PluginValues<typeof settings>): Promise<Record<string, string>> {
+  const { 'otlp-headers': text, 'otlp-headers-file': file } = values;
+  const fromFile = text === undefined && file !== undefined;
+  const pairs = fromFile ? (await readPrivateFile(file)).split('\n') : (text ?? '').split(',');
+
+  const headers = pairs
+    .filter((pair) => pair.trim() !== '')
+    .map((pair, index) => {
+      const [, name, encoded = ''] = /^([\w-]+) *=(.*)$/.exec(pair.trim()) ?? [];
+      // Vendors print their headers for OTEL_EXPORTER_OTLP_HEADERS, which is percent-encoded.
+      const value = (ignoreErrors(() => decodeURIComponent(encoded)) ?? encoded).trim();
+      if (name === undefined || !/^[\x20-\x7e]+$/.test(value)) {
+        throw new Error(`header ${index + 1} must be name=value, in ASCII`);
+      }
+      return [name.toLowerCase(), value] as const;
+    });
+  return Object.fromEntries(headers);
+}

@@ -1,0 +1,92 @@
+import { type AepEvent, type Capture, sessionKey } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import type { Span } from '@aepkit/otlp';
+import { SessionSpans } from '@aepkit/otlp/genai';
+import type { Outgoing } from '@aepkit/storage/forwarder';
+import { gate } from '@aepkit/taxonomy';
+import { BoundedMap } from '@aepkit/utils';
+import { Slices } from '@aepkit/utils/slices';
+
+/** A session that was dropped from memory is read from the history again. */
+const MAX_SESSIONS = 1000;
+const MAX_WAITING_CHARS = 16 * 1024 ** 2;
+
+/** The Events of one session in a batch. */
+interface SessionBatch {
+  readonly source: string;
+  readonly session: string;
+  readonly events: AepEvent[];
+  readonly offsets: Set<number>;
+}
+
+/** Finds the spans that the Events of a batch end. */
+export class SpanFinder {
+  readonly #history: Pick<History, 'events'>;
+  readonly #ceiling: Capture;
+  readonly #sessions = new BoundedMap<SessionSpans>(MAX_SESSIONS, { maxSize: MAX_WAITING_CHARS });
+  readonly #slices = new Slices();
+
+  constructor(history: Pick<History, 'events'>, ceiling: Capture) {
+    this.#history = history;
+    this.#ceiling = ceiling;
+  }
+
+  /**
+   * Returns the spans. The same batch may come again.
+   *
+   * @param through offset of the end of the batch
+   */
+  async find(batch: readonly Outgoing[], through: number): Promise<Span[]> {
+    const found: Span[][] = [];
+    for (const [key, ofSession] of groupBySession(batch)) {
+      const known = this.#sessions.get(key);
+      // Until the whole batch is added, the state is of no use for another attempt.
+      this.#sessions.delete(key);
+      const { state, spans } =
+        (await this.#continue(known, ofSession)) ?? (await this.#rebuild(ofSession, through));
+      this.#sessions.set(key, state, state.waitingChars);
+      found.push(spans);
+    }
+    return found.flat();
+  }
+
+  /** Returns undefined if an Event is late, or was added before. */
+  async #continue(state: SessionSpans | undefined, { events }: SessionBatch) {
+    if (state === undefined) return undefined;
+    const spans: Span[] = [];
+    for (const event of events) {
+      await this.#slices.next();
+      if (!state.isNext(event)) return undefined;
+      spans.push(...state.add(event));
+    }
+    return { state, spans };
+  }
+
+  /** Reads a session in its order. The spans of Events before the batch were sent already. */
+  async #rebuild({ source, session, offsets }: SessionBatch, through: number) {
+    const state = new SessionSpans(source, session);
+    const spans: Span[] = [];
+    for await (const stored of this.#history.events({ source, session })) {
+      await this.#slices.next();
+      if (stored.offset > through || !state.isNext(stored.event)) continue;
+      const ended = state.add(gate(stored, this.#ceiling).event);
+      if (offsets.has(stored.offset)) spans.push(...ended);
+    }
+    return { state, spans };
+  }
+}
+
+/** Leaves out Events that have no position in a session, such as commands. */
+function groupBySession(batch: readonly Outgoing[]): Map<string, SessionBatch> {
+  const sessions = new Map<string, SessionBatch>();
+  for (const { wire, offset } of batch) {
+    const { source, session, seq } = wire.event;
+    if (session === undefined || seq === undefined) continue;
+    const key = sessionKey({ source, session });
+    const ofSession = sessions.get(key) ?? { source, session, events: [], offsets: new Set() };
+    ofSession.events.push(wire.event);
+    ofSession.offsets.add(offset);
+    sessions.set(key, ofSession);
+  }
+  return sessions;
+}
