@@ -4,8 +4,8 @@ import {
   type Client,
   connect,
   type HttpClientOptions,
-  type HttpSubscribeOptions,
   type SseItem,
+  type StreamOptions,
 } from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
 import { parseEventId } from '@aepkit/envelope/wire';
@@ -24,7 +24,7 @@ afterEach(async () => {
 
 /** Runs a consumer until `enough` is true, and returns all items. */
 async function collect(
-  { url, ...options }: HttpClientOptions & HttpSubscribeOptions & { readonly url: string },
+  { url, ...options }: HttpClientOptions & StreamOptions & { readonly url: string },
   enough: (items: readonly SseItem[]) => boolean,
   seen: (item: SseItem) => unknown = () => undefined,
 ): Promise<SseItem[]> {

@@ -5,14 +5,15 @@ export { connect } from './http-client.js';
 
 export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from '../client.js';
 export type { ClientErrorCode, ClientErrorDetails } from '../errors.js';
+export type { Receipt, Retry } from '../resume/batch-sender.js';
 export type { Closed, GapReason, Rejected, SubscriptionStatus } from '../resume/items.js';
 export type { SavedPosition } from '../resume/memory.js';
 export type { PositionStore } from '../resume/positions.js';
 export type { ResumeMode } from '../resume/resume-plan.js';
+export type { ClosedReason, StreamOptions } from '../resume/stream-parts.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from '../resume/subscription.js';
 export type { DiscoverOptions, Discovery } from './discover.js';
-export type { HttpClient, HttpClientOptions, HttpSubscribeOptions } from './http-client.js';
-export type { HttpRetry, Receipt } from './http-sender.js';
+export type { HttpClient, HttpClientOptions } from './http-client.js';
 export type { SseSubscription } from './sse-subscription.js';
-export type { ClosedReason, SseItem } from './stream-request.js';
+export type { SseItem } from './stream-request.js';
 export type { FetchLike } from '@aepkit/utils/http';

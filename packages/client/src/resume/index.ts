@@ -1,12 +1,17 @@
 // Entry `@aepkit/client/resume`: the parts for a client of another transport.
-export { ClientError, rejectionError } from '../errors.js';
+export { ClientError, closedError, rejectionError } from '../errors.js';
+export { BatchSender } from './batch-sender.js';
 export { Memory } from './memory.js';
 export { Reconnector } from './reconnector.js';
+export { RequestClient } from './request-client.js';
 export { resumePlan } from './resume-plan.js';
+export { toStreamFailure } from './stream-parts.js';
+export { StreamSubscription } from './stream-subscription.js';
 export { Subscription } from './subscription.js';
 
 export type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';
 export type { ClientErrorCode } from '../errors.js';
+export type { BatchOptions, EndpointResponse, PostBatch } from './batch-sender.js';
 export type {
   Closed,
   EventItem,
@@ -21,4 +26,5 @@ export type { MemoryOptions, Missing, SavedPosition, Verdict } from './memory.js
 export type { PositionStore } from './positions.js';
 export type { ReconnectOptions } from './reconnector.js';
 export type { ResumeMode, ResumeOptions, ResumeRequest } from './resume-plan.js';
+export type { ByteStream, OpenedStream, StreamLimits, StreamOptions } from './stream-parts.js';
 export type { SubscribeOptions, SubscriptionStats } from './subscription.js';

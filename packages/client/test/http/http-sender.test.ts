@@ -3,7 +3,7 @@ import { type FakeClock, fakeClock, fakeRandom } from '@aepkit/testkit/fake-cloc
 import { describe, expect, it } from 'vitest';
 
 import { HttpSender, type HttpSenderOptions } from '../../src/http/http-sender.js';
-import { ClientError, type HttpRetry } from '../../src/http/index.js';
+import { ClientError, type Retry } from '../../src/http/index.js';
 
 interface Seen {
   readonly url: string;
@@ -17,7 +17,7 @@ interface Setup {
   readonly emitter: HttpSender;
   readonly seen: Seen[];
   readonly clock: FakeClock;
-  readonly retries: HttpRetry[];
+  readonly retries: Retry[];
 }
 
 /** An emitter with a scripted endpoint. After the script it answers 202. */
@@ -25,7 +25,7 @@ function setup(steps: Step[] = [], options: Partial<HttpSenderOptions> = {}): Se
   const clock = fakeClock();
   fakeRandom(0);
   const seen: Seen[] = [];
-  const retries: HttpRetry[] = [];
+  const retries: Retry[] = [];
   const emitter = new HttpSender({
     url: 'http://127.0.0.1:1/events',
     minBackoffMs: 100,

@@ -1,0 +1,286 @@
+import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import {
+  defined,
+  delay,
+  ignoreErrors,
+  isCount,
+  resolveLimits,
+  systemTimers,
+  utf8Length,
+  withDeadline,
+  within,
+} from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+
+import type { ClientOptions, Sendable, SendOptions } from '../client.js';
+import {
+  abortedError,
+  ClientError,
+  type ClientErrorCode,
+  describeStatus,
+  toErrorCode,
+} from '../errors.js';
+
+/** Default limits of {@link BatchSender}. */
+const LIMITS = {
+  /** Maximum number of Events in one request. Default: 1,000. */
+  maxBatchEvents: 1_000,
+  /** Maximum size of a request in bytes. A larger single Event is sent alone. Default: 4 MiB. */
+  maxBatchBytes: 4_194_304,
+  /** Maximum size of waiting Events in bytes. Default: 64 MiB. */
+  maxQueuedBytes: 67_108_864,
+  /** Maximum number of requests for one batch. Default: 8. */
+  maxAttempts: 8,
+  /** Maximum time for one batch, in milliseconds. Default: 60 s. */
+  maxRetryMs: 60_000,
+  /** Time for one request, in milliseconds. Default: 30 s. */
+  requestTimeoutMs: 30_000,
+  /**
+   * Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 200
+   * ms.
+   */
+  minBackoffMs: 200,
+  /**
+   * Maximum delay before an attempt, in milliseconds. `Retry-After` is added to it. Default: 10 s.
+   */
+  maxBackoffMs: 10_000,
+};
+
+const NO_ANSWER = 'the endpoint did not answer. Check its URL, and that it runs';
+
+/** A failed attempt that will be repeated. */
+export interface Retry {
+  /** Number of attempts so far. */
+  readonly attempt: number;
+  /** Status of the response, if there was one. */
+  readonly status?: number;
+  /** Delay before the next attempt, in milliseconds. */
+  readonly delayMs: number;
+}
+
+/** Options for sending. */
+export interface BatchOptions extends Partial<Readonly<typeof LIMITS>> {
+  /** Called before each repeated attempt. For counters. Errors that it throws are ignored. */
+  readonly onRetry?: (retry: Retry) => void;
+}
+
+/** The response of an endpoint, with the status and the members that HTTP has (AEP-0003 §3.2). */
+export interface EndpointResponse {
+  readonly status: number;
+  readonly body: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs: number | undefined;
+}
+
+/**
+ * Sends one request with the JSON texts of Events. If it rejects with a {@link ClientError}, that
+ * is final. Any other error means that there was no response.
+ */
+export type PostBatch = (
+  lines: readonly string[],
+  signal: AbortSignal,
+) => Promise<EndpointResponse>;
+
+type SenderSettings = BatchOptions & Pick<ClientOptions, 'token'> & typeof LIMITS;
+
+/** Result of `send`. Every Event was accepted. */
+export interface Receipt {
+  /** Number of accepted Events: all of them. */
+  readonly accepted: number;
+  /** Number of requests, including repeated ones. */
+  readonly requests: number;
+}
+
+/**
+ * Sends Events in requests, one at a time, in the order of the calls.
+ *
+ * If there is no response, or its status is 408, 429 or 5xx, the same bytes are sent again, with
+ * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch that
+ * is too large (413) is split in two.
+ */
+export class BatchSender {
+  readonly #settings: SenderSettings;
+  /** Resolves when all earlier calls of `send` have ended. */
+  #tail: Promise<unknown> = Promise.resolve();
+  #queuedBytes = 0;
+  readonly #postBatch: PostBatch;
+
+  /** Throws RangeError for invalid options. `token` is only removed from messages. */
+  constructor(options: BatchOptions & Pick<ClientOptions, 'token'>, postBatch: PostBatch) {
+    this.#settings = { ...options, ...resolveLimits(options, LIMITS) };
+    this.#postBatch = postBatch;
+  }
+
+  /** Size of Events that are waiting or in flight, in bytes. */
+  get queuedBytes(): number {
+    return this.#queuedBytes;
+  }
+
+  /**
+   * Sends one or several Events. The text of a `WireEvent` is sent unchanged. Other Events are
+   * validated and serialised first.
+   *
+   * Throws {@link ClientError}. Its `accepted` is the number of Events that were accepted before
+   * the error. Later Events were not sent. Throws `EnvelopeError` for an invalid Event, and sends
+   * nothing. After an error, later calls continue.
+   */
+  async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
+    const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;
+    const lines = [events].flat().map(encodeEvent);
+    const bytes = lines.reduce((sum, line) => sum + utf8Length(line), 0);
+    if (this.#queuedBytes + bytes > maxQueuedBytes) {
+      throw new ClientError(
+        'queue-full',
+        `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls, or raise maxQueuedBytes`,
+      );
+    }
+
+    this.#queuedBytes += bytes;
+    const batches = splitBatches(lines, { maxEvents: maxBatchEvents, maxBytes: maxBatchBytes });
+    // An aborted call settles immediately, but later calls still wait for earlier ones.
+    const earlierCalls = within(systemTimers, Infinity, this.#tail, signal);
+    const sending = earlierCalls.then(() => this.#sendBatches(batches, signal));
+    this.#tail = Promise.allSettled([this.#tail, sending]).then(() => undefined);
+    try {
+      return { accepted: lines.length, requests: await sending };
+    } finally {
+      this.#queuedBytes -= bytes;
+    }
+  }
+
+  /** Returns the number of requests. */
+  async #sendBatches(
+    batches: readonly OutgoingBatch[],
+    signal: AbortSignal | undefined,
+  ): Promise<number> {
+    let requests = 0;
+    for (const batch of batches) requests += await this.#sendBatch(batch, signal);
+    return requests;
+  }
+
+  async #sendBatch(batch: OutgoingBatch, signal: AbortSignal | undefined): Promise<number> {
+    const { minBackoffMs, maxBackoffMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry } =
+      this.#settings;
+    const backoff = { minMs: minBackoffMs, maxMs: maxBackoffMs };
+    const isAborted = (): boolean => signal?.aborted === true;
+    const startedAt = Date.now();
+    let attempt = 0;
+    while (!isAborted()) {
+      attempt += 1;
+      const error = await withDeadline(systemTimers, requestTimeoutMs, signal, (deadline) =>
+        this.#post(batch, attempt, deadline),
+      );
+      if (error === undefined) return attempt;
+      if (error.status === 413 && batch.lines.length > 1) {
+        return attempt + (await this.#sendBatches(halve(batch), signal));
+      }
+      if (isAborted()) break;
+
+      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, backoff);
+      const hasTime = Date.now() - startedAt + delayMs <= maxRetryMs;
+      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || !hasTime) throw error;
+      ignoreErrors(() => onRetry?.(defined({ attempt, delayMs, status: error.status })));
+      await delay(systemTimers, delayMs, signal);
+    }
+    throw abortedError(signal, { accepted: batch.offset, attempts: attempt });
+  }
+
+  /** Sends one request, and returns its error. */
+  async #post(
+    batch: OutgoingBatch,
+    attempts: number,
+    signal: AbortSignal,
+  ): Promise<ClientError | undefined> {
+    try {
+      return this.#toError(await this.#postBatch(batch.lines, signal), batch, attempts);
+    } catch (cause) {
+      const details = { accepted: batch.offset, attempts, cause };
+      return cause instanceof ClientError
+        ? new ClientError(cause.code, cause.message, { ...details, reason: cause.reason })
+        : new ClientError('network', NO_ANSWER, details);
+    }
+  }
+
+  #toError(
+    { status, body, retryAfterMs }: EndpointResponse,
+    { lines, offset }: OutgoingBatch,
+    attempts: number,
+  ): ClientError | undefined {
+    if (status === 202) return undefined;
+
+    const { token } = this.#settings;
+    const reason = safeText(body.error, token);
+    const detail = safeText(body.detail, token);
+    const problem = [reason, detail].filter((text) => text !== undefined).join(': ');
+    // If the request had only one Event, that one is invalid.
+    const onlyEvent = lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
+    const index = isCount(body.index) ? offset + body.index : onlyEvent;
+    const versions = Array.isArray(body.versions)
+      ? body.versions.filter((version) => typeof version === 'string')
+      : undefined;
+    const message = describeStatus(status, problem);
+    return new ClientError(toErrorCode(status), message, {
+      status,
+      accepted: offset,
+      attempts,
+      reason,
+      detail,
+      index,
+      versions,
+      retryAfterMs,
+    });
+  }
+}
+
+/** Returns a short form of a string from the endpoint, without the token. */
+function safeText(value: unknown, token: string | undefined): string | undefined {
+  if (typeof value !== 'string') return undefined;
+  return (token === undefined ? value : value.replaceAll(token, '[token]')).slice(0, 1_000);
+}
+
+/** Errors after which a request is sent again. */
+const TEMPORARY: ReadonlySet<ClientErrorCode> = new Set(['network', 'overloaded', 'unavailable']);
+
+/** Events of one request. A repeated request sends the same bytes. */
+interface OutgoingBatch {
+  readonly lines: readonly string[];
+  /** Place of the first Event in the call of `send`. */
+  readonly offset: number;
+}
+
+/**
+ * Returns the text of an Event, or serialises one that was built in code. Throws `EnvelopeError`
+ * for an invalid Event.
+ */
+export function encodeEvent(event: WireEvent | AepEvent): string {
+  return (isWireEvent(event) ? event : wireEvent(event)).json;
+}
+
+function halve({ lines, offset }: OutgoingBatch): OutgoingBatch[] {
+  const middle = Math.ceil(lines.length / 2);
+  return [
+    { lines: lines.slice(0, middle), offset },
+    { lines: lines.slice(middle), offset: offset + middle },
+  ];
+}
+
+/**
+ * Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The
+ * endpoint decides whether it is too large.
+ */
+export function splitBatches(
+  lines: readonly string[],
+  { maxEvents, maxBytes }: { readonly maxEvents: number; readonly maxBytes: number },
+): OutgoingBatch[] {
+  const batches: { lines: string[]; offset: number; bytes: number }[] = [];
+  for (const [index, line] of lines.entries()) {
+    const bytes = utf8Length(line) + 1;
+    const last = batches.at(-1);
+    if (last === undefined || last.lines.length >= maxEvents || last.bytes + bytes > maxBytes) {
+      batches.push({ lines: [line], offset: index, bytes });
+    } else {
+      last.lines.push(line);
+      last.bytes += bytes;
+    }
+  }
+  return batches;
+}

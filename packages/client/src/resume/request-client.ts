@@ -1,0 +1,58 @@
+import type { Client, Sendable, SendOptions } from '../client.js';
+import { ClientError, closedError } from '../errors.js';
+import type { BatchSender, Receipt } from './batch-sender.js';
+import type { StreamOptions } from './stream-parts.js';
+import type { StreamSubscription } from './stream-subscription.js';
+
+/** A client of a transport with requests: one for each batch, and one for each stream. */
+export abstract class RequestClient<Stream extends StreamSubscription> implements Client {
+  protected abstract readonly sender: BatchSender;
+  /** Aborts when the client is closed, by `close` or by the signal in its options. */
+  protected readonly closed: AbortSignal;
+  readonly #stop = new AbortController();
+
+  constructor(signal: AbortSignal | undefined) {
+    this.closed = either(this.#stop.signal, signal);
+  }
+
+  /**
+   * Subscribes to Events, over a stream of its own. Throws {@link ClientError} `closed`, or
+   * `RangeError` or `TypeError` for invalid options.
+   */
+  subscribe(options: StreamOptions = {}): Stream {
+    if (this.closed.aborted) throw closedError();
+    return this.createSubscription({ ...options, signal: either(this.closed, options.signal) });
+  }
+
+  /**
+   * Sends Events in the order of the calls, and resolves when all are stored. After no response,
+   * 408, 429 or 5xx, it sends the same bytes again. Large batches are split.
+   *
+   * Rejects with {@link ClientError}. Its `accepted` is the number of Events that were accepted
+   * before the error. Rejects with `EnvelopeError` for an invalid Event, and sends nothing.
+   */
+  async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
+    try {
+      return await this.sender.send(events, { signal: either(this.closed, signal) });
+    } catch (error) {
+      const isAborted = error instanceof ClientError && error.code === 'aborted';
+      throw isAborted && this.closed.aborted ? closedError({ accepted: error.accepted }) : error;
+    }
+  }
+
+  /** Ends all subscriptions. Calls of `send` that have not finished fail with `closed`. */
+  close(): Promise<void> {
+    this.#stop.abort();
+    return Promise.resolve();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  protected abstract createSubscription(options: StreamOptions): Stream;
+}
+
+function either(first: AbortSignal, second: AbortSignal | undefined): AbortSignal {
+  return second === undefined ? first : AbortSignal.any([first, second]);
+}

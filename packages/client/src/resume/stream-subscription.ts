@@ -1,0 +1,192 @@
+import { EnvelopeError, parseEvent } from '@aepkit/envelope';
+import { after, defined, resolveLimits, systemTimers, Wakeup, within } from '@aepkit/utils';
+
+import type { Rejected } from './items.js';
+import type { MemoryOptions } from './memory.js';
+import { type ReconnectOptions, Reconnector } from './reconnector.js';
+import type { ResumeRequest } from './resume-plan.js';
+import {
+  type ByteStream,
+  type ClosedReason,
+  type Ending,
+  type OpenedStream,
+  STREAM_LIMITS,
+  type StreamLimits,
+  type StreamOptions,
+} from './stream-parts.js';
+import { Subscription, type SubscriptionStats } from './subscription.js';
+
+/** Statuses for a request that is malformed or too long. Only then can another request help. */
+const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 431]);
+
+/**
+ * A subscription that sends one request for each connection, and reads its response as a stream. It
+ * reads only as fast as its loop does. A subclass adds the transport, and calls `start` at the end
+ * of its constructor.
+ */
+export abstract class StreamSubscription extends Subscription<ClosedReason> {
+  protected readonly reconnector: Reconnector;
+  readonly #limits: typeof STREAM_LIMITS;
+  readonly #isLive: boolean;
+  readonly #idle = new Wakeup();
+  /** Ends the current request and its stream. */
+  #request = new AbortController();
+  #closingReason: string | undefined;
+
+  /** Throws `RangeError` or `TypeError` for invalid options. */
+  constructor(options: StreamOptions & StreamLimits & MemoryOptions & ReconnectOptions) {
+    super(options);
+    this.#limits = resolveLimits(options, STREAM_LIMITS);
+    this.#isLive = options.live ?? true;
+    this.reconnector = new Reconnector(options, () => this.connect());
+    this.ended.addEventListener('abort', () => {
+      this.reconnector.cancel();
+      this.#request.abort();
+      this.#idle.wake();
+    });
+  }
+
+  /** Returns counters since the start. */
+  stats(): SubscriptionStats {
+    return { ...this.counts };
+  }
+
+  /** Sends one request. Never rejects. The signal ends it, and the stream that it opened. */
+  protected abstract open(request: ResumeRequest, signal: AbortSignal): Promise<OpenedStream>;
+  /**
+   * Returns a function that gets the chunks of one stream, and calls the methods that begin with
+   * `receive`. It throws `RangeError` if the stream cannot be read any further.
+   */
+  protected abstract createParser(maxMessageBytes: number): (chunk: Uint8Array) => void;
+
+  protected override onIdle(): void {
+    this.#idle.wake();
+  }
+
+  protected connect(): void {
+    this.#attempt().then(
+      (result) => this.#finish(result),
+      (error: unknown) => this.end({ error }),
+    );
+  }
+
+  /**
+   * Tries each way to resume, best first, and reads the first stream that opens. If the endpoint
+   * rejects all of them, it returns the first rejection.
+   */
+  async #attempt(): Promise<Rejected | Ending> {
+    this.#request = new AbortController();
+    await this.#waitForReader();
+    if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
+
+    let rejection: Rejected | undefined;
+    for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
+      const result = await this.#openInTime(request);
+      if (result.type === 'closed') return result;
+      if (result.type === 'stream') return this.#readStream(request, result);
+      rejection ??= result;
+      if (!FALLBACK_STATUSES.has(result.status)) break;
+    }
+    return (
+      rejection ?? {
+        type: 'rejected',
+        code: 'limit-exceeded',
+        detail: 'no position fits into a request. Over HTTP, raise maxUrlChars',
+      }
+    );
+  }
+
+  async #openInTime(request: ResumeRequest): Promise<OpenedStream> {
+    const abort = this.#request;
+    const cancelTimer = after(systemTimers, this.#limits.connectTimeoutMs, () => abort.abort());
+    const result = await this.open(request, abort.signal).finally(cancelTimer);
+    const isLate =
+      abort.signal.aborted && result.type === 'closed' && result.reason === 'no-response';
+    return isLate ? { ...result, detail: 'no answer in time' } : result;
+  }
+
+  /** Reports the end of an attempt, and plans the next one. */
+  #finish(result: Rejected | Ending): void {
+    this.#request.abort();
+    if (this.ended.aborted) return;
+    if (
+      result.type === 'rejected' ||
+      result.reason === 'complete' ||
+      result.reason === 'no-content'
+    ) {
+      this.push(result);
+      this.end();
+      return;
+    }
+    const { retryAfterMs, ...closed } = result;
+    this.push({ ...closed, retryInMs: this.reconnector.schedule(retryAfterMs) });
+  }
+
+  async #readStream(request: ResumeRequest, source: ByteStream): Promise<Ending> {
+    this.counts.opened += 1;
+    this.accept(request);
+    const reason = await this.#readChunks(source);
+    source.cancel?.().catch(() => undefined);
+    const detail = this.#closingReason;
+    this.#closingReason = undefined;
+    // Other endpoints may name no reason, so a normal end without one completes a replay,
+    // too.
+    const isComplete =
+      !this.#isLive && (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
+    return isComplete
+      ? { type: 'closed', reason: 'complete' }
+      : defined({ type: 'closed', reason, detail });
+  }
+
+  async #readChunks(source: ByteStream): Promise<ClosedReason> {
+    const { idleTimeoutMs, maxMessageBytes } = this.#limits;
+    const parse = this.createParser(maxMessageBytes);
+    try {
+      for (;;) {
+        // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint
+        // is dead.
+        await this.#waitForReader();
+        const read = await within(systemTimers, idleTimeoutMs, source.read(), this.ended);
+        if (read === undefined) return 'silent';
+        if (read.done === true) return 'ended';
+        parse(read.value);
+      }
+    } catch (error) {
+      // `parse` throws `RangeError` for a message that is too large.
+      return error instanceof RangeError ? 'protocol' : 'cut';
+    }
+  }
+
+  /**
+   * Waits until the reader has processed all queued items. So the queue never has more than the
+   * items of one chunk.
+   */
+  async #waitForReader(): Promise<void> {
+    if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
+  }
+
+  /** Queues the Event in a message. */
+  protected receiveText(data: string): void {
+    try {
+      // The parser has already limited the size.
+      const wire = parseEvent(data, { maxBytes: Infinity });
+      if (this.receive(wire)) this.reconnector.reset();
+    } catch (error) {
+      if (error instanceof EnvelopeError) {
+        this.push({ type: 'invalid', code: error.code, detail: error.message });
+      } else {
+        this.end({ error });
+      }
+    }
+  }
+
+  /** The stream has lasted until a ping, so the next delay before a reconnect is short again. */
+  protected receivePing(): void {
+    this.reconnector.reset();
+  }
+
+  /** Records why the endpoint ends the stream. `replay-done` means that a replay is complete. */
+  protected receiveClosing(reason: string): void {
+    this.#closingReason = reason;
+  }
+}
