@@ -11,9 +11,8 @@ import {
   SubscriptionConsumer,
   type TextDuplex,
 } from '@aepkit/subscription-model';
-
-import { stdioDuplex } from './stdio.js';
-import { openWebSocket } from './websocket.js';
+import { pipeDuplex } from '@aepkit/subscription-model/pipe';
+import { openWebSocket } from '@aepkit/subscription-model/websocket';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -52,7 +51,7 @@ function handle(item: ConsumerItem): void {
 }
 
 const duplex: TextDuplex =
-  url === undefined ? stdioDuplex(process.stdin, process.stdout) : await openWebSocket(url);
+  url === undefined ? pipeDuplex(process.stdin, process.stdout) : await openWebSocket(url);
 const consumer = new SubscriptionConsumer({
   source: 'agent:researcher',
   send: (text) => duplex.send(text),

@@ -2,14 +2,15 @@
 // child and serves its pipes instead. Reads commands, one per line: `publish COUNT`, `task COUNT`,
 // `end-session`, `spawn`, `stats`, `quit`.
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 
 import { memoryStream, runProducer, SubscriptionProducer } from '@aepkit/subscription-model';
-
-import { stdioDuplex } from './stdio.js';
-import { serveWebSocket } from './websocket.js';
+import { pipeDuplex } from '@aepkit/subscription-model/pipe';
+import { webSocketAcceptor } from '@aepkit/subscription-model/websocket';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -61,7 +62,7 @@ const start = (): void => {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   print(`consumer ${String(child.pid)}`);
-  void runProducer(producer, stdioDuplex(child.stdout, child.stdin), {
+  void runProducer(producer, pipeDuplex(child.stdout, child.stdin), {
     transport: 'stdio',
     replay: values['pipe-cursors'],
   });
@@ -69,11 +70,15 @@ const start = (): void => {
 };
 
 if (values.port !== undefined) {
-  const server = await serveWebSocket(Number(values.port), (duplex) => {
-    void runProducer(producer, duplex, { transport: 'websocket' }).then(() =>
-      print('disconnected'),
-    );
+  const accept = webSocketAcceptor();
+  const server = createServer().on('upgrade', (request, socket, head) => {
+    accept(request, socket, head, (duplex) => {
+      void runProducer(producer, duplex, { transport: 'websocket' }).then(() =>
+        print('disconnected'),
+      );
+    });
   });
+  await once(server.listen(Number(values.port), '127.0.0.1'), 'listening');
   print(`port ${String((server.address() as AddressInfo).port)}`);
 } else {
   start();

@@ -4,14 +4,8 @@ import { resolveLimits } from '@aepkit/utils';
 
 import type { ConsumerSubscription } from './consumer-subscription.js';
 import type { MessageError, WireError } from './errors.js';
-import type { DeliveryMode, Message } from './message.js';
+import { DEFAULT_MAX_DELIVERY_BYTES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
-
-/**
- * Added to the default of `maxMessageBytes`: a producer adds `delivery` to an event that may
- * already have the maximum size.
- */
-const ADDED_BYTES = 65_536;
 
 /** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
 export interface ConsumerOptions extends PeerOptions {
@@ -40,7 +34,7 @@ export type ConsumerSettings = ConsumerOptions & Required<Omit<ConsumerOptions, 
 export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettings {
   return {
     ...options,
-    ...resolvePeerOptions(options, ADDED_BYTES),
+    ...resolvePeerOptions(options, DEFAULT_MAX_DELIVERY_BYTES),
     ...resolveLimits(options, { maxRemembered: 10_000, maxPending: 1_024 }),
   };
 }

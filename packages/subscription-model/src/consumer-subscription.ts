@@ -21,10 +21,19 @@ export interface ConsumerSubscription {
   /** Delivery mode that the producer announced. Each event states its own mode (§4). */
   readonly mode: DeliveryMode | undefined;
   /**
-   * Where to resume after a restart (§5, C6): after the last event that was processed together with
-   * all earlier ones. `undefined` if the transport has no cursors, or no position is known yet.
+   * Where to resume after a restart (§5, C6): after the last event that was settled together with
+   * all earlier ones. An event is settled if you have processed it, or if you have rejected it and
+   * the producer has given up. `undefined` if the transport has no cursors, or no position is known
+   * yet.
    */
   readonly cursor: string | undefined;
+}
+
+/** A delivered event that the cursor has not passed. */
+interface TrackedEvent {
+  readonly cursor: string | undefined;
+  /** `rejected` and `given-up` each lack the other one to be `settled`. */
+  state: 'open' | 'rejected' | 'given-up' | 'settled';
 }
 
 /** The mutable part of a {@link ConsumerSubscription}. */
@@ -48,10 +57,7 @@ export class TrackedSubscription implements ConsumerSubscription {
    * Events after `cursor` by their ids, oldest first. An ambiguous event has no cursor here: see
    * `track`.
    */
-  readonly #tracked = new Map<
-    string,
-    { readonly cursor: string | undefined; isSettled: boolean }
-  >();
+  readonly #tracked = new Map<string, TrackedEvent>();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
   #sequence = -1;
@@ -60,7 +66,7 @@ export class TrackedSubscription implements ConsumerSubscription {
    * Whether events arrived that could not be tracked. The cursor then stays before the first of
    * them until the subscription is requested again.
    */
-  #hasOverflowed = false;
+  #isHeld = false;
 
   constructor(filter: Filter, maxTracked: number) {
     this.filter = filter;
@@ -77,7 +83,7 @@ export class TrackedSubscription implements ConsumerSubscription {
    * because the producer's could skip unprocessed events.
    */
   startAt(cursor: string | undefined): void {
-    this.#hasOverflowed = false;
+    this.#isHeld = false;
     this.cursor ??= cursor;
   }
 
@@ -100,16 +106,43 @@ export class TrackedSubscription implements ConsumerSubscription {
    *   only after it is settled
    */
   track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
-    if (this.#tracked.has(id)) return;
+    const known = this.#tracked.get(id);
+    if (known !== undefined) {
+      // A new delivery needs a new answer.
+      if (known.state !== 'settled') known.state = 'open';
+      return;
+    }
     const { sequence, cursor } = delivery ?? {};
     // An event without a cursor cannot be requested again. It may also have overtaken events that
     // have a cursor, so it must not raise `#sequence`.
     if (cursor === undefined) return;
-    this.#hasOverflowed ||= this.#tracked.size >= this.#maxTracked;
-    if (this.#hasOverflowed) return;
+    this.#isHeld ||= this.#tracked.size >= this.#maxTracked;
+    if (this.#isHeld) return;
     if (sequence !== undefined && sequence < this.#sequence) return;
     if (!isAmbiguous) this.#sequence = sequence ?? this.#sequence;
-    this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, isSettled: false });
+    this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, state: 'open' });
+  }
+
+  /** Keeps the cursor before all further events, until the subscription is requested again. */
+  hold(): void {
+    this.#isHeld = true;
+  }
+
+  /** Records that the consumer has rejected an event. */
+  reject(eventId: string): void {
+    const tracked = this.#tracked.get(eventId);
+    if (tracked?.state === 'given-up') this.settle(eventId);
+    else if (tracked?.state === 'open') tracked.state = 'rejected';
+  }
+
+  /**
+   * Records that the producer has given up on an event. That alone does not settle it: the consumer
+   * may still be processing it, or may never have got to it.
+   */
+  giveUp(eventId: string): void {
+    const tracked = this.#tracked.get(eventId);
+    if (tracked?.state === 'rejected') this.settle(eventId);
+    else if (tracked?.state === 'open') tracked.state = 'given-up';
   }
 
   /**
@@ -118,9 +151,9 @@ export class TrackedSubscription implements ConsumerSubscription {
    */
   settle(eventId: string): void {
     const tracked = this.#tracked.get(eventId);
-    if (tracked !== undefined) tracked.isSettled = true;
-    for (const [id, { cursor, isSettled }] of this.#tracked) {
-      if (!isSettled) return;
+    if (tracked !== undefined) tracked.state = 'settled';
+    for (const [id, { cursor, state }] of this.#tracked) {
+      if (state !== 'settled') return;
       this.#tracked.delete(id);
       this.cursor = cursor ?? this.cursor;
     }

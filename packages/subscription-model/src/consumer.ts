@@ -160,13 +160,15 @@ export class SubscriptionConsumer {
 
   /**
    * Call this if you cannot process an event. The producer sends it again if the error is retryable
-   * (C4, C5). The cursor stays before the event until it is processed or the producer gives up.
+   * (C4, C5). The cursor stays before the event until it is processed, or until the producer gives
+   * up on it.
    */
   reject({ message, mode }: EventItem, error: WireError): void {
     if (mode === 'best_effort') return;
     this.#pending.delete(message.id);
     // The redelivery must not count as a duplicate.
     this.#seen.delete(message.id);
+    for (const subscription of this.#subscriptions) subscription.reject(message.id);
     this.#send(rejectionMessage(message.id, error));
   }
 
@@ -199,11 +201,14 @@ export class SubscriptionConsumer {
   /** Handles received data. Returns the item that is still to be reported, if there is one. */
   #read(input: Incoming): ConsumerItem | undefined {
     if (typeof input === 'object' && 'bad' in input) {
+      this.#holdCursors();
       return { type: 'bad', error: undefined, detail: input.bad };
     }
     const parsed = parseIncoming(input, this.#settings);
     if (parsed instanceof MessageError) {
       const { id, type } = parsed.parts;
+      // A rejection settles an event only if it can name it.
+      if (id === undefined) this.#holdCursors();
       // Rejecting a rejection would never end.
       if (type?.startsWith('event.') !== true) {
         this.#send(
@@ -220,6 +225,11 @@ export class SubscriptionConsumer {
     const outcome = isForThisSession ? this.#handleControl(parsed) : undefined;
     if (outcome === 'handled') return undefined;
     return outcome ?? { type: 'ignored', message: parsed };
+  }
+
+  /** An unreadable message may have been an event, which the next session can deliver again. */
+  #holdCursors(): void {
+    for (const subscription of this.#subscriptions) subscription.hold();
   }
 
   /**
@@ -312,7 +322,7 @@ export class SubscriptionConsumer {
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
       case 'event.dead_lettered':
-        subscription?.settle(eventId);
+        subscription?.giveUp(eventId);
         return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
         const messageId = ownString(payload, 'acknowledged_event_id');

@@ -97,7 +97,7 @@ export class DeliveryWindow {
     if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) {
       this.#retryAfter(pending, 0);
     } else {
-      this.#giveUp(pending, error);
+      this.#giveUp(pending, 'rejected', error);
     }
   }
 
@@ -132,7 +132,7 @@ export class DeliveryWindow {
     } else {
       // The draft has no error code for a missing acknowledgement (C3), so we use `internal_error`.
       const error = wireError('internal_error', 'not acknowledged in time');
-      pending.cancelTimer = schedule(waitMs, () => this.#giveUp(pending, error));
+      pending.cancelTimer = schedule(waitMs, () => this.#giveUp(pending, 'timeout', error));
     }
   }
 
@@ -153,7 +153,7 @@ export class DeliveryWindow {
     session.sendEvent(pending.entry, pending.mode);
   }
 
-  #giveUp(pending: Pending, error: WireError): void {
+  #giveUp(pending: Pending, cause: 'rejected' | 'timeout', error: WireError): void {
     const { entry, subscriptions, acknowledgedBy, attempts } = pending;
     const { core, id: sessionId } = this.#session;
     for (const subscription of subscriptions) {
@@ -165,6 +165,7 @@ export class DeliveryWindow {
         subscriptionId: subscription.id,
         message: entry.message,
         attempts,
+        cause,
         error,
       });
       const payload = {

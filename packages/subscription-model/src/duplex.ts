@@ -27,9 +27,7 @@ export interface TextDuplex {
  * its sessions have ended.
  *
  * @example
- * server.on('connection', (socket) => {
- *   void runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' });
- * });
+ * await runProducer(producer, pipeDuplex(process.stdin, process.stdout), { transport: 'stdio' });
  */
 export async function runProducer<I>(
   producer: SubscriptionProducer<I>,

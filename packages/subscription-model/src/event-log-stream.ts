@@ -3,8 +3,9 @@ import type { WireEvent } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
 import { isEvicted, StreamError } from './errors.js';
+import { eventToMessage } from './event-message.js';
 import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
-import { eventToMessage, type Message } from './message.js';
+import type { Message } from './message.js';
 import { memberText, withMember } from './message-text.js';
 
 /**

@@ -8,8 +8,7 @@ import type { Message } from './message.js';
 /** A position between two events of a stream. */
 export interface StreamPosition {
   /**
-   * Increases by one with each event that can be read again. Only comparable within one running
-   * stream.
+   * Increases with each event that can be read again. Only comparable within one running stream.
    */
   readonly order: number;
   /**

@@ -11,15 +11,10 @@ export {
   wireError,
 } from './errors.js';
 export { eventLogStream } from './event-log-stream.js';
+export { decodeEventMessage, encodeEventMessage, eventToMessage } from './event-message.js';
 export { memoryStream } from './event-stream.js';
 export { CRITERIA, FILTER_FIELDS } from './filter.js';
-export {
-  checkMessage,
-  DELIVERY_MODES,
-  MESSAGE_VERSION,
-  eventToMessage,
-  parseMessage,
-} from './message.js';
+export { checkMessage, DELIVERY_MODES, MESSAGE_VERSION, parseMessage } from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
 export { compilePattern } from './type-pattern.js';

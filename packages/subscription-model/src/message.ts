@@ -1,14 +1,12 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import {
-  type AepEvent,
-  dedupeKey,
   EnvelopeError,
   isRfc3339,
   type JsonObject,
   type JsonValue,
   parseJson,
 } from '@aepkit/envelope';
-import { checkLimit, defined, isObject, own, ownString } from '@aepkit/utils';
+import { checkLimit, isObject, own, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts } from './errors.js';
 
@@ -89,6 +87,12 @@ export type Routable = Pick<
 
 /** Default for the maximum size of a message in bytes. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
+
+/**
+ * Default for the maximum size of a delivered event in bytes. A producer adds `delivery` to an
+ * event that may already have the maximum size.
+ */
+export const DEFAULT_MAX_DELIVERY_BYTES: number = DEFAULT_MAX_MESSAGE_BYTES + 65_536;
 
 /** Maximum nesting of arrays and objects in a filter or message. */
 export const MAX_DEPTH = 64;
@@ -231,27 +235,4 @@ function readableParts(value: JsonObject): MessageParts {
     (name) => (ownString(value, name) ?? '') !== '',
   );
   return Object.fromEntries(names.map((name) => [name, value[name]]));
-}
-
-/**
- * Converts an Event of AEP-0001 to a message of this draft. Returns `undefined` if its type is not
- * valid here, for example because it contains a hyphen.
- *
- * Renames `data` to `payload`, `time` to `created_at`, `session` to `session_id`, `run` to
- * `task_id`, and `cause` to `causation_id`. The new `id` includes the source, because Event ids are
- * only unique within a source (C4). Control types get the prefix `agent.`: `session.started`
- * becomes `agent.session.started` (S-O29).
- */
-export function eventToMessage(event: AepEvent): Message | undefined {
-  const type = isControlType(event.type) ? `agent.${event.type}` : event.type;
-  if (!TYPE.test(type)) return undefined;
-  return {
-    aep_version: MESSAGE_VERSION,
-    id: dedupeKey(event),
-    type,
-    source: event.source,
-    created_at: event.time,
-    payload: event.data ?? {},
-    ...defined({ session_id: event.session, task_id: event.run, causation_id: event.cause }),
-  };
 }

@@ -37,19 +37,18 @@ export interface PeerOptions {
 }
 
 /**
- * Adds defaults. `addedBytes` raises the default of `maxMessageBytes`. Throws RangeError or
- * TypeError.
+ * Adds defaults. `defaultBytes` is that of `maxMessageBytes`. Throws RangeError or TypeError.
  */
-export function resolvePeerOptions(options: PeerOptions, addedBytes = 0): Required<PeerOptions> {
+export function resolvePeerOptions(
+  options: PeerOptions,
+  defaultBytes: number = DEFAULT_MAX_MESSAGE_BYTES,
+): Required<PeerOptions> {
   const { source } = options;
   if (typeof source !== 'string' || source === '') {
     throw new TypeError('source must be a string that is not empty');
   }
   const heartbeatIntervalMs = checkInteger('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 0);
-  const maxMessageBytes = checkLimit(
-    'maxMessageBytes',
-    options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES + addedBytes,
-  );
+  const maxMessageBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? defaultBytes);
   return { source, heartbeatIntervalMs, maxMessageBytes };
 }
 

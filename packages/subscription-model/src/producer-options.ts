@@ -170,6 +170,8 @@ export type ProducerIncident =
       readonly subscriptionId: string;
       readonly message: Message;
       readonly attempts: number;
+      /** Whether the consumer has rejected the last delivery, or has not answered it. */
+      readonly cause: 'rejected' | 'timeout';
       readonly error: WireError;
     }
   /** The subscription was ended, because the stream has dropped events that it still needed. */

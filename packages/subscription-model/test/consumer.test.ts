@@ -384,8 +384,9 @@ describe('a consumer', () => {
     expect([events().length, memory.cursor, sent().length]).toEqual([2, 's:1', 1]);
   });
 
-  it('consumer moves the cursor past an event that the producer has given up on', () => {
+  it('consumer moves the cursor past a dead letter only after it has processed or rejected it', () => {
     const { consumer, memory, event, events, say, items } = active();
+    const start = memory.cursor;
     event('e1', 1);
     event('e2', 2);
     consumer.processed(events()[1]!);
@@ -401,8 +402,28 @@ describe('a consumer', () => {
       subscription: memory,
       error: { code: 'internal_error' },
     });
+    expect(memory.cursor).toBe(start);
+    consumer.reject(events()[0]!, wireError('internal_error', 'x'));
     expect(memory.cursor).toBe('s:2');
+
+    event('e3', 3);
+    consumer.reject(events()[2]!, wireError('internal_error', 'x'));
+    expect(memory.cursor).toBe('s:2');
+    say('event.dead_lettered', { original_event_id: 'e3', subscription_id: 'sub_0001' });
+    expect(memory.cursor).toBe('s:3');
   });
+
+  it.each(['{"aep_version":', { bad: 'line-too-long' }])(
+    'consumer keeps the cursor before the unreadable message %j',
+    (unreadable) => {
+      const { consumer, memory, event, events } = active();
+      event('e1', 1);
+      consumer.receive(unreadable);
+      event('e3', 3);
+      for (const item of events()) consumer.processed(item);
+      expect([events().length, memory.cursor]).toEqual([2, 's:1']);
+    },
+  );
 
   it('consumer moves the cursor past events with equal sequences', () => {
     const { consumer, memory, event, events } = active();

@@ -1,3 +1,4 @@
+import { parseEvent } from '@aepkit/envelope';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildEvent, buildSession, buildWire, tick } from '@aepkit/testkit';
@@ -5,6 +6,8 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import {
   type ConsumerItem,
+  decodeEventMessage,
+  encodeEventMessage,
   type EventLogLike,
   eventLogStream,
   eventToMessage,
@@ -318,22 +321,34 @@ describe('an Event as a message', () => {
       causation_id: 'e-0',
     });
     expect(parseMessage(JSON.stringify(made))).toEqual(made);
-    expect(eventToMessage(buildEvent({ data: undefined }))?.payload).toEqual({});
+    expect(eventToMessage(buildEvent({ data: undefined })).payload).toEqual({});
   });
+
+  it.each([',"data":{"big":18014398509481985,"text":"\\u00e9"},"more":1}', '}'])(
+    'an Event that ends with %s survives as a message, byte for byte',
+    (end) => {
+      const json = JSON.stringify(buildEvent({ data: undefined })).slice(0, -1) + end;
+      const text = encodeEventMessage(parseEvent(json));
+      expect(parseMessage(text)).toMatchObject(eventToMessage(parseEvent(json).event));
+      expect(decodeEventMessage(text)?.json).toBe(json);
+    },
+  );
 
   it('eventToMessage returns an id that no other source can have', () => {
     const [one, two] = ['aep://a', 'aep://b'].map(
-      (source) => eventToMessage(buildEvent({ id: 'same', source }))?.id,
+      (source) => eventToMessage(buildEvent({ id: 'same', source })).id,
     );
     expect(one).not.toBe(two);
   });
 
-  it('eventToMessage never returns a control message, and omits types that are not valid here', () => {
-    expect(eventToMessage(buildEvent({ type: 'session.started' }))?.type).toBe(
+  it('eventToMessage never returns a control message, and makes every type valid here', () => {
+    expect(eventToMessage(buildEvent({ type: 'session.started' })).type).toBe(
       'agent.session.started',
     );
-    expect(eventToMessage(buildEvent({ type: 'x.acme-corp.build.done' }))).toBeUndefined();
-    expect(eventToMessage(buildEvent({ type: 'x.acme.build.done' }))?.type).toBe(
+    expect(eventToMessage(buildEvent({ type: 'x.acme-corp.3d.done' })).type).toBe(
+      'x.acme_corp.x3d.done',
+    );
+    expect(eventToMessage(buildEvent({ type: 'x.acme.build.done' })).type).toBe(
       'x.acme.build.done',
     );
   });

@@ -2,7 +2,6 @@ import { PassThrough } from 'node:stream';
 
 import { describe, expect, it } from 'vitest';
 
-import { stdioDuplex } from '../examples/stdio.js';
 import {
   type ConsumerItem,
   type Message,
@@ -10,6 +9,7 @@ import {
   runProducer,
   SubscriptionConsumer,
 } from '../src/index.js';
+import { pipeDuplex } from '../src/pipe.js';
 import { errorOf, message, part, rig } from './support.js';
 
 const line = (type: string, payload: unknown, id = type): string =>
@@ -19,7 +19,7 @@ describe('stdio transport', () => {
   it('stdio carries one message per line, accepts CR LF and blank lines, and offers no replay [S-146]', async () => {
     const { producer, publish } = rig();
     const [input, output] = [new PassThrough(), new PassThrough()];
-    const run = runProducer(producer, stdioDuplex(input, output), {
+    const run = runProducer(producer, pipeDuplex(input, output), {
       transport: 'stdio',
       replay: false,
     });
@@ -71,11 +71,11 @@ describe('stdio transport', () => {
   it('stdio rejects overlong lines and invalid UTF-8, and continues', async () => {
     const { producer } = rig();
     const [input, output] = [new PassThrough(), new PassThrough()];
-    const run = runProducer(producer, stdioDuplex(input, output), {
+    const run = runProducer(producer, pipeDuplex(input, output), {
       transport: 'stdio',
       replay: false,
     });
-    input.write(`${'x'.repeat(1_048_577)}\n`);
+    input.write(`${'x'.repeat(1_114_113)}\n`);
     input.write(Buffer.from([0xff, 0x0a]));
     input.end(`${line('session.opened', { session_id: 's', version: '0.1' })}\n`);
     await run;
@@ -94,7 +94,7 @@ describe('stdio transport', () => {
     const { producer } = rig();
     const input = new PassThrough({ highWaterMark: 1_024 });
     const output = new PassThrough({ highWaterMark: 1_024 });
-    const run = runProducer(producer, stdioDuplex(input, output), {
+    const run = runProducer(producer, pipeDuplex(input, output), {
       transport: 'stdio',
       replay: false,
     });
@@ -116,7 +116,7 @@ describe('stdio transport', () => {
   it('stdio serves a consumer until the session or pipe ends, and again over another pipe', async () => {
     const { producer, publish } = rig();
     const items: ConsumerItem[] = [];
-    let duplex: ReturnType<typeof stdioDuplex> | undefined;
+    let duplex: ReturnType<typeof pipeDuplex> | undefined;
     const consumer = new SubscriptionConsumer({
       source: 'agent:a',
       send: (text) => duplex?.send(text),
@@ -129,8 +129,8 @@ describe('stdio transport', () => {
     const memory = consumer.subscribe({ types: 'memory.*', delivery_mode: 'replayable' });
     const round = async (count: number, end: (input: PassThrough) => void): Promise<void> => {
       const [up, down] = [new PassThrough(), new PassThrough()];
-      duplex = stdioDuplex(down, up);
-      const serving = runProducer(producer, stdioDuplex(up, down), { transport: 'memory' });
+      duplex = pipeDuplex(down, up);
+      const serving = runProducer(producer, pipeDuplex(up, down), { transport: 'memory' });
       const running = runConsumer(consumer, duplex);
       while (items.filter(({ type }) => type === 'event').length < count) {
         await new Promise((resolve) => setImmediate(resolve));

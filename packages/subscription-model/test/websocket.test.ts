@@ -1,39 +1,36 @@
 import { once } from 'node:events';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { describe, expect, it } from 'vitest';
-import { WebSocket, type WebSocketServer } from 'ws';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
 
-import { serveWebSocket, SUBPROTOCOL } from '../examples/websocket.js';
-import { runProducer } from '../src/index.js';
+import { runProducer, type TextDuplex } from '../src/index.js';
+import { SUBPROTOCOL, webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
 import { message, rig } from './support.js';
 
-interface Served extends AsyncDisposable {
-  readonly url: string;
-  readonly server: WebSocketServer;
-  readonly connections: number[];
+/** Accepts WebSockets until the test ends, and returns their URL. */
+async function listen(
+  onOpen: (duplex: TextDuplex) => void,
+  options?: WebSocketOptions,
+): Promise<string> {
+  const accept = webSocketAcceptor(options);
+  const server = createServer().on('upgrade', (request, socket, head) => {
+    onTestFinished(() => void socket.destroy());
+    accept(request, socket, head, onOpen);
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
 }
 
-async function serve(
-  options: Parameters<typeof rig>[0] = {},
-): Promise<Served & ReturnType<typeof rig>> {
-  const one = rig(options);
-  const connections: number[] = [];
-  const server = await serveWebSocket(0, (duplex) => {
-    connections.push(1);
-    void runProducer(one.producer, duplex, { transport: 'websocket' });
-  });
-  const url = `ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
-  return {
-    ...one,
-    url,
-    server,
-    connections,
-    async [Symbol.asyncDispose]() {
-      for (const client of server.clients) client.terminate();
-      await new Promise((resolve) => server.close(resolve));
-    },
-  };
+async function serve(options?: WebSocketOptions) {
+  const one = rig();
+  const connections: Promise<void>[] = [];
+  const url = await listen((duplex) => {
+    connections.push(runProducer(one.producer, duplex, { transport: 'websocket' }));
+  }, options);
+  return { ...one, url, connections };
 }
 
 const opened = (): string =>
@@ -49,7 +46,7 @@ const opened = (): string =>
 describe('a WebSocket', () => {
   it('WebSocket uses the subprotocol aep-0.1, with one message per text frame [S-147]', async () => {
     expect(SUBPROTOCOL).toBe('aep-0.1');
-    await using one = await serve();
+    const one = await serve();
     const socket = new WebSocket(one.url, 'aep-0.1');
     const frames: unknown[] = [];
     socket.on('message', (data, isBinary) =>
@@ -85,7 +82,7 @@ describe('a WebSocket', () => {
   });
 
   it('server rejects other subprotocols, or none [S-147]', async () => {
-    await using one = await serve();
+    const one = await serve();
     const none = new WebSocket(one.url);
     expect((await once(none, 'close'))[0]).toBe(1002);
     const other = new WebSocket(one.url, 'mqtt');
@@ -95,7 +92,7 @@ describe('a WebSocket', () => {
   });
 
   it('server closes the connection after a binary frame [S-147]', async () => {
-    await using one = await serve();
+    const one = await serve();
     const socket = new WebSocket(one.url, 'aep-0.1');
     await once(socket, 'open');
     socket.send(Buffer.from(opened()));
@@ -104,24 +101,38 @@ describe('a WebSocket', () => {
   });
 
   it('server closes immediately, even if the peer continues to send', async () => {
-    const server = await serveWebSocket(0, (duplex) => {
+    const url = await listen((duplex) => {
       void (async () => {
         for await (const text of duplex.incoming) if (text === 'stop') break;
         duplex.close();
       })();
     });
-    const socket = new WebSocket(
-      `ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`,
-      'aep-0.1',
-    );
+    const socket = new WebSocket(url, 'aep-0.1');
     await once(socket, 'open');
     for (const text of ['a', 'stop', 'b', 'c']) socket.send(text);
     expect((await once(socket, 'close'))[0]).toBe(1005);
-    await new Promise((resolve) => server.close(resolve));
+  });
+
+  it('server closes the connection after a message that is too large', async () => {
+    const one = await serve({ maxMessageBytes: 100 });
+    const socket = new WebSocket(one.url, 'aep-0.1');
+    await once(socket, 'open');
+    socket.send('x'.repeat(101));
+    expect((await once(socket, 'close'))[0]).toBe(1009);
+  });
+
+  it('server drops a peer that does not read', async () => {
+    const one = await serve({ idleTimeoutMs: 30 });
+    const socket = new WebSocket(one.url, 'aep-0.1');
+    await once(socket, 'open');
+    socket.pause();
+    await Promise.all(one.connections);
+    expect(one.producer.stats().connections).toBe(0);
+    socket.terminate();
   });
 
   it('sessions end when the WebSocket closes, cleanly or not', async () => {
-    await using one = await serve();
+    const one = await serve();
     for (const end of ['close', 'terminate'] as const) {
       const socket = new WebSocket(one.url, 'aep-0.1');
       await once(socket, 'open');

@@ -1,0 +1,136 @@
+import { ClientError, rejectionError } from '@aepkit/client/resume';
+import { delay, systemTimers } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+
+import { compileFilter } from '../compile-filter.js';
+import type { Message } from '../message.js';
+import { attempt, type AttemptSettings } from './attempt.js';
+import type { ClientItem, SubscribeOptions } from './options.js';
+import { SavedCursor } from './saved-cursor.js';
+
+/**
+ * For an aepkit collector, this cursor stands for all that it has stored. With `:CURSOR`, it is the
+ * part of that after a cursor.
+ */
+const EARLIEST = 'earliest';
+
+type Options = Omit<AttemptSettings, 'request' | 'live'> & SubscribeOptions;
+
+/**
+ * A subscription that continues at its cursor after each break, or reports what is missing.
+ *
+ * Iterate over it once. An event counts as processed when you ask for the next one. Only then is it
+ * acknowledged, and does the cursor pass it. Leaving the loop ends the subscription.
+ */
+export class ClientSubscription implements AsyncIterable<Message> {
+  readonly #settings: AttemptSettings & SubscribeOptions;
+  readonly #cursor: SavedCursor;
+  readonly #stop = new AbortController();
+  readonly #opened = Promise.withResolvers<boolean>();
+  readonly #items: AsyncGenerator<ClientItem, void>;
+  /** The first item. Asking for it connects, so that no event is missed before the loop starts. */
+  #first: Promise<IteratorResult<ClientItem, void>> | undefined;
+
+  constructor(options: Options) {
+    const { filter = { types: '*' }, delivery = 'replayable', from, live = true } = options;
+    const request = compileFilter({ ...filter, delivery_mode: delivery }).source;
+    const signal = AbortSignal.any([options.signal, this.#stop.signal]);
+    this.#settings = { ...options, request, live, signal };
+    this.#cursor = new SavedCursor(from === 'all' ? EARLIEST : from?.cursor, options.cursorStore);
+    signal.addEventListener('abort', () => this.#opened.resolve(false));
+    this.#items = this.#run();
+    this.#first = this.#items.next();
+    // The loop gets the error.
+    this.#first.catch(() => undefined);
+  }
+
+  /**
+   * Resolves to `true` when the producer has accepted the subscription, or `false` if it ended
+   * before that. After a failed attempt, only the loop starts the next one.
+   */
+  get opened(): Promise<boolean> {
+    return this.#opened.promise;
+  }
+
+  /** The position after the last processed event. Pass it as `from` to continue there. */
+  get cursor(): string | undefined {
+    return this.#cursor.value;
+  }
+
+  /** Ends the subscription. The loop finishes without an error. */
+  close(): void {
+    this.#stop.abort();
+  }
+
+  /** Yields the events. Throws `ClientError` after a rejection, or `store-failed`. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<Message, void> {
+    for await (const item of this.items()) {
+      if (item.type === 'message') yield item.message;
+      else if (item.type === 'rejected') throw rejectionError(item);
+      else this.#settings.onStatus?.(item);
+    }
+  }
+
+  /**
+   * Yields everything that happens, in order: events with their text, gaps, the start and end of
+   * connections, and a rejection. Throws `ClientError` `store-failed` or `already-running`.
+   */
+  async *items(): AsyncGenerator<ClientItem, void> {
+    const first = this.#first;
+    this.#first = undefined;
+    if (first === undefined) {
+      const message = 'a subscription can be read only once. Create a new one';
+      throw new ClientError('already-running', message);
+    }
+    try {
+      for (let next = await first; next.done !== true; next = await this.#items.next()) {
+        if (this.#settings.signal.aborted) return;
+        yield next.value;
+      }
+    } finally {
+      this.close();
+      await this.#items.return();
+      await this.#cursor.flush();
+    }
+  }
+
+  async *#run(): AsyncGenerator<ClientItem, void> {
+    const { signal, minBackoffMs: minMs, maxBackoffMs: maxMs } = this.#settings;
+    try {
+      await this.#cursor.load();
+      for (let failures = 0; !signal.aborted; failures += 1) {
+        const before = this.#cursor.value;
+        const ending = yield* attempt(this.#settings, this.#cursor, () =>
+          this.#opened.resolve(true),
+        );
+        if (this.#cursor.value !== before) failures = 0;
+
+        if (ending.type === 'lost') {
+          yield* this.#skipLost();
+        } else if (ending.type === 'rejected' || ending.reason === 'complete') {
+          this.#opened.resolve(false);
+          yield ending;
+          return;
+        } else {
+          const retryInMs = backoffMs(failures, { minMs, maxMs });
+          yield { ...ending, retryInMs };
+          await delay(systemTimers, retryInMs, signal);
+        }
+      }
+    } finally {
+      this.#opened.resolve(false);
+    }
+  }
+
+  /** The cursor moves only after the reader has seen the gap. */
+  *#skipLost(): Generator<ClientItem, void> {
+    const cursor = this.#cursor.value ?? '';
+    if (cursor.startsWith(EARLIEST)) {
+      const message =
+        'the producer no longer has the events after the cursor. Subscribe without it';
+      throw new ClientError('rejected', message, { reason: 'subscription_rejected' });
+    }
+    yield { type: 'gap', reason: 'not-stored' };
+    this.#cursor.move(`${EARLIEST}:${cursor}`);
+  }
+}

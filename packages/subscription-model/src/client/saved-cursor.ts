@@ -1,0 +1,49 @@
+import { ClientError } from '@aepkit/client/resume';
+import { coalesced } from '@aepkit/utils';
+
+import type { CursorStore } from './options.js';
+
+/** The cursor of a subscription. It is saved in the background, and not for each event. */
+export class SavedCursor {
+  value: string | undefined;
+  readonly #store: CursorStore | undefined;
+  readonly #save = coalesced(async () => {
+    if (this.value !== undefined) await this.#store?.save(this.value);
+  });
+  #saving: Promise<void> | undefined;
+  #failure: ClientError | undefined;
+
+  constructor(start: string | undefined, store: CursorStore | undefined) {
+    this.value = start;
+    this.#store = store;
+  }
+
+  /** Continues at the saved cursor, if there is one. */
+  async load(): Promise<void> {
+    try {
+      this.value = (await this.#store?.load()) ?? this.value;
+    } catch (cause) {
+      throw storeFailed('load', cause);
+    }
+  }
+
+  /** Moves the cursor. Throws if an earlier one could not be saved. */
+  move(cursor: string | undefined): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    if (cursor === undefined || cursor === this.value) return;
+    this.value = cursor;
+    this.#saving = this.#save().catch((cause: unknown) => {
+      this.#failure = storeFailed('save', cause);
+    });
+  }
+
+  /** Waits until the cursor is saved. Rejects if the store has failed. */
+  async flush(): Promise<void> {
+    await this.#saving;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+}
+
+function storeFailed(action: 'load' | 'save', cause: unknown): ClientError {
+  return new ClientError('store-failed', `cannot ${action} the cursor. Check its store`, { cause });
+}

@@ -1,0 +1,82 @@
+// Entry `@aepkit/subscription-model/pipe`. It needs Node. Marks such as C6 refer to
+// spec/subscription-model.md.
+import type { Readable, Writable } from 'node:stream';
+
+import { decodeUtf8 } from '@aepkit/envelope';
+import { type BufferedLine, checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
+
+import type { TextDuplex } from './duplex.js';
+import { DEFAULT_MAX_DELIVERY_BYTES } from './message.js';
+import type { Incoming } from './peer.js';
+
+const LF = 0x0a;
+
+/** Options of {@link pipeDuplex}. */
+export interface PipeOptions {
+  /** Maximum size of a line in bytes. A longer one is skipped. Default: 1 MiB and 64 KiB. */
+  readonly maxMessageBytes?: number;
+}
+
+/**
+ * Returns a pair of pipes as a transport, with one message per line (C6). A broken pipe counts as
+ * closed. The draft has no cursors on pipes, so pass `transport: 'stdio'` to the producer.
+ *
+ * @throws RangeError for an invalid limit
+ * @example
+ * await runProducer(producer, pipeDuplex(child.stdout, child.stdin), { transport: 'stdio' });
+ */
+export function pipeDuplex(
+  input: Readable,
+  output: Writable,
+  { maxMessageBytes = DEFAULT_MAX_DELIVERY_BYTES }: PipeOptions = {},
+): TextDuplex {
+  checkLimit('maxMessageBytes', maxMessageBytes);
+  let isClosed = false;
+  const close = (): void => {
+    isClosed = true;
+    if (!output.writableEnded) output.end();
+    input.destroy();
+  };
+  // Without listeners, a closed pipe would end this process.
+  output.on('error', close).on('close', close);
+  input.on('error', close);
+
+  return {
+    // A closed pipe drops the text. It must not count as full, because it will never drain.
+    send: (text) => isClosed || output.write(`${text}\n`),
+    drained: () =>
+      new Promise((resolve) => {
+        const settle = (): void => {
+          output.off('drain', settle).off('close', settle);
+          resolve();
+        };
+        if (isClosed || output.destroyed || !output.writableNeedDrain) resolve();
+        else output.on('drain', settle).on('close', settle);
+      }),
+    incoming: readLines(input, maxMessageBytes),
+    close,
+  };
+}
+
+/** A last line without its end is torn, so it is dropped. */
+async function* readLines(input: Readable, maxBytes: number): AsyncGenerator<Incoming> {
+  const buffer = new LineBuffer(maxBytes);
+  try {
+    for await (const chunk of input as AsyncIterable<Uint8Array>) {
+      let start = 0;
+      for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+        const line = decodeLine(buffer.finish(chunk.subarray(start, end)), maxBytes);
+        start = end + 1;
+        if (line !== '') yield line;
+      }
+      buffer.append(chunk.subarray(start));
+    }
+  } catch {
+    // The listener for errors has closed the transport.
+  }
+}
+
+function decodeLine({ bytes, size }: BufferedLine, maxBytes: number): Incoming {
+  if (size > maxBytes) return { bad: 'line-too-long' };
+  return ignoreErrors(() => decodeUtf8(bytes).trim()) ?? { bad: 'invalid-utf8' };
+}

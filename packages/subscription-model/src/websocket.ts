@@ -1,0 +1,134 @@
+// Entry `@aepkit/subscription-model/websocket`. It needs Node. Marks such as C6 refer to
+// spec/subscription-model.md.
+import type { IncomingMessage } from 'node:http';
+import { type Duplex, Readable } from 'node:stream';
+
+import { ownString, resolveLimits } from '@aepkit/utils';
+import { bearer, responseObject, RouteError } from '@aepkit/utils/http';
+import { WebSocket, WebSocketServer } from 'ws';
+
+import type { TextDuplex } from './duplex.js';
+import { DEFAULT_MAX_DELIVERY_BYTES } from './message.js';
+import { SocketDuplex } from './socket-duplex.js';
+
+/** Subprotocol of the draft (C6). */
+export const SUBPROTOCOL = 'aep-0.1';
+
+/** Options of both sides. `Infinity` means no limit. */
+export interface WebSocketOptions {
+  /** Maximum size of a received message in bytes. Default: 1 MiB and 64 KiB. */
+  readonly maxMessageBytes?: number;
+  /** Time after which a peer that answers no ping is dropped, in milliseconds. Default: 45 s. */
+  readonly idleTimeoutMs?: number;
+}
+
+const LIMITS = { maxMessageBytes: DEFAULT_MAX_DELIVERY_BYTES, idleTimeoutMs: 45_000 };
+
+/** Each fragment costs an object, and a flood of tiny ones would take far more than its size. */
+const MAX_FRAGMENTS = 4096;
+
+/** Options of {@link openWebSocket}. */
+export interface OpenOptions extends WebSocketOptions {
+  /** Sent as `Authorization: Bearer`. */
+  readonly token?: string | undefined;
+  /** Further request headers. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Gives up the attempt. It has no effect on an open transport. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Handles an `upgrade` event of a Node server, and calls `onOpen` if the handshake succeeds. */
+export type AcceptWebSocket = (
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+  onOpen: (duplex: TextDuplex) => void,
+) => void;
+
+/**
+ * Returns a function that turns upgrades into transports. It closes a client without the
+ * subprotocol with 1002. **It checks neither path nor `Origin` nor token**, so do that first.
+ *
+ * @throws RangeError for an invalid limit
+ * @example
+ * const accept = webSocketAcceptor();
+ * server.on('upgrade', (request, socket, head) => {
+ *   accept(request, socket, head, (duplex) => {
+ *     void runProducer(producer, duplex, { transport: 'websocket' });
+ *   });
+ * });
+ */
+export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSocket {
+  const { maxMessageBytes, idleTimeoutMs } = resolveLimits(options, LIMITS);
+  const server = new WebSocketServer({
+    ...toSocketOptions(maxMessageBytes),
+    noServer: true,
+    clientTracking: false,
+    handleProtocols: (offered) => offered.has(SUBPROTOCOL) && SUBPROTOCOL,
+  });
+  return (request, socket, head, onOpen) => {
+    server.handleUpgrade(request, socket, head, (webSocket) => {
+      const duplex = new SocketDuplex(webSocket, idleTimeoutMs);
+      if (webSocket.protocol === SUBPROTOCOL) {
+        onOpen(duplex);
+        return;
+      }
+      webSocket.close(1002, `the subprotocol must be ${SUBPROTOCOL}`);
+      duplex.close();
+    });
+  };
+}
+
+/**
+ * Connects to a producer. If the server responds with an HTTP error, it rejects with a `RouteError`
+ * of `@aepkit/utils/http`, which has `status` and `code`. Otherwise it rejects with the error of
+ * the network.
+ *
+ * @example
+ * await runConsumer(consumer, await openWebSocket('ws://127.0.0.1:8787/subscriptions', { token }));
+ */
+export async function openWebSocket(
+  url: string | URL,
+  { token, headers, signal, ...options }: OpenOptions = {},
+): Promise<TextDuplex> {
+  const { maxMessageBytes, idleTimeoutMs } = resolveLimits(options, LIMITS);
+  signal?.throwIfAborted();
+  const socket = new WebSocket(url, SUBPROTOCOL, {
+    ...toSocketOptions(maxMessageBytes),
+    headers: { ...headers, ...bearer(token) },
+  });
+  const duplex = new SocketDuplex(socket, idleTimeoutMs);
+  const giveUp = (): void => socket.terminate();
+  signal?.addEventListener('abort', giveUp);
+  try {
+    return await new Promise((resolve, reject) => {
+      socket.once('open', () => resolve(duplex)).once('error', reject);
+      socket.once('unexpected-response', (_request, response) => {
+        void readRejection(response).then(reject).finally(giveUp);
+      });
+    });
+  } finally {
+    signal?.removeEventListener('abort', giveUp);
+  }
+}
+
+function toSocketOptions(maxMessageBytes: number) {
+  return {
+    // ws cuts this limit to a signed 32-bit integer, and takes 0 as no limit.
+    maxPayload: maxMessageBytes > 0x7fff_ffff ? 0 : maxMessageBytes,
+    maxFragments: MAX_FRAGMENTS,
+    perMessageDeflate: false,
+    autoPong: false,
+  };
+}
+
+async function readRejection(response: IncomingMessage): Promise<RouteError> {
+  const { statusCode = 0, headers } = response;
+  const body = await responseObject(new Response(Readable.toWeb(response) as ReadableStream));
+  return new RouteError(
+    statusCode,
+    ownString(body, 'error') ?? 'rejected',
+    ownString(body, 'detail') ?? `the server answered ${statusCode}`,
+    { 'retry-after': headers['retry-after'] ?? '' },
+  );
+}
