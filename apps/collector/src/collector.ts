@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 
 import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { configPath, dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import { consoleFolder } from '@aepkit/console';
@@ -28,6 +29,7 @@ import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
 import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { redactPlugin } from '@aepkit/plugin-redact';
 import { retentionPlugin } from '@aepkit/plugin-retention';
+import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { historyStore } from '@aepkit/storage';
@@ -40,6 +42,8 @@ export const COLLECTOR = {
     httpPlugin,
     ssePlugin,
     webSocketPlugin,
+    weidaPlugin,
+    subscriptionsPlugin,
     createPagePlugin(consoleFolder()),
     apiPlugin,
     auditPlugin,

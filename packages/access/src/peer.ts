@@ -1,6 +1,6 @@
 /**
- * A caller whose transport has proved who it is, so that it sends no token: the user at the other
- * end of a Unix socket, or the key of a TLS client as `sha256:` and 64 hex digits.
+ * A caller whose transport has proved who it is, so that it sends no token. It is the user at the
+ * other end of a Unix socket, or the key of a TLS client as `sha256:` and 64 hex digits.
  */
 export type ProvedPeer = { readonly uid: number } | { readonly fingerprint: string };
 

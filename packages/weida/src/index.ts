@@ -6,7 +6,7 @@ export { createIdentity, loadIdentity } from '@aepkit/quic';
 export { WeidaError } from './errors.js';
 export { connect } from './peer.js';
 export { serve } from './server.js';
-export { unixAddress } from './transport/address.js';
+export { checkAddress, unixAddress } from './transport/address.js';
 
 export type { Identity } from '@aepkit/quic';
 

@@ -25,13 +25,13 @@ const LAYERS = [
       'redaction',
       'replay-buffer',
       'weida-codec',
-      'subscription-model',
     ],
   },
   { pure: true, packages: ['adapter-kit'] },
   { pure: true, packages: family('adapters', 'adapter-') },
   { packages: ['access', 'client', 'config', 'identity', 'otlp', 'quic', 'spool'] },
-  { packages: ['weida'] },
+  { packages: ['subscription-model', 'weida'] },
+  { packages: ['client-weida'] },
   { packages: ['installation'] },
   { packages: ['agents', 'service'] },
   { packages: ['hook-client'] },
@@ -40,7 +40,16 @@ const LAYERS = [
   { packages: ['control', 'plugin'] },
   { packages: ['history'] },
   { packages: ['history-postgres'] },
-  { packages: ['binding-jsonl', 'binding-http', 'binding-mqtt', 'binding-sse', 'binding-ws'] },
+  {
+    packages: [
+      'binding-jsonl',
+      'binding-http',
+      'binding-mqtt',
+      'binding-sse',
+      'binding-weida',
+      'binding-ws',
+    ],
+  },
   { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
   { packages: ['storage', 'plugin-upstream', 'plugin-page', 'plugin-identity', 'plugin-redact'] },
@@ -53,6 +62,7 @@ const LAYERS = [
       'plugin-history-api',
       'plugin-hooks',
       'plugin-retention',
+      'plugin-subscriptions',
     ],
   },
   {
@@ -76,6 +86,7 @@ const BINDING_IMPORTS = [
   'client',
   'config',
   'plugin',
+  'weida',
 ];
 
 /** Apps, and the apps that each may import. */

@@ -5,7 +5,7 @@ import { WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { connectInProcess, listenInProcess } from './in-process.js';
 import type { Connector, Link, Listener } from './link.js';
-import { listenQuic, quicConnector } from './quic.js';
+import { listenQuic, parseQuicAddress, quicConnector } from './quic.js';
 import { checkSocketPath } from './socket-file.js';
 import { connectUnix } from './unix-client.js';
 import { listenUnix } from './unix-server.js';
@@ -16,6 +16,16 @@ const EXAMPLES =
 /** Returns the address of a Unix socket. A relative path starts in the current folder. */
 export function unixAddress(path: string): string {
   return `weida+unix://${encodeURIComponent(resolve(path))}`;
+}
+
+/**
+ * Checks the form of an address, and opens nothing.
+ *
+ * @throws {@link WeidaError} `invalid-argument`, or `unavailable` if its transport is missing here
+ */
+export function checkAddress(address: string): void {
+  if (address.startsWith('weida://')) parseQuicAddress(address);
+  else parseLocalAddress(address);
 }
 
 /**

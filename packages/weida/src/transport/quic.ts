@@ -33,7 +33,8 @@ interface QuicAddress {
   readonly port: number;
 }
 
-function parseAddress(address: string): QuicAddress {
+/** Throws `invalid-argument`, or `unavailable` without the module for QUIC. */
+export function parseQuicAddress(address: string): QuicAddress {
   const { pin, ipv6, name, port } = ADDRESS.exec(address)?.groups ?? {};
   const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
   if (host === undefined || Number(port) > 65_535 || (pin !== undefined && !isFingerprint(pin))) {
@@ -64,7 +65,7 @@ async function resolveHost(host: string, code: 'unreachable' | 'unavailable'): P
 
 /** Returns the client for a `weida://` address. Its connections share one socket. */
 export function quicConnector(address: string, settings: Settings): Connector {
-  const { pin, host, port } = parseAddress(address);
+  const { pin, host, port } = parseQuicAddress(address);
   if (pin === undefined || port === 0) {
     throw new WeidaError(
       'invalid-argument',
@@ -123,7 +124,7 @@ export async function listenQuic(
   settings: Settings,
   onLink: (link: Link) => void,
 ): Promise<Listener> {
-  const { pin, host, port } = parseAddress(address);
+  const { pin, host, port } = parseQuicAddress(address);
   const { identity, clients, onError } = settings.options;
   if (identity === undefined || (pin !== undefined && pin !== identity.fingerprint)) {
     throw new WeidaError(

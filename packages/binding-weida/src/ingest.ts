@@ -1,0 +1,36 @@
+// The path `/events`.
+import type { Principal } from '@aepkit/access';
+import { type Hub, HubError } from '@aepkit/hub';
+import { type EventBounds, readEvents, toRejection } from '@aepkit/hub/batch';
+import type { IncomingRequest } from '@aepkit/weida';
+
+import type { ReadBody } from './read-body.js';
+
+interface IngestParts {
+  readonly hub: Pick<Hub, 'ingest'>;
+  readonly readBody: ReadBody;
+  readonly limits: EventBounds & { readonly maxBodyBytes: number };
+}
+
+/**
+ * Returns a function that stores the Events of a request, all or none. It resolves to their number
+ * after the commit.
+ */
+export function createIngest({
+  hub,
+  readBody,
+  limits,
+}: IngestParts): (request: IncomingRequest, caller: Principal) => Promise<number> {
+  return (request, caller) =>
+    readBody(request, { caller, maxBytes: limits.maxBodyBytes }, async (body) => {
+      const { events, lines } = await readEvents(body, 'batch', limits);
+      try {
+        await hub.ingest(events, { principal: caller, via: 'post' });
+        return events.length;
+      } catch (error) {
+        const index = error instanceof HubError ? error.index : undefined;
+        if (index === undefined) throw error;
+        throw toRejection(error, { index, line: lines[index] ?? 1 });
+      }
+    });
+}

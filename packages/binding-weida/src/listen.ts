@@ -1,0 +1,82 @@
+// The part of the plugin that needs weida. An endpoint loads it only if it has an address.
+import { existsSync } from 'node:fs';
+
+import { type Finding, type Host, toBatchLimits } from '@aepkit/plugin';
+import { readPrivateFile } from '@aepkit/utils/files';
+import {
+  checkAddress,
+  createIdentity,
+  type Identity,
+  loadIdentity,
+  serve,
+  type Server,
+  unixAddress,
+} from '@aepkit/weida';
+
+import { findKeyFile, isQuic, type WeidaValues } from './settings.js';
+import { weidaBinding } from './weida-binding.js';
+
+/**
+ * Maximum number of open requests of one connection. Our clients have one. Each costs memory
+ * before its caller is checked.
+ */
+const MAX_REQUESTS = 32;
+/** An address that stands for all interfaces tells a client nothing. */
+const ANY_HOST = /@(?:0\.0\.0\.0|\[::\]):\d+$/;
+
+/** Throws unless the addresses and an existing key are usable. */
+export async function checkSettings(values: WeidaValues): Promise<void> {
+  for (const address of toAddresses(values)) checkAddress(address);
+  await readKey(values);
+}
+
+/** Yields the fingerprint that clients need. */
+export async function* describeKey(values: WeidaValues): AsyncGenerator<Finding> {
+  const identity = await readKey(values);
+  if (identity === undefined) return;
+  yield { level: 'ok', text: `weida:// clients know this server as ${identity.fingerprint}` };
+}
+
+/** Starts the server of an endpoint. */
+export async function listen(host: Host, values: WeidaValues): Promise<Server> {
+  const { hub, access, log } = host;
+  const keyFile = findKeyFile(values);
+  const server = await serve(toAddresses(values), {
+    identity: keyFile === undefined ? undefined : await loadIdentity(keyFile, { create: true }),
+    // An unknown key fails in the handshake, so that it cannot occupy a connection.
+    clients: (fingerprint) => access.findPeer({ fingerprint }) !== undefined,
+    // As on the port, the access rules decide what other users may do.
+    socketMode: 0o666,
+    maxConcurrentBidiStreams: MAX_REQUESTS,
+    maxConcurrentUniStreams: MAX_REQUESTS,
+    maxLocalStreams: MAX_REQUESTS,
+    onError: ({ code }) => log.debug({ code }, 'a weida connection failed'),
+  });
+  weidaBinding(server, {
+    ...toBatchLimits(values),
+    maxConnections: values['max-connections'],
+    hub,
+    access,
+    sync: host.store.sync,
+    onRejection({ cause, ...rejection }) {
+      host.countRejection(rejection.status);
+      if (rejection.status === 500) log.error({ err: cause }, 'a request failed');
+      else log.debug({ rejection }, 'a request was rejected');
+    },
+  });
+
+  const reachable = server.addresses.find((address) => isQuic(address) && !ANY_HOST.test(address));
+  if (reachable !== undefined) host.advertise('weida', reachable);
+  return server;
+}
+
+function toAddresses({ weida }: WeidaValues): string[] {
+  return weida.map((address) => (address.includes('://') ? address : unixAddress(address)));
+}
+
+/** Throws if other users can read the key, because they could then pose as this server. */
+async function readKey(values: WeidaValues): Promise<Identity | undefined> {
+  const file = findKeyFile(values);
+  if (file === undefined || !existsSync(file)) return undefined;
+  return createIdentity(await readPrivateFile(file));
+}

@@ -1,0 +1,35 @@
+// Entry `@aepkit/binding-weida/plugin`: the binding as a plugin of an endpoint.
+import type { Plugin } from '@aepkit/plugin';
+import type { Server } from '@aepkit/weida';
+
+import { settings, type WeidaSettings } from './settings.js';
+
+/**
+ * Serves `/events` and `/stream` at the addresses of the setting `weida`. Without one, it is off.
+ */
+export const weidaPlugin: Plugin<WeidaSettings> = {
+  name: 'weida',
+  settings,
+  async check(values) {
+    if (values.weida.length === 0) return;
+    const { checkSettings } = await import('./listen.js');
+    await checkSettings(values);
+  },
+  setup(host, values) {
+    if (values.weida.length === 0) return undefined;
+    let server: Server | undefined;
+    return {
+      async start() {
+        const { listen } = await import('./listen.js');
+        server = await listen(host, values);
+      },
+      describe: () => `weida at ${server?.addresses.join(' and ')}`,
+      close: () => server?.close(),
+    };
+  },
+  async *doctor(values) {
+    if (values.weida.length === 0) return;
+    const { describeKey } = await import('./listen.js');
+    yield* describeKey(values);
+  },
+};

@@ -1,0 +1,2 @@
+// Entry `@aepkit/binding-weida/server`: the binding without an endpoint around it.
+export { weidaBinding, type WeidaBindingOptions } from './weida-binding.js';

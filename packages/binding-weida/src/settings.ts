@@ -1,0 +1,33 @@
+import { join } from 'node:path';
+
+import { list, type Setting, string } from '@aepkit/config';
+import type { PluginValues } from '@aepkit/plugin';
+
+/** Types of the settings of the plugin. */
+export type WeidaSettings = Readonly<
+  Record<'weida', Setting<readonly string[]>> & Record<'weida-key', Setting<string | undefined>>
+>;
+
+/** The values of all settings that the plugin can read. */
+export type WeidaValues = PluginValues<WeidaSettings>;
+
+/** Settings of the plugin. */
+export const settings: WeidaSettings = {
+  weida: list({
+    help: 'Also sends and receives Events by weida: at the path of a Unix socket, or over QUIC at `weida://HOST:PORT`.',
+  }),
+  'weida-key': string({
+    help: 'PEM file with the key for `weida://`. If it is missing, it is created. Without this setting, a collector uses `weida-key.pem` in its data folder.',
+  }),
+};
+
+/** Returns whether an address is one of QUIC. */
+export const isQuic = (address: string): boolean => address.startsWith('weida://');
+
+/** Returns the file with the key of the server. Undefined if no address needs a key. */
+export function findKeyFile({ weida, 'weida-key': file, data }: WeidaValues): string | undefined {
+  if (!weida.some(isQuic)) return undefined;
+  if (file !== undefined) return file;
+  if (data !== undefined) return join(data, 'weida-key.pem');
+  throw new Error('weida:// needs a key. Name a file for it with weida-key');
+}

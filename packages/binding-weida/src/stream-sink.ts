@@ -1,0 +1,105 @@
+// The reply of `/stream` is JSON lines. An object is an Event, and an array is a notice.
+import type { WireEvent } from '@aepkit/envelope';
+import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
+import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
+
+/** The sink is full if this many bytes wait for weida. */
+const FULL_BYTES = 65_536;
+
+/** Returns the line of a notice: its name, and a value for some names. */
+function encodeNotice(name: 'exhausted' | 'ping' | 'closing', ...value: [unknown?]): Uint8Array {
+  return Buffer.from(`${JSON.stringify([name, ...value])}\n`);
+}
+
+/** An Event that was built by hand may have line breaks between its tokens. */
+function toLine({ json }: WireEvent): string {
+  return `${json.includes('\n') ? json.replaceAll('\n', '') : json}\n`;
+}
+
+const encoder: Encoder = Object.assign((wire: WireEvent) => Buffer.from(toLine(wire)), {
+  text: toLine,
+});
+
+/** Passes what the hub writes to weida, which reads it as fast as the client does. */
+export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
+  readonly #pingIntervalMs: number;
+  readonly #written = new Wakeup();
+  readonly #drained = new Wakeup();
+  #chunks: Uint8Array[] = [];
+  /** Size of `#chunks`, and of the chunk that weida is writing. */
+  #bytes = 0;
+  #isClosed = false;
+  #onEnd: (() => void) | undefined;
+
+  constructor(pingIntervalMs: number) {
+    this.#pingIntervalMs = pingIntervalMs;
+  }
+
+  /**
+   * @param signal aborts when the client has gone
+   * @param onEnd called once, when the client has gone or weida has taken the last byte
+   */
+  start(signal: AbortSignal, onEnd: () => void): void {
+    this.#onEnd = onEnd;
+    if (signal.aborted) this.#end();
+    else signal.addEventListener('abort', () => this.#end());
+  }
+
+  write(batch: DeliveryBatch): boolean {
+    this.#push(batch.encoded(encoder));
+    return this.#bytes < FULL_BYTES;
+  }
+
+  async drained(): Promise<void> {
+    while (this.#bytes >= FULL_BYTES && !this.#isClosed) await this.#drained.wait();
+  }
+
+  exhausted({ session, epoch, seq }: Exhausted): void {
+    this.#push(encodeNotice('exhausted', { session, epoch, seq }));
+  }
+
+  /** If the client stops reading, weida aborts the reply after its `idleTimeoutMs`. */
+  close(reason: CloseReason): void {
+    this.#push(encodeNotice('closing', reason));
+    this.#isClosed = true;
+    this.#drained.wake();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
+    try {
+      while (this.#chunks.length > 0 || !this.#isClosed) {
+        if (this.#chunks.length === 0) {
+          await this.#waitOrPing();
+          continue;
+        }
+        const bytes = Buffer.concat(this.#chunks.splice(0));
+        yield bytes;
+        this.#bytes -= bytes.length;
+        this.#drained.wake();
+      }
+    } finally {
+      this.#end();
+    }
+  }
+
+  async #waitOrPing(): Promise<void> {
+    await within(backgroundTimers, this.#pingIntervalMs, this.#written.wait());
+    if (this.#chunks.length === 0) this.#push(encodeNotice('ping'));
+  }
+
+  #push(bytes: Uint8Array): void {
+    if (this.#isClosed) return;
+    this.#chunks.push(bytes);
+    this.#bytes += bytes.length;
+    this.#written.wake();
+  }
+
+  #end(): void {
+    this.#isClosed = true;
+    this.#chunks = [];
+    this.#written.wake();
+    this.#drained.wake();
+    this.#onEnd?.();
+    this.#onEnd = undefined;
+  }
+}

@@ -1,0 +1,101 @@
+// The path `/stream`.
+import type { Principal } from '@aepkit/access';
+import { FairBudget } from '@aepkit/access/fair-budget';
+import { parseJson } from '@aepkit/envelope';
+import { type Connection, type Hub, HubError, type SubscribeRequest } from '@aepkit/hub';
+import { defined, ignoreErrors, isObject } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+import type { IncomingRequest } from '@aepkit/weida';
+
+import type { ReadBody } from './read-body.js';
+import { StreamSink } from './stream-sink.js';
+
+/** Default limits of streams. */
+export const STREAM_LIMITS = {
+  /**
+   * Maximum number of streams. It includes those that the hub has ended, but whose last bytes wait
+   * for their reader. One caller gets only a share. Default: 10,000.
+   */
+  maxConnections: 10_000,
+  /**
+   * Time without data until a `ping` is sent, in milliseconds. It must be below the
+   * `idleTimeoutMs` of clients. Default: 10 s.
+   */
+  pingIntervalMs: 10_000,
+};
+
+/** Maximum size of a request for a stream in bytes. It has room for thousands of positions. */
+const MAX_REQUEST_BYTES = 1_048_576;
+const MEMBERS = ['filter', 'capture', 'from', 'live'];
+
+interface StreamParts {
+  readonly hub: Pick<Hub, 'connect'>;
+  readonly readBody: ReadBody;
+  readonly sync: (() => Promise<void>) | undefined;
+  readonly limits: typeof STREAM_LIMITS;
+}
+
+/** Returns a function that subscribes as a request says, and resolves to the reply. */
+export function createStreams({
+  hub,
+  readBody,
+  sync,
+  limits,
+}: StreamParts): (request: IncomingRequest, caller: Principal) => Promise<StreamSink> {
+  const streams = new FairBudget(limits.maxConnections);
+  return async (request, caller) => {
+    const wanted = await readBody(request, { caller, maxBytes: MAX_REQUEST_BYTES }, parseRequest);
+    // A replay has to contain what another process on the same log has just acknowledged.
+    await sync?.();
+
+    if (!streams.hasRoom(caller)) throw tooManyStreams();
+    const sink = new StreamSink(limits.pingIntervalMs);
+    const connection = connect(hub, sink, caller);
+    try {
+      connection.subscribe(wanted);
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+    streams.take(caller);
+    sink.start(request.signal, () => {
+      connection.close();
+      streams.release(caller);
+    });
+    return sink;
+  };
+}
+
+/**
+ * The hub checks the values. An unknown member could be a misspelt `capture`, so it is an error.
+ */
+function parseRequest(body: Buffer): SubscribeRequest {
+  const value = body.length === 0 ? {} : ignoreErrors(() => parseJson(body));
+  if (!isObject(value) || !Object.keys(value).every((name) => MEMBERS.includes(name))) {
+    const detail = `the request must be a JSON object with any of ${MEMBERS.join(', ')}`;
+    throw new HubError('invalid-filter', detail);
+  }
+  const { filter, capture, from, live = true } = value;
+  if (typeof live !== 'boolean') throw new HubError('invalid-filter', 'live: expected a boolean');
+  return defined({
+    id: 'stream',
+    filter: filter === undefined ? undefined : { value: filter },
+    capture: capture as string | undefined,
+    from: from === undefined ? undefined : { value: from },
+    live,
+  });
+}
+
+function connect(hub: StreamParts['hub'], sink: StreamSink, principal: Principal): Connection {
+  try {
+    return hub.connect({ sink, principal, positions: false });
+  } catch (error) {
+    throw error instanceof HubError && error.code === 'limit-exceeded' ? tooManyStreams() : error;
+  }
+}
+
+/** The request is not at fault, so it gets a status after which clients try again. */
+function tooManyStreams(): RouteError {
+  const detail = 'this caller has too many connections. Close one, or try again later';
+  return new RouteError(503, 'limit-exceeded', detail);
+}

@@ -1,0 +1,79 @@
+import { type Access, AccessError, type Principal, type ProvedPeer } from '@aepkit/access';
+import type { Hub } from '@aepkit/hub';
+import { EVENT_LIMITS, toRejection } from '@aepkit/hub/batch';
+import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
+import { parseRetryAfter, type RejectedRequest } from '@aepkit/utils/http';
+import type { IncomingRequest, PeerIdentity, Server } from '@aepkit/weida';
+
+import { createIngest } from './ingest.js';
+import { BODY_LIMITS, createBodyReader } from './read-body.js';
+import { createStreams, STREAM_LIMITS } from './stream.js';
+
+type Limits = typeof EVENT_LIMITS & typeof BODY_LIMITS & typeof STREAM_LIMITS;
+
+const LIMITS: Limits = { ...EVENT_LIMITS, ...BODY_LIMITS, ...STREAM_LIMITS };
+
+/** Options of {@link weidaBinding}. `Infinity` means no limit. */
+export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
+  readonly hub: Pick<Hub, 'connect' | 'ingest'>;
+  /** Decides what a user or a key may do. */
+  readonly access: Pick<Access, 'admitPeer'>;
+  /** Awaited before a stream starts. If several processes share a log, pass its `sync`. */
+  readonly sync?: (() => Promise<void>) | undefined;
+  /** Called once for every rejected request. Errors that it throws are ignored. */
+  readonly onRejection?: (rejection: RejectedRequest) => void;
+}
+
+/**
+ * Adds the paths `/events` and `/stream` to a weida server. They have the rules of `POST /events`
+ * and `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream
+ * can say why it ends.
+ *
+ * @throws RangeError for an invalid limit
+ * @example
+ * weidaBinding(await serve(unixAddress('/run/aep.sock')), { hub, access });
+ */
+export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindingOptions): void {
+  const { hub, access, sync, onRejection } = options;
+  const limits = resolveLimits(options, LIMITS);
+  const readBody = createBodyReader(limits);
+  const ingest = createIngest({ hub, readBody, limits });
+  const openStream = createStreams({ hub, readBody, sync, limits });
+
+  const admit = ({ peer }: IncomingRequest, scope: 'emit' | 'observe'): Principal =>
+    access.admitPeer(toProvedPeer(peer), scope);
+
+  /** A rejection of weida has only a message, so ours is a reply with the members that HTTP has. */
+  function describe(thrown: unknown): object {
+    const rejection = toRejection(thrown);
+    ignoreErrors(() => onRejection?.(rejection.describe(thrown)));
+    const { status, code, message, members, headers } = rejection;
+    const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
+    return defined({ status, error: code, detail: message, ...members, retryAfterMs });
+  }
+
+  server.reply('/events', async (request) => {
+    try {
+      return { accepted: await ingest(request, admit(request, 'emit')) };
+    } catch (thrown) {
+      return describe(thrown);
+    }
+  });
+  server.reply('/stream', async (request) => {
+    try {
+      const stream = await openStream(request, admit(request, 'observe'));
+      request.replyHeader.contentType = 'application/x-ndjson';
+      return stream;
+    } catch (thrown) {
+      return describe(thrown);
+    }
+  });
+}
+
+function toProvedPeer(peer: PeerIdentity | undefined): ProvedPeer {
+  // Only a caller in this process has no identity.
+  if (peer === undefined) return { uid: process.getuid?.() ?? -1 };
+  if (peer.uid !== undefined) return { uid: peer.uid };
+  if (peer.fingerprint !== undefined) return { fingerprint: peer.fingerprint };
+  throw new AccessError('missing-token', 'a key is needed. Connect with one');
+}

@@ -1,0 +1,96 @@
+import { ClientError } from '@aepkit/client/resume';
+import { isCount, isObject } from '@aepkit/utils';
+import {
+  connect,
+  type Identity,
+  type Message,
+  type Peer,
+  unixAddress,
+  WeidaError,
+} from '@aepkit/weida';
+
+/**
+ * Time between pings over QUIC, in milliseconds. A client that only waits learns of a restarted
+ * server from the response to its next packet.
+ */
+const KEEP_ALIVE_MS = 2000;
+const MAX_REPLY_BYTES = 65_536;
+
+/** A server, and the key for it. */
+export interface Target {
+  readonly address: string;
+  readonly identity: Identity | undefined;
+}
+
+/** A reply that is not a stream: a receipt, or a rejection with the members that HTTP has. */
+export interface Reply {
+  readonly status: number;
+  readonly body: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs: number | undefined;
+}
+
+/** Returns the target for an address or the path of a socket. Throws `TypeError`. */
+export function toTarget(given: string, identity: Identity | undefined): Target {
+  const address = given.includes('://') ? given : unixAddress(given);
+  const target = { address, identity };
+  try {
+    // weida checks the address here, and connects only at the first request.
+    dial(target);
+  } catch (cause) {
+    throw cause instanceof WeidaError ? new TypeError(cause.message, { cause }) : cause;
+  }
+  if (address.startsWith('weida://') && identity === undefined) {
+    throw new TypeError('weida:// needs a key. Set identity, and tell the server its fingerprint');
+  }
+  return target;
+}
+
+/** Returns a weida client that does not wait for its server, because ours reports each attempt. */
+export function dial({ address, identity }: Target): Peer {
+  return connect(address, { identity, reconnect: false, keepAliveMs: KEEP_ALIVE_MS });
+}
+
+/** Reads a reply. If it is neither a receipt nor a rejection, its status is 0. */
+export async function readReply(message: Message): Promise<Reply> {
+  const value = await message.json({ maxBytes: MAX_REPLY_BYTES });
+  const body = isObject(value) ? value : {};
+  const { accepted, status, retryAfterMs } = body;
+  const rejection = isCount(status) && status >= 400 ? status : 0;
+  return {
+    status: isCount(accepted) ? 202 : rejection,
+    body,
+    retryAfterMs: isCount(retryAfterMs) ? retryAfterMs : undefined,
+  };
+}
+
+/** Returns the error for a failure of weida after which another attempt is of no use. */
+export function toFinalError(cause: unknown, { identity }: Target): ClientError | undefined {
+  if (!(cause instanceof WeidaError)) return undefined;
+  const details = { cause, reason: cause.code };
+  switch (cause.code) {
+    case 'untrusted':
+      return new ClientError(
+        'unauthorized',
+        `one side does not know the key of the other. Check the fingerprint in the address. The operator can add your key: aep token create NAME --scope emit observe --key ${identity?.fingerprint}`,
+        details,
+      );
+    case 'unknown-endpoint':
+    case 'unsupported':
+      return new ClientError(
+        'not-found',
+        'this weida server has no Events. Check the address',
+        details,
+      );
+    case 'invalid-payload':
+    case 'too-large':
+      return new ClientError(
+        'unexpected-response',
+        'the reply is not one of AEP. Check the address',
+        details,
+      );
+    case 'unavailable':
+      return new ClientError('rejected', cause.message, details);
+    default:
+      return undefined;
+  }
+}

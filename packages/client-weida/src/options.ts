@@ -1,0 +1,9 @@
+import type { BatchOptions, ClientOptions, StreamLimits } from '@aepkit/client/resume';
+import type { Identity } from '@aepkit/weida';
+
+/** Options of `connect`. `Infinity` turns a limit off. */
+export interface WeidaClientOptions
+  extends Omit<ClientOptions, 'token' | 'headers' | 'endpoints'>, BatchOptions, StreamLimits {
+  /** The key that names this client at a `weida://` address. A Unix socket needs none. */
+  readonly identity?: Identity | undefined;
+}

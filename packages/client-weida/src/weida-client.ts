@@ -1,0 +1,50 @@
+import { BatchSender, RequestClient, type StreamOptions } from '@aepkit/client/resume';
+import type { Peer } from '@aepkit/weida';
+
+import { dial, readReply, type Reply, type Target, toFinalError, toTarget } from './dial.js';
+import type { WeidaClientOptions } from './options.js';
+import { WeidaSubscription } from './weida-subscription.js';
+
+/** A client that sends Events by weida requests, and reads them as streamed replies. */
+export class WeidaClient extends RequestClient<WeidaSubscription> {
+  protected readonly sender: BatchSender;
+  readonly #target: Target;
+  readonly #options: WeidaClientOptions;
+  readonly #peer: Peer;
+
+  constructor(address: string, options: WeidaClientOptions) {
+    super(options.signal);
+    this.#target = toTarget(address, options.identity);
+    this.#options = options;
+    this.#peer = dial(this.#target);
+    this.sender = new BatchSender(options, (lines, signal) => this.#post(lines, signal));
+    this.closed.addEventListener('abort', () => void this.#peer.drain(0));
+  }
+
+  protected createSubscription(options: StreamOptions): WeidaSubscription {
+    return new WeidaSubscription(this.#target, { ...this.#options, ...options });
+  }
+
+  async #post(lines: readonly string[], signal: AbortSignal): Promise<Reply> {
+    const options = { signal, timeoutMs: Infinity, contentType: 'application/x-ndjson' };
+    try {
+      return await readReply(await this.#peer.request('/events', `${lines.join('\n')}\n`, options));
+    } catch (error) {
+      throw toFinalError(error, this.#target) ?? error;
+    }
+  }
+}
+
+/**
+ * Creates a client. It connects at its first use. Throws `RangeError` or `TypeError` for an invalid
+ * address or option.
+ *
+ * @param address the path of a Unix socket, or a weida address such as
+ *   `weida://FINGERPRINT@HOST:PORT`
+ * @example
+ * await using client = connect('/run/aep.sock');
+ * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);
+ */
+export function connect(address: string, options: WeidaClientOptions = {}): WeidaClient {
+  return new WeidaClient(address, options);
+}

@@ -1,0 +1,116 @@
+import {
+  type OpenedStream,
+  type ResumeRequest,
+  type StreamLimits,
+  type StreamOptions,
+  StreamSubscription,
+  toStreamFailure,
+} from '@aepkit/client/resume';
+import { decodeUtf8, type Position } from '@aepkit/envelope';
+import {
+  type BufferedLine,
+  ignoreErrors,
+  isCount,
+  isObject,
+  LineBuffer,
+  ownString,
+  utf8Length,
+} from '@aepkit/utils';
+
+import { dial, readReply, type Target, toFinalError } from './dial.js';
+
+const LF = 0x0a;
+/** Maximum size of a request for a stream at our endpoints, in bytes. */
+const MAX_REQUEST_BYTES = 1_048_576;
+
+/** Reads the reply of `/stream`. It reconnects, and continues where it was or reports a gap. */
+export class WeidaSubscription extends StreamSubscription {
+  readonly #target: Target;
+  readonly #options: StreamOptions;
+
+  /** Throws `RangeError` or `TypeError` for invalid options. */
+  constructor(target: Target, options: StreamOptions & StreamLimits) {
+    super(options);
+    this.#target = target;
+    this.#options = options;
+    this.start();
+  }
+
+  protected fit(positions: readonly Position[]): number {
+    let bytes = utf8Length(this.#encodeRequest({ resume: 'positions', positions: [] }));
+    const tooMany = positions.findIndex((position) => {
+      bytes += utf8Length(JSON.stringify(position)) + 1;
+      return bytes > MAX_REQUEST_BYTES;
+    });
+    return tooMany < 0 ? positions.length : tooMany;
+  }
+
+  /**
+   * Each stream has a connection of its own. Streams of one QUIC connection share its window, so a
+   * few whose readers are slow would stop all others.
+   */
+  protected async open(request: ResumeRequest, signal: AbortSignal): Promise<OpenedStream> {
+    const peer = dial(this.#target);
+    signal.addEventListener('abort', () => void peer.drain(0));
+    try {
+      const options = { signal, timeoutMs: Infinity, contentType: 'application/json' };
+      const reply = await peer.request('/stream', this.#encodeRequest(request), options);
+      if (reply.header.contentType !== 'application/x-ndjson') {
+        return toStreamFailure(await readReply(reply));
+      }
+      const chunks = reply[Symbol.asyncIterator]();
+      return { type: 'stream', read: () => chunks.next() };
+    } catch (error) {
+      const final = toFinalError(error, this.#target);
+      if (final !== undefined) return { type: 'rejected', code: final.code, detail: final.message };
+      return {
+        type: 'closed',
+        reason: 'no-response',
+        detail: ownString(error, 'code') ?? 'failed',
+      };
+    }
+  }
+
+  protected createParser(maxMessageBytes: number): (chunk: Uint8Array) => void {
+    const buffer = new LineBuffer(maxMessageBytes);
+    return (chunk) => {
+      let start = 0;
+      for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+        this.#readLine(buffer.finish(chunk.subarray(start, end)), maxMessageBytes);
+        start = end + 1;
+      }
+      buffer.append(chunk.subarray(start));
+    };
+  }
+
+  /** The filter keeps its text, so that large numbers stay exact. */
+  #encodeRequest({ resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
+    const { capture, live = true } = this.#options;
+    const from = { live: undefined, all: 'all', positions }[resume];
+    const others = JSON.stringify({ capture, from, live });
+    return this.filter === undefined ? others : `{"filter":${this.filter},${others.slice(1)}`;
+  }
+
+  #readLine({ bytes, size }: BufferedLine, maxBytes: number): void {
+    const text = size > maxBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes));
+    if (text === undefined) {
+      const code = size > maxBytes ? 'too-large' : 'invalid-utf8';
+      this.push({ type: 'invalid', code, detail: 'cannot read a line' });
+    } else if (text.startsWith('[')) {
+      this.#readNotice(ignoreErrors(() => JSON.parse(text) as unknown[]) ?? []);
+    } else {
+      this.receiveText(text);
+    }
+  }
+
+  /** A later version may add notices, so an unknown one is ignored. */
+  #readNotice([name, value]: readonly unknown[]): void {
+    if (name === 'ping') this.receivePing();
+    if (name === 'closing' && typeof value === 'string') this.receiveClosing(value.slice(0, 100));
+    if (name !== 'exhausted' || !isObject(value)) return;
+    const { session, epoch, seq } = value;
+    if (typeof session === 'string' && isCount(epoch) && isCount(seq)) {
+      this.receiveGapMarker({ session, epoch, seq });
+    }
+  }
+}

@@ -1,0 +1,73 @@
+import { mayAccess, type Principal } from '@aepkit/access/principal';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import type { Host } from '@aepkit/plugin';
+import type { EventStream } from '@aepkit/subscription-model';
+import { gate } from '@aepkit/taxonomy';
+
+import { HistoryStream, type HistoryView } from './history-stream.js';
+
+/** A connection that reads the history. */
+export interface Reader {
+  readonly caller: Principal;
+  /** The highest capture level that it has asked for. */
+  readonly capture: Capture | undefined;
+  /** Called if the history cannot be read. */
+  readonly onFailure: () => void;
+}
+
+interface SharedStream {
+  readonly stream: HistoryStream;
+  readonly readers: Set<Reader>;
+}
+
+/** Readers who may see the same share a stream, so each new Event is read once for all of them. */
+export class Streams {
+  readonly #host: Pick<Host, 'id' | 'hub' | 'log'>;
+  readonly #history: History;
+  readonly #byView = new Map<string, SharedStream>();
+
+  constructor(host: Pick<Host, 'id' | 'hub' | 'log'>, history: History) {
+    this.#host = host;
+    this.#history = history;
+  }
+
+  /** Returns the stream for a reader. Call `leave` once when it has gone. */
+  join(reader: Reader): { readonly stream: EventStream; readonly leave: () => void } {
+    const { caller, capture } = reader;
+    // CAPTURES ascends, so this is the lower of the two.
+    const ceiling = CAPTURES.find((level) => level === capture || level === caller.ceiling);
+    const key = JSON.stringify([ceiling, caller.only]);
+    const shared = this.#byView.get(key) ?? this.#create(this.#createView(caller, ceiling));
+    this.#byView.set(key, shared);
+
+    const { stream, readers } = shared;
+    readers.add(reader);
+    const leave = (): void => {
+      readers.delete(reader);
+      if (readers.size > 0) return;
+      stream.close();
+      this.#byView.delete(key);
+    };
+    return { stream, leave };
+  }
+
+  #createView(caller: Principal, ceiling: Capture | undefined): HistoryView {
+    return {
+      senders: caller.only?.sender,
+      isVisible: (event) => mayAccess(caller, event),
+      lower: (events) =>
+        Promise.resolve(ceiling === undefined ? events : events.map((wire) => gate(wire, ceiling))),
+    };
+  }
+
+  #create(view: HistoryView): SharedStream {
+    const { id, log } = this.#host;
+    const readers = new Set<Reader>();
+    const onError = (error: unknown): void => {
+      if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
+      for (const reader of [...readers]) reader.onFailure();
+    };
+    return { stream: new HistoryStream({ history: this.#history, id, view, onError }), readers };
+  }
+}
