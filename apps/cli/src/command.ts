@@ -133,8 +133,8 @@ export function clientCommand(name: string) {
   return new Command(name).option(...URL_FLAG).option('--json', 'Print JSON, one object per line');
 }
 
-/** Creates a command with the flags that filter Events. */
-export function filterCommand(name: string) {
+/** Creates a command with the flags that filter Events, and with `--url`. */
+export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
   return new Command(name)
     .option(
       '--type <type...>',
@@ -153,7 +153,7 @@ export function filterCommand(name: string) {
       '--filter <json>',
       'Only Events with these attributes, such as {"type":"tool.*"}. Other filter flags add conditions to it',
     )
-    .option(...URL_FLAG);
+    .option(URL_FLAG[0], urlHelp);
 }
 
 /**

@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 import { isLogPositions, type LogPositionStore } from '@aepkit/binding-jsonl/logs';
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/folders';
-import { ignoreErrors, isObject, own } from '@aepkit/utils';
+import type { CursorStore } from '@aepkit/subscription-model/client';
+import { ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
@@ -34,6 +35,12 @@ export async function sessionPositions({ path, isResumed }: PositionFile): Promi
       return writePositions(path, { positions: [...positions.values()] });
     },
   };
+}
+
+/** Returns the store of a cursor of the subscription model. Throws CliError. */
+export async function cursorStore({ path, isResumed }: PositionFile): Promise<CursorStore> {
+  const saved = isResumed ? await readPositions(path, 'cursor', isNonEmptyString) : undefined;
+  return { load: () => saved, save: (cursor) => writePositions(path, { cursor }) };
 }
 
 /** Returns the store of positions in logs. Its methods throw CliError. */

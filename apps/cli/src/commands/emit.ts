@@ -19,6 +19,7 @@ import { Destination } from '../emit/destination.js';
 import { EventLines } from '../emit/event-lines.js';
 import { eventIssues, issueText, unknownMembers } from '../event-text.js';
 import { print, say } from '../terminal.js';
+import { EVENTS_URL_HELP, KEY_FLAG } from '../weida-endpoint.js';
 
 /** `aep emit`. */
 export const emitCommand = new Command('emit')
@@ -42,7 +43,8 @@ export const emitCommand = new Command('emit')
     'Stop at the first problem (default: warn, and skip lines that are not Events)',
   )
   .option('--dry-run', 'Print the Events instead of sending them')
-  .option(...URL_FLAG)
+  .option(URL_FLAG[0], EVENTS_URL_HELP)
+  .option(...KEY_FLAG)
   .addHelpText(
     'after',
     '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',
@@ -101,9 +103,13 @@ async function sendWith(
   send: (destination: Destination) => Promise<void>,
 ): Promise<void> {
   const destination = await Destination.find(flags);
-  await send(destination).catch((error: unknown) => {
+  try {
+    await send(destination);
+  } catch (error) {
     throw destination.toError(error);
-  });
+  } finally {
+    await destination.close();
+  }
   say(`${destination.accepted} accepted`);
 }
 

@@ -4,10 +4,10 @@ import { resolve } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
 import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
-import { connect, type SseItem } from '@aepkit/client/http';
+import type { Closed, Rejected, ResumeItem } from '@aepkit/client/resume';
 import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
-import { defined, ownString } from '@aepkit/utils';
+import { ownString } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import { request, RequestError, responseError } from '../api.js';
@@ -21,20 +21,17 @@ import {
   positive,
   toFilter,
 } from '../command.js';
-import { closedError, type Endpoint, findEndpoint, tlsHint } from '../endpoint.js';
+import { closedError, type Endpoint, tlsHint } from '../endpoint.js';
 import { eventLine, issueText } from '../event-text.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
-import {
-  defaultPositionFile,
-  logPositions,
-  type PositionFile,
-  sessionPositions,
-} from '../position-file.js';
+import { defaultPositionFile, logPositions, type PositionFile } from '../position-file.js';
+import { subscribe } from '../tail/subscribe.js';
 import { print, say, sayOnce } from '../terminal.js';
+import { EVENTS_URL_HELP, findEventsEndpoint, isWeida, KEY_FLAG } from '../weida-endpoint.js';
 
 /** `aep tail`. */
-export const tailCommand = filterCommand('tail')
+export const tailCommand = filterCommand('tail', EVENTS_URL_HELP)
   .description('Show every Event as it happens. The next run continues where this one stopped.')
   .argument(
     '[log]',
@@ -52,6 +49,13 @@ export const tailCommand = filterCommand('tail')
     '--state <file>',
     'File that remembers where a run stopped (default: one for each collector or log, and filter)',
   )
+  .addOption(
+    new Option(
+      '--delivery <mode>',
+      'Read by the subscription model, in this mode. The collector needs --subscriptions',
+    ).choices(['best_effort', 'at_least_once', 'replayable'] as const),
+  )
+  .option(...KEY_FLAG)
   .option('--count <n>', 'Stop after N Events', positive)
   .option('--json', 'Print each Event as it was received, one per line')
   .addHelpText(
@@ -80,7 +84,9 @@ interface TailOptions extends Omit<TailFlags, 'filter'> {
 export async function tail(logOrUrl: string | undefined, flags: TailFlags): Promise<void> {
   const source = await findSource(logOrUrl, flags);
   const isLog = typeof source === 'string';
-  const filter = toFilter(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
+  // Only the API over HTTP can complete the start of a session id.
+  const hasApi = !isLog && !isWeida(source.url);
+  const filter = toFilter(hasApi ? await withWholeIds({ ...flags, url: source.url }) : flags);
   const positionFile = await findPositionFile(source, filter, flags);
   if (positionFile?.isResumed === true) {
     say('continuing after the last run (--from-start shows everything)');
@@ -110,7 +116,12 @@ async function findSource(
   if (logOrUrl !== undefined && flags.url !== undefined) {
     throw new CliError('use --url or a log, not both', EXIT.usage);
   }
-  if (logOrUrl !== undefined && !/^https?:\/\//i.test(logOrUrl)) return logOrUrl;
+  const url = logOrUrl ?? flags.url;
+  const isLog = logOrUrl !== undefined && !/^(?:https?|weida(?:\+\w+)?):\/\//i.test(logOrUrl);
+  if (flags.delivery !== undefined && (isLog || isWeida(url ?? ''))) {
+    throw new CliError('--delivery needs the http or https URL of a collector', EXIT.usage);
+  }
+  if (isLog) return logOrUrl;
 
   if (flags.lines !== undefined) {
     throw new CliError(
@@ -118,7 +129,7 @@ async function findSource(
       EXIT.usage,
     );
   }
-  return await findEndpoint({ url: logOrUrl ?? flags.url });
+  return await findEventsEndpoint({ url, key: flags.key });
 }
 
 function countStartFlags({ live, fromStart, lines }: TailFlags): number {
@@ -134,7 +145,9 @@ async function findPositionFile(
   if (!flags.resume || flags.live === true || source === '-') return undefined;
   const name =
     typeof source === 'string' ? await realpath(source).catch(() => resolve(source)) : source.url;
-  const path = flags.state ?? defaultPositionFile(name, filter);
+  // The subscription model has a cursor in place of positions.
+  const way = flags.delivery === undefined ? name : `${name}subscriptions`;
+  const path = flags.state ?? defaultPositionFile(way, filter);
   return { path, isResumed: countStartFlags(flags) === 0 && existsSync(path) };
 }
 
@@ -216,26 +229,18 @@ function reportNote(log: string, note: LogNote): void {
 
 async function* followCollector(
   endpoint: Endpoint,
-  { filter, capture, live, follow, positionFile, signal }: TailOptions,
+  options: TailOptions,
 ): AsyncGenerator<WireEvent> {
-  const positions = positionFile && (await sessionPositions(positionFile));
-  const from = live === true ? undefined : 'all';
-  const subscription = connect(endpoint.url, { token: endpoint.token }).subscribe({
-    ...defined({ filter, capture, positions, from } as const),
-    live: follow,
-    signal,
-  });
-
   const silence = setTimeout(() => say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
-  for await (const item of subscription.items()) {
+  for await (const item of subscribe(endpoint, options)) {
     clearTimeout(silence);
     if (item.type === 'event') yield item.event;
-    else if (item.type === 'closed') await reportClosed(endpoint, item, follow);
+    else if (item.type === 'closed') await reportClosed(endpoint, item, options.follow);
     else reportItem(endpoint, item);
   }
 }
 
-function reportItem({ url }: Endpoint, item: SseItem): void {
+function reportItem({ url }: Endpoint, item: ResumeItem): void {
   if (item.type === 'exhausted') {
     say(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`);
   }
@@ -249,20 +254,20 @@ function reportItem({ url }: Endpoint, item: SseItem): void {
     );
   }
   if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
-  if (item.type === 'rejected') {
-    throw responseError(url, item.status ?? 400, { error: item.code, detail: item.detail });
-  }
+  if (item.type === 'rejected') throw rejectedError(url, item);
+}
+
+/** The advice for a response of HTTP is about tokens, and weida has none. */
+function rejectedError(url: string, { status = 400, code, detail }: Rejected): Error {
+  if (isWeida(url)) return new CliError(`cannot read ${url}: ${detail} (${code})`);
+  return responseError(url, status, { error: code, detail });
 }
 
 /** Reports a stream that broke off. Throws if a reconnect is of no use. */
-async function reportClosed(
-  endpoint: Endpoint,
-  item: Extract<SseItem, { readonly type: 'closed' }>,
-  follow: boolean,
-): Promise<void> {
+async function reportClosed(endpoint: Endpoint, item: Closed, follow: boolean): Promise<void> {
   const { reason, detail, retryInMs } = item;
   if (retryInMs === undefined) return;
-  if (detail === 'unavailable') await throwIfDamaged(endpoint);
+  if (detail === 'unavailable' && !isWeida(endpoint.url)) await throwIfDamaged(endpoint);
   // With --no-follow, a reconnect would hide that Events are missing.
   if (!follow) throw closedError(endpoint, item);
 

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { TokenEntry } from '@aepkit/access';
+import { isPeerToken, type TokenEntry, toPeerToken } from '@aepkit/access';
 import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import {
   addToken,
@@ -19,7 +19,15 @@ import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { request } from '../api.js';
-import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';
+import {
+  CliError,
+  DATA_FLAG,
+  EXIT,
+  type FlagsOf,
+  futureTime,
+  nonNegative,
+  positive,
+} from '../command.js';
 import { USER_SOURCES } from '../installation.js';
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
 import { moveCommand, sendersCommand } from './token-senders.js';
@@ -53,6 +61,17 @@ const createCommand = fileCommand('create')
       '--scope <scope...>',
       'Rights: send Events, read them, answer agents, read /metrics',
     ).choices(['emit', 'observe', 'control', 'metrics'] as const),
+  )
+  .addOption(
+    new Option(
+      '--key <fingerprint>',
+      'Give the rights to this key at weida://, and print no token',
+    ).conflicts('user'),
+  )
+  .option(
+    '--user <uid>',
+    "Give the rights to this user at weida's socket, and print no token",
+    nonNegative,
   )
   .option('--person <name>', 'Person to whom it belongs, such as kim')
   .option('--own-sessions', 'Only read and answer the sessions of this token and of its person')
@@ -107,7 +126,8 @@ async function create(name: string, flags: FlagsOf<typeof createCommand>): Promi
     );
   }
 
-  const token = createToken();
+  const peer = findPeerToken(flags);
+  const token = peer ?? createToken();
   const only = defined({ agent, session });
   const entry = { name, token, scopes: scope, person, ownSessions, only, expiresAt, rate };
   const { file, count } = await changeTokens(flags, (path) => addToken(path, entry)).catch(
@@ -116,13 +136,40 @@ async function create(name: string, flags: FlagsOf<typeof createCommand>): Promi
       throw new CliError(`${error.message}. Choose another name, or run: aep token revoke ${name}`);
     },
   );
-  await print(token);
-  say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
+  if (peer === undefined) {
+    await print(token);
+    say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
+  } else {
+    say(`Added ${name} to ${file}. It needs no token at the addresses of the setting weida.`);
+  }
   if (count === 1) {
     say(
       'From now on every program needs a token. Your own hooks, commands and browsers still work.',
     );
   }
+}
+
+/** Returns what stands for the key or the user in the token file, if the flags name one. */
+function findPeerToken({
+  key,
+  user,
+  scope = [],
+}: FlagsOf<typeof createCommand>): string | undefined {
+  let token: string | undefined;
+  if (key !== undefined) token = toPeerToken({ fingerprint: key });
+  if (user !== undefined) token = toPeerToken({ uid: user });
+  if (token === undefined) return undefined;
+  if (!isPeerToken(token)) {
+    const remedy =
+      key === undefined
+        ? '--user must be the id of a user, as id -u prints it'
+        : '--key must be a fingerprint, as aep weida key FILE prints it';
+    throw new CliError(remedy, EXIT.usage);
+  }
+  if (scope.some((each) => each !== 'emit' && each !== 'observe')) {
+    throw new CliError('weida only carries Events. Use the scopes emit and observe', EXIT.usage);
+  }
+  return token;
 }
 
 async function revoke(name: string, flags: FileFlags): Promise<void> {
@@ -143,9 +190,9 @@ async function list({ json, ...flags }: FileFlags & { readonly json?: true }): P
   }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
-    await print(
-      json === true ? JSON.stringify({ ...entry, token: undefined }) : tokenRow(entry, width),
-    );
+    // The hash of a token is secret. A key or a user is not.
+    const token = isPeerToken(entry.token) ? entry.token : undefined;
+    await print(json === true ? JSON.stringify({ ...entry, token }) : tokenRow(entry, width));
   }
 }
 
@@ -159,8 +206,10 @@ function describeExpiry(expiresAt: number | undefined): string {
   return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`;
 }
 
-function describeLimits({ person, ownSessions, only = {}, expiresAt, rate }: TokenEntry): string {
+function describeLimits(entry: TokenEntry): string {
+  const { token, person, ownSessions, only = {}, expiresAt, rate } = entry;
   const limits = [describeExpiry(expiresAt)];
+  if (isPeerToken(token)) limits.push(`for ${token.replace(':', ' ')}`);
   if (person !== undefined) limits.push(`belongs to ${person}`);
   if (ownSessions === true) limits.push('only own sessions');
   if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);

@@ -1,12 +1,18 @@
 import { formatCount } from '@aepkit/activity';
-import { ClientError, connect } from '@aepkit/client/http';
+import { type Client, ClientError, connect } from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
 import { delay, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
-import { type Endpoint, type EndpointFlags, findEndpoint, sendErrorText } from '../endpoint.js';
+import { type Endpoint, sendErrorText } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import { sayOnce } from '../terminal.js';
+import {
+  connectWeida,
+  type EventsEndpointFlags,
+  findEventsEndpoint,
+  isWeida,
+} from '../weida-endpoint.js';
 
 /** How long a collector that has accepted Events may be away, in milliseconds. */
 const RESTART_MS = 60_000;
@@ -18,17 +24,18 @@ const RESTART_CODES: ReadonlySet<string> = new Set(['network', 'unavailable', 'u
 export class Destination {
   /** Number of Events that the endpoint has accepted. */
   accepted = 0;
-  readonly #flags: EndpointFlags;
+  readonly #flags: EventsEndpointFlags;
   #endpoint: Endpoint;
+  #client: Client | undefined;
 
-  private constructor(flags: EndpointFlags, endpoint: Endpoint) {
+  private constructor(flags: EventsEndpointFlags, endpoint: Endpoint) {
     this.#flags = flags;
     this.#endpoint = endpoint;
   }
 
   /** Finds the endpoint of the flags. Throws CliError. */
-  static async find(flags: EndpointFlags): Promise<Destination> {
-    return new Destination(flags, await findEndpoint(flags));
+  static async find(flags: EventsEndpointFlags): Promise<Destination> {
+    return new Destination(flags, await findEventsEndpoint(flags));
   }
 
   /**
@@ -64,6 +71,19 @@ export class Destination {
     return new CliError(`${message}. ${count} accepted before the error`, exitCode);
   }
 
+  /** Closes its connection, which could keep the process alive. */
+  async close(): Promise<void> {
+    await this.#client?.close();
+    this.#client = undefined;
+  }
+
+  async #connect(): Promise<Client> {
+    const { url, token } = this.#endpoint;
+    const options = { maxAttempts: 4 };
+    if (isWeida(url)) return await connectWeida(url, this.#flags.key, options);
+    return connect(url, { ...options, token });
+  }
+
   #explain(error: ClientError): string {
     return sendErrorText(this.#endpoint, error);
   }
@@ -74,8 +94,8 @@ export class Destination {
     for (;;) {
       const rest = events.slice(this.accepted - before);
       try {
-        const { url, token } = this.#endpoint;
-        await connect(url, { token, maxAttempts: 4 }).send(rest);
+        this.#client ??= await this.#connect();
+        await this.#client.send(rest);
         this.accepted += rest.length;
         return;
       } catch (error) {
@@ -91,7 +111,8 @@ export class Destination {
   }
 
   async #findAgain(): Promise<void> {
-    const found = await findEndpoint(this.#flags);
+    await this.close();
+    const found = await findEventsEndpoint(this.#flags);
     // Without its token, the rest of a session would come from another sender.
     if (found.token !== undefined) this.#endpoint = found;
   }

@@ -1,0 +1,83 @@
+// The three ways in which `aep tail` reads a collector.
+import { connect } from '@aepkit/client/http';
+import type { ResumeItem } from '@aepkit/client/resume';
+import type { Capture } from '@aepkit/envelope';
+import type { DeliveryMode } from '@aepkit/subscription-model';
+import { defined } from '@aepkit/utils';
+
+import { CliError, EXIT } from '../command.js';
+import type { Endpoint } from '../endpoint.js';
+import { createMatcher } from '../log-input.js';
+import { cursorStore, type PositionFile, sessionPositions } from '../position-file.js';
+import { connectWeida, isWeida } from '../weida-endpoint.js';
+
+/** Options of `aep tail` for a collector. */
+export interface TailRequest {
+  /** JSON text of an attr-match filter. */
+  readonly filter: string | undefined;
+  readonly capture?: Capture;
+  readonly live?: true;
+  readonly follow: boolean;
+  /** The mode of the subscription model. Default: that model is not used. */
+  readonly delivery?: DeliveryMode;
+  readonly key?: string;
+  readonly positionFile: PositionFile | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Yields the Events of a collector, and what happens to the connection. */
+export async function* subscribe(
+  endpoint: Endpoint,
+  request: TailRequest,
+): AsyncGenerator<ResumeItem> {
+  const { filter, capture, live, follow, delivery, key, positionFile, signal } = request;
+  if (delivery !== undefined) {
+    yield* subscribeByModel(endpoint, request);
+    return;
+  }
+  const { url, token } = endpoint;
+  const positions = positionFile && (await sessionPositions(positionFile));
+  const from = live === true ? undefined : 'all';
+  const client = isWeida(url) ? await connectWeida(url, key) : connect(url, { token });
+  const options = defined({ filter, capture, positions, from } as const);
+  yield* client.subscribe({ ...options, live: follow, signal }).items();
+}
+
+/** The filters of that model lack attributes such as `severity`, so ours is applied here. */
+async function* subscribeByModel(
+  { url, token }: Endpoint,
+  { filter, capture, live, follow, delivery, positionFile, signal }: TailRequest,
+): AsyncGenerator<ResumeItem> {
+  const { decodeEventMessage } = await import('@aepkit/subscription-model');
+  const model = await import('@aepkit/subscription-model/client');
+  const matches = createMatcher(filter);
+  const subscription = model.connect(url, { token }).subscribe({
+    ...defined({
+      capture,
+      delivery,
+      from: live === true ? undefined : 'all',
+      cursorStore: positionFile && (await cursorStore(positionFile)),
+    } as const),
+    live: follow,
+    signal,
+  });
+
+  for await (const item of subscription.items()) {
+    // Node 22 responds with 400 to an upgrade at an unknown path.
+    if (item.type === 'rejected' && (item.status === 404 || item.code === 'invalid-request')) {
+      throw notServed(url);
+    }
+    if (item.type !== 'message') {
+      yield item;
+      continue;
+    }
+    const event = decodeEventMessage(item.text);
+    if (event === undefined) throw notServed(url);
+    if (matches(event)) yield { type: 'event', event, replaces: false };
+  }
+}
+
+function notServed(url: string): CliError {
+  const remedy = 'Start it with: aep collector --subscriptions. Or leave out --delivery';
+  return new CliError(`${url} does not serve the subscription model. ${remedy}`, EXIT.usage);
+}

@@ -1,0 +1,59 @@
+// A collector that `aep emit` and `aep tail` reach by weida. There, the user or the key says who
+// calls, so no token is sent.
+import { resolve } from 'node:path';
+
+import type { WeidaClient, WeidaClientOptions } from '@aepkit/client-weida';
+
+import { CliError, EXIT } from './command.js';
+import { type Endpoint, findEndpoint } from './endpoint.js';
+
+/** Help for `--url` of the commands that also speak weida. */
+export const EVENTS_URL_HELP =
+  'URL of the collector, its weida:// address, or its weida socket (default: AEP_URL, or your own collector)';
+/** Flag that selects a key. */
+export const KEY_FLAG = [
+  '--key <file>',
+  'Your key for a weida:// address, from aep weida key',
+] as const;
+
+/** Flags that select a collector. */
+export interface EventsEndpointFlags {
+  readonly url?: string | undefined;
+  readonly key?: string | undefined;
+}
+
+/** Returns whether a value of `--url` is a weida address or the path of a socket. */
+export function isWeida(url: string): boolean {
+  return /^weida(?:\+\w+)?:\/\/|^\.{0,2}\/|^[^:]+\.sock$/.test(url);
+}
+
+/** Like `findEndpoint`. The `url` of the result can also be one for {@link connectWeida}. */
+export async function findEventsEndpoint({ url, key }: EventsEndpointFlags): Promise<Endpoint> {
+  const needsKey = url?.startsWith('weida://') === true;
+  if (needsKey && key === undefined) {
+    throw new CliError(
+      'weida:// needs --key. To create a key, run: aep weida key FILE',
+      EXIT.usage,
+    );
+  }
+  if (!needsKey && key !== undefined) {
+    throw new CliError('--key needs a weida:// address in --url', EXIT.usage);
+  }
+  if (url === undefined || !isWeida(url)) return await findEndpoint({ url });
+  return { url: url.includes('://') ? url : resolve(url), token: undefined };
+}
+
+/** Creates a client with the key in a file. Throws CliError for an unusable address or key. */
+export async function connectWeida(
+  address: string,
+  keyFile: string | undefined,
+  options: WeidaClientOptions = {},
+): Promise<WeidaClient> {
+  const { connect, loadIdentity } = await import('@aepkit/client-weida');
+  try {
+    const identity = keyFile === undefined ? undefined : await loadIdentity(keyFile);
+    return connect(address, { ...options, identity });
+  } catch (cause) {
+    throw new CliError((cause as Error).message, EXIT.usage, { cause });
+  }
+}
