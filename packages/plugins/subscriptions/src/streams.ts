@@ -1,9 +1,8 @@
-import { mayAccess, type Principal } from '@aepkit/access/principal';
+import { mayAccess, type Principal, senderOf } from '@aepkit/access/principal';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Host } from '@aepkit/plugin';
 import type { EventStream } from '@aepkit/subscription-model';
-import { gate } from '@aepkit/taxonomy';
 
 import { HistoryStream, type HistoryView } from './history-stream.js';
 
@@ -37,7 +36,8 @@ export class Streams {
     const { caller, capture } = reader;
     // CAPTURES ascends, so this is the lower of the two.
     const ceiling = CAPTURES.find((level) => level === capture || level === caller.ceiling);
-    const key = JSON.stringify([ceiling, caller.only]);
+    // Redaction counts against its caller, so two senders never share a stream.
+    const key = JSON.stringify([senderOf(caller), ceiling, caller.only]);
     const shared = this.#byView.get(key) ?? this.#create(this.#createView(caller, ceiling));
     this.#byView.set(key, shared);
 
@@ -56,8 +56,7 @@ export class Streams {
     return {
       senders: caller.only?.sender,
       isVisible: (event) => mayAccess(caller, event),
-      lower: (events) =>
-        Promise.resolve(ceiling === undefined ? events : events.map((wire) => gate(wire, ceiling))),
+      lower: (events) => this.#host.hub.lower(events, ceiling, caller),
     };
   }
 
