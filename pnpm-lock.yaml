@@ -81,6 +81,9 @@ importers:
       '@aepkit/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@aepkit/client-weida':
+        specifier: workspace:^
+        version: link:../../packages/client-weida
       '@aepkit/cloudevents':
         specifier: workspace:^
         version: link:../../packages/cloudevents
@@ -144,6 +147,9 @@ importers:
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../packages/storage
+      '@aepkit/subscription-model':
+        specifier: workspace:^
+        version: link:../../packages/subscription-model
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../../packages/taxonomy
@@ -205,6 +211,9 @@ importers:
       '@aepkit/binding-sse':
         specifier: workspace:^
         version: link:../../packages/binding-sse
+      '@aepkit/binding-weida':
+        specifier: workspace:^
+        version: link:../../packages/binding-weida
       '@aepkit/binding-ws':
         specifier: workspace:^
         version: link:../../packages/binding-ws
@@ -268,6 +277,9 @@ importers:
       '@aepkit/plugin-retention':
         specifier: workspace:^
         version: link:../../packages/plugins/retention
+      '@aepkit/plugin-subscriptions':
+        specifier: workspace:^
+        version: link:../../packages/plugins/subscriptions
       '@aepkit/plugin-uplink':
         specifier: workspace:^
         version: link:../../packages/plugins/uplink
@@ -293,6 +305,9 @@ importers:
       '@aepkit/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@aepkit/client-weida':
+        specifier: workspace:*
+        version: link:../../packages/client-weida
       '@aepkit/emitter':
         specifier: workspace:*
         version: link:../../packages/emitter
@@ -314,12 +329,18 @@ importers:
       '@aepkit/spool':
         specifier: workspace:*
         version: link:../../packages/spool
+      '@aepkit/subscription-model':
+        specifier: workspace:*
+        version: link:../../packages/subscription-model
       '@aepkit/taxonomy':
         specifier: workspace:*
         version: link:../../packages/taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
+      '@aepkit/weida':
+        specifier: workspace:*
+        version: link:../../packages/weida
       '@ai-sdk/otel':
         specifier: 1.0.185
         version: 1.0.185(zod@4.6.7)
@@ -476,12 +497,18 @@ importers:
         specifier: 8.23.0
         version: 8.23.0
     devDependencies:
+      '@aepkit/client-weida':
+        specifier: workspace:*
+        version: link:../packages/client-weida
       '@aepkit/collector':
         specifier: workspace:*
         version: link:../apps/collector
       '@aepkit/relay':
         specifier: workspace:*
         version: link:../apps/relay
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../tools/testkit
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
@@ -935,6 +962,34 @@ importers:
         specifier: 4.13.19
         version: 4.13.19
 
+  packages/binding-weida:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      '@aepkit/weida':
+        specifier: workspace:^
+        version: link:../weida
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+
   packages/binding-ws:
     dependencies:
       '@aepkit/access':
@@ -1005,6 +1060,21 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+
+  packages/client-weida:
+    dependencies:
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../client
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      '@aepkit/weida':
+        specifier: workspace:^
+        version: link:../weida
 
   packages/cloudevents:
     dependencies:
@@ -1879,6 +1949,36 @@ importers:
         specifier: workspace:^
         version: link:../../storage
 
+  packages/plugins/subscriptions:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/subscription-model':
+        specifier: workspace:^
+        version: link:../../subscription-model
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+
   packages/plugins/uplink:
     dependencies:
       '@aepkit/access':
@@ -2070,16 +2170,19 @@ importers:
 
   packages/subscription-model:
     dependencies:
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../client
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
     devDependencies:
-      '@aepkit/binding-jsonl':
-        specifier: workspace:*
-        version: link:../binding-jsonl
       '@aepkit/history':
         specifier: workspace:*
         version: link:../history
@@ -2101,9 +2204,6 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
-      ws:
-        specifier: 8.23.0
-        version: 8.23.0
 
   packages/taxonomy:
     dependencies:
@@ -2265,6 +2365,12 @@ importers:
       typescript-eslint:
         specifier: 8.77.0
         version: 8.77.0(eslint@10.17.0(jiti@2.7.0))(typescript@6.0.3)
+
+  tools/network:
+    devDependencies:
+      '@aepkit/client-weida':
+        specifier: workspace:*
+        version: link:../../packages/client-weida
 
   tools/packaging:
     dependencies:

@@ -7,7 +7,10 @@ import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 const FULL_BYTES = 65_536;
 
 /** Returns the line of a notice: its name, and a value for some names. */
-function encodeNotice(name: 'exhausted' | 'ping' | 'closing', ...value: [unknown?]): Uint8Array {
+function encodeNotice(
+  name: 'withheld' | 'exhausted' | 'ping' | 'closing',
+  ...value: [unknown?]
+): Uint8Array {
   return Buffer.from(`${JSON.stringify([name, ...value])}\n`);
 }
 
@@ -56,6 +59,11 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
 
   exhausted({ session, epoch, seq }: Exhausted): void {
     this.#push(encodeNotice('exhausted', { session, epoch, seq }));
+  }
+
+  /** Says that the Events lack their text, because the caller is not known. */
+  withheld(): void {
+    this.#push(encodeNotice('withheld'));
   }
 
   /** If the client stops reading, weida aborts the reply after its `idleTimeoutMs`. */

@@ -1,6 +1,7 @@
 // The path `/stream`.
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
+import { isTextWithheld } from '@aepkit/access/principal';
 import { parseJson } from '@aepkit/envelope';
 import { type Connection, type Hub, HubError, type SubscribeRequest } from '@aepkit/hub';
 import { defined, ignoreErrors, isObject } from '@aepkit/utils';
@@ -57,6 +58,7 @@ export function createStreams({
       connection.close();
       throw error;
     }
+    if (isTextWithheld(caller, wanted.capture)) sink.withheld();
     streams.take(caller);
     sink.start(request.signal, () => {
       connection.close();

@@ -107,6 +107,15 @@ describe('a request to /stream', () => {
     );
   });
 
+  it('/stream tells another user that it withholds text', async () => {
+    const access = new Access({ host: '127.0.0.1' });
+    const { peer } = await start({
+      access: { admitPeer: (_peer, scope) => access.admitPeer({ uid: 4_000_000_000 }, scope) },
+    });
+    const reply = await peer.request('/stream', { live: false });
+    expect(await reply.text()).toBe('["withheld"]\n["closing","replay-done"]\n');
+  });
+
   it('/stream pings a quiet reader, and frees the place of one that leaves', async () => {
     const { hub, peer, ask } = await start({ pingIntervalMs: 5, maxConnections: 1 });
     for await (const chunk of await peer.request('/stream')) {

@@ -106,6 +106,7 @@ export class WeidaSubscription extends StreamSubscription {
   /** A later version may add notices, so an unknown one is ignored. */
   #readNotice([name, value]: readonly unknown[]): void {
     if (name === 'ping') this.receivePing();
+    if (name === 'withheld') this.push({ type: 'withheld' });
     if (name === 'closing' && typeof value === 'string') this.receiveClosing(value.slice(0, 100));
     if (name !== 'exhausted' || !isObject(value)) return;
     const { session, epoch, seq } = value;
