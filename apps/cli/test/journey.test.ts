@@ -158,7 +158,10 @@ describe('tail', async () => {
       await tail.output(/\n/);
       tail.child.stdout?.destroy();
       const { code, stderr } = await tail.exit;
-      expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([0, '']);
+      expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([
+        0,
+        expect.stringMatching(/^Events come without their text.*\n$/),
+      ]);
     },
   );
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 /** Connects as in a browser: with the WebSocket of the platform, and the token in the URL. */
 const connectAsPage: typeof connect = (url, options) =>
-  connect(url, { ...options, webSocket: WebSocket as never, tokenIn: 'query' });
+  connect(url, { ...options, webSocket: WebSocket, tokenIn: 'query' });
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;

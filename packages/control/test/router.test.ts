@@ -166,7 +166,10 @@ describe('a command', () => {
     const a = peer({ principal: NOBODY });
     const router = await routerWith({}, a);
     claim(router, a);
-    expect(await router.route(commandOf(), sender)).toMatchObject({ code: 'unauthorized' });
+    expect(await router.route(commandOf(), sender)).toMatchObject({
+      code: 'unauthorized',
+      detail: expect.stringMatching(/^the agent .* token/) as string,
+    });
     expect(a.got).toEqual([]);
   });
 

@@ -53,7 +53,7 @@ async function binding() {
     facts: () => ({ versions: ['0.1'], role: 'relay', capabilities: {} }),
   };
   if (mode !== 'stub') {
-    const { Hub, memoryLog } = await import('@aepkit/hub');
+    const { createHub, memoryLog } = await import('@aepkit/hub');
     const { ReplayBuffer } = await import('@aepkit/replay-buffer');
     // Each line is decoded separately, so the buffer needs no copy. Its size is reached during the
     // warm-up, because the measurement concerns a relay that has been running for a while.

@@ -2,6 +2,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { readManifest, ROOT } from './workspace.js';
+
+/** The version of Hono that our programs install. */
+export const HONO_OF_PROGRAMS: string =
+  readManifest(join(ROOT, 'apps/relay')).dependencies?.hono ?? '*';
+
 /** The oldest supported version of Hono, and one of the newest major version. */
 export const HONO_VERSIONS: readonly string[] = ['4.12.0', '5.0.5'];
 

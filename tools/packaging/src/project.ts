@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { transform } from 'esbuild';
 
+import { HONO_OF_PROGRAMS } from './hono.js';
 import { projectFolder, tarballPath } from './lab-paths.js';
 import { findInstalledNames, findPrograms } from './readme.js';
 import { type Published, readReadme, specifier } from './workspace.js';
@@ -42,6 +43,8 @@ function writeManifest(each: Published, lab: string): void {
   for (const name of findInstalledNames(readReadme(each))) {
     dependencies[name] = name.startsWith('@aepkit/') ? '*' : (versions[name] ?? '*');
   }
+  // All projects are compiled together, so they need the same version of this peer.
+  if (!each.pure) dependencies.hono = HONO_OF_PROGRAMS;
   dependencies[each.name] = `file:${tarballPath(lab, each)}`;
 
   const manifest = { name: `alone-${each.short}`, private: true, type: 'module', dependencies };

@@ -1,7 +1,6 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { HONO_VERSIONS, honoProgram } from './hono.js';
 import type { Published } from './workspace.js';
 
 interface Config {
@@ -53,7 +52,7 @@ export function typeScriptConfigs(
       const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
       configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = {
         compilerOptions,
-        files: [...findFiles('*.ts'), ...(pure ? [] : HONO_VERSIONS.map(honoProgram))],
+        files: findFiles('*.ts'),
       };
     }
 

@@ -58,6 +58,7 @@ const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set([
   'invalid-hello',
   'unauthorized',
 ]);
+const WITHOUT_SOCKET = '. If it serves no WebSocket, use @aepkit/client/http';
 /** Maximum length of a string from the endpoint that is passed on. */
 const MAX_DETAIL_LENGTH = 1_000;
 const MAX_CODE_LENGTH = 200;
@@ -345,7 +346,7 @@ export class ClientConnection {
       this.#handleRejection({
         type: 'rejected',
         code: status === 401 || status === 403 ? 'unauthorized' : 'rejected',
-        detail: describeStatus(status),
+        detail: describeStatus(status) + (status === 404 ? WITHOUT_SOCKET : ''),
         status,
       });
     } else if (code === CLOSE_CODES.overload || isErrorStatus) {
