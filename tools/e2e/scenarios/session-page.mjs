@@ -102,8 +102,10 @@ export const scenarios = [
       await click(t, /Edited .*queue\.ts/);
       await page.getByRole('button', { name: 'Allow', exact: true }).click();
       await t.started('deploy.sh');
-      await checkConversation(t);
+      // The answered card goes when it loses pointer and focus. That moves the lines above it.
+      await page.locator('h1').click();
       await t.shows('the card, afterwards', '.flow .card', []);
+      await checkConversation(t);
       await takePictures(page, 'conversation');
 
       t.finish('deploy.sh');
