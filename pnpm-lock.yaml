@@ -117,6 +117,9 @@ importers:
       '@aepkit/installation':
         specifier: workspace:^
         version: link:../../packages/installation
+      '@aepkit/mcp':
+        specifier: workspace:^
+        version: link:../../packages/mcp
       '@aepkit/otlp':
         specifier: workspace:^
         version: link:../../packages/otlp
@@ -190,6 +193,9 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
+      '@modelcontextprotocol/client':
+        specifier: 2.6.0
+        version: 2.6.0
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -256,6 +262,9 @@ importers:
       '@aepkit/plugin-identity':
         specifier: workspace:^
         version: link:../../packages/plugins/identity
+      '@aepkit/plugin-limits':
+        specifier: workspace:^
+        version: link:../../packages/plugins/limits
       '@aepkit/plugin-local-agents':
         specifier: workspace:^
         version: link:../../packages/plugins/local-agents
@@ -280,6 +289,9 @@ importers:
       '@aepkit/plugin-subscriptions':
         specifier: workspace:^
         version: link:../../packages/plugins/subscriptions
+      '@aepkit/plugin-terminal':
+        specifier: workspace:^
+        version: link:../../packages/plugins/terminal
       '@aepkit/plugin-uplink':
         specifier: workspace:^
         version: link:../../packages/plugins/uplink
@@ -1420,6 +1432,34 @@ importers:
         specifier: workspace:*
         version: link:../../tools/testkit
 
+  packages/mcp:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      '@modelcontextprotocol/server':
+        specifier: 2.6.0
+        version: 2.6.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+
   packages/otlp:
     dependencies:
       '@aepkit/activity':
@@ -1745,6 +1785,55 @@ importers:
         specifier: workspace:^
         version: link:../../utils
 
+  packages/plugins/limits:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../adapter-kit
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../binding-http
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/plugin-history-api':
+        specifier: workspace:^
+        version: link:../history-api
+      '@aepkit/plugin-hooks':
+        specifier: workspace:^
+        version: link:../hooks
+      '@aepkit/plugin-notify':
+        specifier: workspace:^
+        version: link:../notify
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+
   packages/plugins/local-agents:
     dependencies:
       '@aepkit/access':
@@ -1978,6 +2067,37 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+
+  packages/plugins/terminal:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/plugin-hooks':
+        specifier: workspace:^
+        version: link:../hooks
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/uplink:
     dependencies:
@@ -2960,6 +3080,18 @@ packages:
   '@manypkg/tools@2.1.2':
     resolution: {integrity: sha512-6QEf6yqFbETdwGITKq57aYoPfX/3K8XFNwsAlx0C1M7o8cb79sv1M3w+tWuWvIcSbNqrLF7OD7YpZMVVz335hQ==}
     engines: {node: '>=20.0.0'}
+
+  '@modelcontextprotocol/client@2.6.0':
+    resolution: {integrity: sha512-I7lOxh0EitQQ8NkzuA7uQ5iF2adnJerxi0TVoLm5ARl7SnlrzpxeO6oH5QjedITWgndGT/j1gJJeUDLbqPOY3A==}
+    engines: {node: '>=20'}
+
+  '@modelcontextprotocol/core@2.6.0':
+    resolution: {integrity: sha512-FQ6rdYfD52Nn+wQCUYi+QpHNvFfiBobEcWyUYsWCo4gbmwHoaDwaTTjRQccRW7d4MtfQgdG1JlNlkGh5OzR5bA==}
+    engines: {node: '>=20'}
+
+  '@modelcontextprotocol/server@2.6.0':
+    resolution: {integrity: sha512-pNAHpwuJ7EhB70XxG3EQOiRSe7/LMA70OaHzK38xnoUaSl/tVxTlqE2OR3fHDcwJsPyS6wNqLMlT4pvWiG7iFg==}
+    engines: {node: '>=20'}
 
   '@napi-rs/wasm-runtime@1.2.6':
     resolution: {integrity: sha512-mRyDmEw9/fCDXCGfL1sbgIw/GUK0PVxRW4YwgPN61F3LQ+fSyoBFarJVzgGyhF6kRzEQZ0FejDqm4WLXSeqQmw==}
@@ -4248,6 +4380,10 @@ packages:
     resolution: {integrity: sha512-jZVIVilXZfAx6H20ZKKEj5dabbpD9ETmMj3uHsjMmgBzBHB6tsHrmdWB4mAiy3amtN6MOoVkfXRQu4wf1n88Rw==}
     engines: {node: '>=22.12'}
 
+  eventsource@3.0.7:
+    resolution: {integrity: sha512-CRT1WTyuQoD771GW56XEZFQ/ZoSfWid1alKGDYMmkt2yl8UXrVR4pspqWNEcqKvVIzg6PAltWjxcSSPrboA4iA==}
+    engines: {node: '>=18.0.0'}
+
   expect-type@1.4.0:
     resolution: {integrity: sha512-KfYbmpRm0VbLjEvVa9yGwCi9GI34xvi7A/HXYWQO65CSD2u3MczUJSuwXKFIxlGsgBQizV9q5J9NHj4VG0n+pA==}
     engines: {node: '>=12.0.0'}
@@ -4850,6 +4986,10 @@ packages:
   pino@10.4.0:
     resolution: {integrity: sha512-bk1ZMTwG/Vymx+zPoa28MhNzucFvXJWp3csrSuxuHPSMeUettaCoQ5Jvg07mtC4JGNpcfTwz41oVCnNgBK9+vA==}
     hasBin: true
+
+  pkce-challenge@5.0.2:
+    resolution: {integrity: sha512-vCc54+qyIfKC5e2UN28AZKElwqjLINgiIV3RKI8pDu93TjaAJoB3QrgMzEBouy8yOKsXVXdAinO1QArJf9x5WA==}
+    engines: {node: '>=16.20.0'}
 
   playwright-core@1.66.1:
     resolution: {integrity: sha512-lP5efAl+gYWinAxY57w9Nmrx84KG5xTxwNkMp+wygEFVXHLLjSIoVqRqW0DgJlLcTdr4qOKjyiyMb3tLHxJBAg==}
@@ -5761,6 +5901,27 @@ snapshots:
       jju: 1.4.0
       tinyglobby: 0.2.17
       yaml: 2.9.1
+
+  '@modelcontextprotocol/client@2.6.0':
+    dependencies:
+      '@modelcontextprotocol/core': 2.6.0
+      '@opentelemetry/api': 1.9.1
+      cross-spawn: 7.1.2
+      eventsource: 3.0.7
+      eventsource-parser: 3.1.1
+      jose: 6.3.1
+      pkce-challenge: 5.0.2
+      zod: 4.6.7
+
+  '@modelcontextprotocol/core@2.6.0':
+    dependencies:
+      zod: 4.6.7
+
+  '@modelcontextprotocol/server@2.6.0':
+    dependencies:
+      '@modelcontextprotocol/core': 2.6.0
+      '@opentelemetry/api': 1.9.1
+      zod: 4.6.7
 
   '@napi-rs/wasm-runtime@1.2.6(@emnapi/core@2.0.0-beta.2)(@emnapi/runtime@2.0.0-beta.2)':
     dependencies:
@@ -6774,6 +6935,10 @@ snapshots:
 
   eventsource-parser@4.1.3: {}
 
+  eventsource@3.0.7:
+    dependencies:
+      eventsource-parser: 3.1.1
+
   expect-type@1.4.0: {}
 
   fast-check@4.11.0:
@@ -7416,6 +7581,8 @@ snapshots:
       safe-stable-stringify: 2.5.0
       sonic-boom: 4.2.1
       thread-stream: 4.2.1
+
+  pkce-challenge@5.0.2: {}
 
   playwright-core@1.66.1: {}
 

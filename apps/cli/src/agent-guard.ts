@@ -28,6 +28,9 @@ const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
   // These two would write to any path, also where the agent itself may not.
   tail: ({ state }) => state === undefined,
   export: (_flags, [target]) => target === '-',
+  open: ({ print }) => print === true,
+  mcp: () => true,
+  'mcp scope': (_flags, [scope]) => scope === undefined,
   import: ({ from }) => from === undefined,
   'hooks install': ({ dryRun }) => dryRun === true,
   'hooks uninstall': ({ dryRun }) => dryRun === true,
@@ -47,7 +50,7 @@ const HARMLESS_FLAGS: readonly string[] = ['port', 'logLevel', 'open'];
 
 /** Commands that make their changes without the collector, which therefore cannot log them. */
 const LOGGED_COMMANDS = [
-  ...['setup', 'hooks install', 'hooks uninstall', 'token create', 'token revoke'],
+  ...['setup', 'hooks install', 'hooks uninstall', 'token create', 'token revoke', 'mcp scope'],
   ...['restore', 'rescue', 'service install', 'service uninstall', 'stop', 'uninstall'],
 ];
 
@@ -74,6 +77,7 @@ export async function logChange(command: CommandUnknownOpts): Promise<void> {
   const name = fullName(command);
   const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
   if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
+  if (name === 'mcp scope' && command.args.length === 0) return;
   // If it has deleted the history, no file of aepkit may be left.
   if (name === 'uninstall' && !existsSync(historyFile(userSettings().data))) return;
   // No flag of these commands takes a secret.

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 
-import type { Session, UplinkState } from '@aepkit/api';
+import type { Limits, Session, UplinkState } from '@aepkit/api';
 import {
   ApiError,
   type Client,
@@ -111,6 +111,12 @@ export class HistoryClient {
   async uplink(query: { readonly check?: 'now' } = {}): Promise<UplinkState | null> {
     const response = await this.call('GET /api/uplink', query).catch(() => undefined);
     return response?.uplink ?? null;
+  }
+
+  /** Returns the usage limits, and the figures of sessions. There are none without a collector. */
+  async limits(): Promise<Limits> {
+    const none = { now: this.now, agents: [], sessions: [] };
+    return this.isOffline ? none : await this.call('GET /api/limits').catch(() => none);
   }
 
   /**

@@ -11,6 +11,7 @@ const EVERYDAY_COMMANDS: Readonly<Record<string, string>> = {
   inbox: 'Answer the questions of your agents',
   sessions: 'List sessions, the latest first',
   show: 'Show the turns and calls of a session',
+  open: 'Go to the terminal of a session, or resume it',
   search: 'Find text in prompts, commands, output and answers',
   usage: 'Show tokens, and what they cost',
   import: 'Import past sessions of your agents',

@@ -18,10 +18,10 @@ it.runIf(process.platform === 'linux')(
     await mkdir(home.file('.codex'));
     await mkdir(home.file('.gemini'));
     const env = { AEP_PORT: String(port), PATH: '' };
-    // Codex after a look at the change, not Gemini CLI, readable text after a slip, with the
-    // agents, and with aep on the PATH.
+    // Codex after a look at the change but without MCP, not Gemini CLI, readable text after a
+    // slip, with the agents, and with aep on the PATH.
     const { code, stdout, stderr } = await aep.run(['setup'], {
-      input: 's\ny\nn\nx\n\ny\ny\n',
+      input: 's\ny\nn\nn\nx\n\ny\ny\n',
       env,
     });
     const { pid } = JSON.parse(

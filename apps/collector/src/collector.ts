@@ -22,6 +22,7 @@ import { followPlugin } from '@aepkit/plugin-follow';
 import { historyApiPlugin } from '@aepkit/plugin-history-api';
 import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
 import { identityPlugin } from '@aepkit/plugin-identity';
+import { limitsPlugin } from '@aepkit/plugin-limits';
 import { localAgentsPlugin } from '@aepkit/plugin-local-agents';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
@@ -30,6 +31,7 @@ import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { redactPlugin } from '@aepkit/plugin-redact';
 import { retentionPlugin } from '@aepkit/plugin-retention';
 import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
+import { terminalPlugin } from '@aepkit/plugin-terminal';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { historyStore } from '@aepkit/storage';
@@ -59,6 +61,8 @@ export const COLLECTOR = {
     localAgentsPlugin,
     otlpIngestPlugin,
     notifyPlugin,
+    limitsPlugin,
+    terminalPlugin,
     upstreamPlugin,
     followPlugin,
   ],

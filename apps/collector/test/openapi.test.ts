@@ -362,6 +362,18 @@ it('each route answers as the description says', async () => {
   }
   await get('setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
   await change('POST /api/setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
+  const addOn = { agent: 'claude-code', addOn: 'status-line' };
+  await get('setup/agents/{agent}/add-ons/{addOn}', undefined, addOn);
+  await change('PUT /api/setup/agents/{agent}/add-ons/{addOn}', undefined, addOn);
+  await change('DELETE /api/setup/agents/{agent}/add-ons/{addOn}', undefined, addOn);
+  await get('limits');
+  const [any] = (await get('sessions')).sessions as unknown as [{ sessionId: number }];
+  await get('sessions/{sessionId}/terminal', undefined, { sessionId: any.sessionId });
+  // Its success needs tmux: see terminal.test.ts.
+  const focus = 'POST /api/sessions/{sessionId}/terminal/focus';
+  const refused = await send(focus, { path: { sessionId: any.sessionId } });
+  check(focus, await refused.json(), 'responses', 'default');
+  asked.add(focus);
   await get('audit');
   expect([...asked].sort()).toEqual([...operations.keys()].sort());
 });

@@ -91,39 +91,46 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-/** A button, and the dialog that it opens. Escape and a click beside the dialog close it, too. */
-export function Dialog({ label, look = 'text-btn', title, confirm, children }: DialogProps) {
+/** A button, and the dialog that it opens. */
+export function Dialog({ label, look = 'text-btn', ...content }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
-  // The box fills the dialog, so only a click beside it has the dialog itself as its target.
-  const closeOnBackdrop = ({ target }: Event): void => {
-    if (target instanceof HTMLDialogElement) target.close();
-  };
   return (
     <>
       <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {label}
       </button>
-      {isOpen && (
-        <dialog
-          ref={showModal}
-          class="overlay"
-          aria-label={title}
-          onClose={() => setOpen(false)}
-          onClick={closeOnBackdrop}
-        >
-          <div class="box stack">
-            <h2>{title}</h2>
-            {children}
-            <div class="wrap">
-              {confirm}
-              <button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>
-                {confirm ? 'Cancel' : 'Close'}
-              </button>
-            </div>
-          </div>
-        </dialog>
-      )}
+      {isOpen && <Overlay {...content} onClose={() => setOpen(false)} />}
     </>
+  );
+}
+
+type OverlayProps = Omit<DialogProps, 'label' | 'look'> & { readonly onClose: () => void };
+
+/** An open dialog. Escape and a click beside it close it, too. */
+export function Overlay({ title, confirm, onClose, children }: OverlayProps) {
+  // The box fills the dialog, so only a click beside it has the dialog itself as its target.
+  const closeOnBackdrop = ({ target }: Event): void => {
+    if (target instanceof HTMLDialogElement) target.close();
+  };
+  return (
+    <dialog
+      ref={showModal}
+      class="overlay"
+      aria-label={title}
+      onClose={onClose}
+      onClick={closeOnBackdrop}
+    >
+      <div class="box stack">
+        <h2>{title}</h2>
+        {children}
+        <div class="wrap">
+          {confirm}
+          <button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>
+            {confirm ? 'Cancel' : 'Close'}
+          </button>
+        </div>
+      </div>
+    </dialog>
   );
 }
 

@@ -18,6 +18,8 @@ import {
   STATE_NAMES,
   visible,
 } from './format.js';
+import { useLimits } from './limits/gauges.js';
+import { LimitsUsed } from './limits/limits-used.js';
 import {
   agentName,
   hasLoaded,
@@ -66,6 +68,7 @@ export function Now() {
       ? 'No agent was active in the last hour.'
       : `No session is "${STATE_NAMES[filter.value]}" now.`;
   useHour();
+  useLimits();
   useEffect(() => {
     hasPainted.value = hasLoaded.value;
   }, [hasLoaded.value]);
@@ -74,6 +77,7 @@ export function Now() {
     <main class="now stack">
       <aside class="asks" aria-label="Questions">
         <AllRequests />
+        <LimitsUsed place="beside" />
         <Answered />
       </aside>
       <SinceYouLooked />
@@ -100,6 +104,7 @@ export function Now() {
           <Loading />
         )}
         {shown.length === 0 && hasLoaded.value && <p class="nothing">{emptyText}</p>}
+        <LimitsUsed place="below" />
         <Earlier />
       </section>
     </main>

@@ -25,6 +25,7 @@ import {
   STATE_NAMES,
   visible,
 } from './format.js';
+import { Remark } from './limits/remark.js';
 import { agentName, isNameShared, now, sessions, withAgentName } from './live.js';
 import { useLoad } from './load.js';
 import { team } from './senders.js';
@@ -83,9 +84,15 @@ export function Strip({ session }: { session: Session }) {
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>
+          <Remark session={session} place="tight" />
         </div>
         <div class="work">
-          <p class="prompt cut">{toPlainLine(turn?.prompt ?? titleWithoutPrompt(session))}</p>
+          <div class="line">
+            <p class="prompt grow cut">
+              {toPlainLine(turn?.prompt ?? titleWithoutPrompt(session))}
+            </p>
+            <Remark session={session} place="roomy" />
+          </div>
           <p class="doing cut">{describeDoing(session)}</p>
         </div>
         <Ribbon session={session} />

@@ -3,6 +3,15 @@ export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isCurrent } from './current.js';
 export {
+  formatMinutesLeft,
+  formatReset,
+  formatWindow,
+  isCacheEnding,
+  NEARLY_FULL_PERCENT,
+  NOTABLE_CONTEXT_PERCENT,
+  roundPercent,
+} from './limit-words.js';
+export {
   formatCallDuration,
   formatCost,
   formatCount,

@@ -78,6 +78,23 @@ export interface HookSettings {
   readonly problems?: (situation: HookSituation) => readonly HookProblem[];
   /** The agent's rules for commands and files. Default: aepkit does not read them. */
   readonly permissions?: PermissionSettings;
+  /**
+   * The command that continues a session, before the id of the session: `claude --resume`. Default:
+   * none is known.
+   */
+  readonly resumeCommand?: string;
+  /** Where the agent lists its MCP servers. Default: aepkit cannot add itself there. */
+  readonly mcp?: McpSettings;
+}
+
+/** How an agent stores the MCP servers of its user. */
+export interface McpSettings {
+  /** Returns the path of a JSON or TOML file. */
+  readonly file: (place: Pick<AgentPlace, 'folder' | 'env'>) => string;
+  /** Member of the file that has the servers by name, such as `mcpServers`. */
+  readonly member: string;
+  /** Returns the entry of a server on standard input and output. */
+  readonly entry: (command: string, args: string[], env: Record<string, string>) => object;
 }
 
 /** How an agent stores what it may do without a question. */

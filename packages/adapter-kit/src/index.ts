@@ -97,6 +97,7 @@ export type {
   HookProblemCode,
   HookSettings,
   HookSituation,
+  McpSettings,
   PermissionSettings,
   InstalledHook,
   Signal,
@@ -104,3 +105,5 @@ export type {
   Subject,
 } from './agent-info.js';
 export { parseAllowRules } from './allow-rules.js';
+export { checkLimits, checkPercent, ownNumber } from './gauges.js';
+export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';

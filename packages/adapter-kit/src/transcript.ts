@@ -2,6 +2,7 @@ import type { JsonObject } from '@aepkit/envelope';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
+import type { Gauges } from './gauges.js';
 import type { HookEvent } from './hook-event.js';
 import type { TranscriptTurn } from './observation.js';
 
@@ -102,6 +103,8 @@ export interface TranscriptReader {
   readonly turn?: TranscriptTurn | undefined;
   /** Whether the file has a single turn, after which the session continues in the file before. */
   readonly isDetour?: boolean;
+  /** The latest limits and context, if the agent writes them. New figures are a new object. */
+  readonly gauges?: Gauges | undefined;
   /** Version of the agent that wrote the latest line, if it says so. */
   readonly version: string | undefined;
 }

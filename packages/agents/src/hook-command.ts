@@ -103,7 +103,7 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
 }
 
 /** Returns the words of a command line, or none if it does more than run one program. */
-function splitWords(line: string): string[] {
+export function splitWords(line: string): string[] {
   // A word consists of quoted and plain parts. Any other character, such as `|` or an open quote,
   // matches alone.
   const words = line.match(/(?:'[^']*'|"[^"$`]*"|\\'|[^\s'"|&;<>()$`])+|\S/g) ?? [];
@@ -112,6 +112,6 @@ function splitWords(line: string): string[] {
 }
 
 /** Quotes a word for a shell, if necessary. */
-function shellWord(word: string): string {
+export function shellWord(word: string): string {
   return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -24,7 +24,7 @@ export function asObject(value: unknown): Readonly<Record<string, unknown>> {
  * Parses a settings file. An empty one counts as an empty object. Throws {@link HookError}
  * `invalid-settings`.
  */
-function parseSettings(text: string): Node {
+export function parseSettings(text: string): Node {
   const root = parseJson(text.trim() === '' ? '{}' : text);
   if (root.type !== 'object') throw new HookError('invalid-settings', 'is not a JSON object');
   rejectDuplicateMembers(root);

@@ -36,6 +36,11 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     for (const name of await readdir(PLUGINS).catch(() => [])) {
       await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
     }
+    await replaceFile(
+      join(folder, 'status-line'),
+      await readFile(new URL('../src/status-line.sh', import.meta.url)),
+      { sync: true },
+    );
     // Last: the launcher may need the new hook command.
     await replaceFile(
       join(folder, 'launch'),

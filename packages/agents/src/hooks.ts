@@ -1,4 +1,5 @@
 // Entry `@aepkit/agents/hooks`: installs, checks and removes the hooks of aepkit.
+export { findAddOns, installAddOn, uninstallAddOn } from './add-ons.js';
 export { HookError } from './errors.js';
 export { writeHookFolder } from './hook-folder.js';
 export { describeProblem } from './hook-problems.js';
@@ -10,9 +11,11 @@ export { isProbe, sendProbe } from './probe.js';
 export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
 
 export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';
+export type { AddOnName, AddOnOptions, AddOnStatus } from './add-ons.js';
+export type { HookChange } from './change-settings.js';
 export type { HookErrorCode } from './errors.js';
 export type { HookStatus, StatusOptions } from './hook-status.js';
-export type { HookChange, HookOptions, InstallOptions, UninstallOptions } from './install-hooks.js';
+export type { HookOptions, InstallOptions, UninstallOptions } from './install-hooks.js';
 export type { LostCalls } from './lost-calls.js';
 export type { AllowRule, HideOptions } from './permissions.js';
 export type { ProbeOptions } from './probe.js';

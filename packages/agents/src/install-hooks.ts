@@ -1,31 +1,16 @@
-import { rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
-
 import type { InstalledHook, TerminalPrompt } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
 import type { Installation } from '@aepkit/installation';
 
+import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
 import { HookError } from './errors.js';
 import { hookCommand, type HookCommandOptions } from './hook-command.js';
 import { addHooks, findHooks, removeHooks, type WantedHook } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
-import {
-  type InstallRecord,
-  makeRecordFolder,
-  readRecord,
-  RECORD_FILE,
-  recordFolder,
-  saveIn,
-} from './install-record.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
-import {
-  readSettings,
-  removeFolders,
-  replaceSettings,
-  type SettingsChange,
-} from './settings-file.js';
+import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
 /** Which settings of an agent to use. */
 export interface HookOptions {
@@ -60,13 +45,6 @@ export interface InstallOptions extends UninstallOptions {
   readonly events?: readonly string[] | undefined;
 }
 
-/** Change of a settings file. `after` equals `before` if there is nothing to do. */
-export interface HookChange extends Omit<SettingsChange, 'mode'> {
-  readonly file: string;
-  /** Copy of the file from before the change. */
-  readonly backup?: string | undefined;
-}
-
 /** Time in which a hook has to end, in seconds. */
 const TIMEOUT_S = 5;
 /** Time that a hook has after the wait for a decision, in seconds. */
@@ -92,11 +70,12 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   }
   // Only now, because on Windows a command names the lasting Node.
   const wanted = events.map((event) => createHook(agent, event, options));
-  return changeSettings(agent, options, (current, original) => {
+  return changeSettings(hooksTarget(agent, options.project), options, (current, original) => {
     if (emptyPlugin === undefined) {
-      return isInstalled(findHooks(current ?? '', name), wanted)
-        ? current
-        : addHooks(original ?? '', wanted, agent.hookSettings);
+      if (isInstalled(findHooks(current ?? '', name), wanted)) return current;
+      const text = addHooks(original ?? '', wanted, agent.hookSettings);
+      const keepsStatusLine = hasStatusLine(current ?? '');
+      return keepsStatusLine ? addStatusLine(text, name, chooseHookFolder(options)) : text;
     }
     if (original !== undefined) {
       throw new HookError(
@@ -109,63 +88,18 @@ export async function installHooks(name: string, options: InstallOptions): Promi
 }
 
 /**
- * Removes the hooks of aepkit from the settings of an agent. If nothing else has changed, the file
- * is as it was, to the byte. Throws {@link HookError}.
+ * Removes the hooks and the status line of aepkit from the settings of an agent. If nothing else
+ * has changed, the file is as it was, to the byte. Throws {@link HookError}.
  */
 export async function uninstallHooks(
   name: string,
   options: UninstallOptions = {},
 ): Promise<HookChange> {
-  return changeSettings(await loadAgent(name), options, (_, original) => original);
-}
-
-/**
- * Returns the new text of a settings file, from its `current` text and from `original`, the text
- * without our hooks. Undefined stands for no file.
- */
-type SettingsEdit = (
-  current: string | undefined,
-  original: string | undefined,
-) => string | undefined;
-
-/**
- * Changes the settings file of an agent. It saves a copy first, and records how to take the change
- * back.
- */
-async function changeSettings(
-  agent: Agent,
-  { project, dryRun }: UninstallOptions,
-  edit: SettingsEdit,
-): Promise<HookChange> {
-  const file = settingsFile(agent.hookSettings, project);
-  const saved = recordFolder(agent.adapter.agent, file);
-  try {
-    const before = await readSettings(file);
-    const record = readRecord(saved);
-    const original = withoutHooks(agent, before, record);
-    const after = edit(before, original);
-    if (dryRun === true || after === before) return { file, before, after };
-
-    await makeRecordFolder(saved);
-    const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
-    const mode = project === undefined ? 0o600 : 0o644;
-    const created = await replaceSettings(file, { before, after, mode });
-    // The outermost folder that was created for the file, now or by an earlier installation.
-    const folder = created ?? record?.folder;
-    if (after === undefined && folder !== undefined) await removeFolders(file, folder);
-
-    if (after === original) {
-      await rm(join(saved, RECORD_FILE), { force: true });
-    } else {
-      const newRecord = { before: original ?? null, after, folder, project };
-      await saveIn(saved, RECORD_FILE, JSON.stringify(newRecord));
-    }
-    return { file, before, after, backup };
-  } catch (error) {
-    throw error instanceof HookError
-      ? new HookError(error.code, `${file} ${error.message}`, { cause: error })
-      : error;
-  }
+  return changeSettings(
+    hooksTarget(await loadAgent(name), options.project),
+    options,
+    (_, original) => original,
+  );
 }
 
 /**
@@ -261,18 +195,16 @@ function isInstalled(found: readonly InstalledHook[], wanted: readonly WantedHoo
   return found.length === wanted.length && wanted.every(isThere);
 }
 
-/**
- * Returns the text of a settings file without our hooks. Undefined if the file was created for
- * them.
- */
-function withoutHooks(
-  { adapter: { agent: name }, hookSettings }: Agent,
-  text: string | undefined,
-  record: InstallRecord | undefined,
-): string | undefined {
-  if (loadsPlugin(hookSettings)) return isOurPlugin(text) ? undefined : text;
-  if (text === undefined || findHooks(text, name).length === 0) return text;
-  if (record?.after === text) return record.before ?? undefined;
-  const rest = removeHooks(text, name, record?.before ?? '');
-  return record?.before === null && /^\s*\{\s*\}\s*$/.test(rest) ? undefined : rest;
+/** Returns the file with our hooks. Our part of the status line is in the same file. */
+export function hooksTarget({ adapter, hookSettings }: Agent, project?: string): SettingsTarget {
+  const { agent } = adapter;
+  const place = { agent, file: settingsFile(hookSettings, project), project };
+  if (loadsPlugin(hookSettings)) {
+    return { ...place, hasOurs: isOurPlugin, removeOurs: () => undefined };
+  }
+  return {
+    ...place,
+    hasOurs: (text) => findHooks(text, agent).length > 0 || hasStatusLine(text),
+    removeOurs: (text, earlier) => removeStatusLine(removeHooks(text, agent, earlier)),
+  };
 }

@@ -3,6 +3,7 @@ import type {
   Coverage,
   HookSettings,
   Observe,
+  ReadStatusLine,
   TranscriptFormat,
 } from '@aepkit/adapter-kit';
 
@@ -18,6 +19,8 @@ export interface Agent {
   readonly coverage: Coverage;
   /** Says what the agent does. Without it, only its process is watched. */
   readonly observe?: Observe;
+  /** For an agent with a command in `statusLine` of its settings file: reads its input. */
+  readonly readStatusLine?: ReadStatusLine;
 }
 
 /** An agent, and how to load the entries of its package. */

@@ -5,10 +5,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { ignoreErrors } from '@aepkit/utils';
 import { findNodeAtLocation, getNodeValue } from 'jsonc-parser';
 
+import type { HookChange } from './change-settings.js';
 import { appendChild, parseJson } from './edit-json.js';
 import { HookError } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
-import type { HookChange } from './install-hooks.js';
 import { makeRecordFolder, recordFolder, saveIn } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
 import { loadAgent } from './list.js';

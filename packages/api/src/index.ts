@@ -17,6 +17,14 @@ export {
   EDIT,
   type Edit,
 } from './routes/edits.js';
+export {
+  AGENT_LIMITS,
+  type AgentLimits,
+  LIMITS,
+  type Limits,
+  SESSION_GAUGES,
+  type SessionGauges,
+} from './routes/limits.js';
 export { SEEN, type Seen } from './routes/marks.js';
 export { FIRST_DECISION, type FirstDecision, QUESTION, type Question } from './routes/requests.js';
 export {
@@ -69,6 +77,7 @@ export {
 } from './routes/setup.js';
 export { DELETED, type Deleted } from './routes/storage.js';
 export { ROUTES, type Routes } from './routes/table.js';
+export { TERMINAL, type Terminal } from './routes/terminal.js';
 export {
   type RowFilter,
   TIMELINE,

@@ -7,10 +7,12 @@
 //   thinking  what it thinks before that
 //   calls     [{ name, input }]. `input` can be a function of the request's text.
 //             For OpenAI, a string as `input` makes the call of a custom tool (apply_patch).
+//             There, the tool of an MCP server has a `namespace`.
 //   hold      a gate(): the answer waits until the scenario opens it
 //   error     { status, type, message } instead of an answer
 //   usage     { input, cached, output } in tokens
-//   limits    { fiveHours, week } in percent, for the rate-limit headers
+//   limits    { fiveHours, week } in percent, for the rate-limit headers. With fiveHours at 100,
+//             the model refuses to answer. `resets` of the model has their reset times
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
@@ -39,6 +41,9 @@ export function gate() {
 export async function startModel() {
   const scripts = new Map();
   const requests = [];
+  const startedS = Math.floor(Date.now() / 1000);
+  const resets = { fiveHours: startedS + 3 * 3600, week: startedS + 4 * 24 * 3600 };
+  let limits = LIMITS;
   let count = 0;
   const newId = (prefix) => `${prefix}_mock${String(++count).padStart(4, '0')}`;
 
@@ -61,16 +66,19 @@ export async function startModel() {
       step.hold.isReached = true;
       await step.hold.opened;
     }
-    if (step.error) {
-      const { status, ...error } = step.error;
-      return sendJson(response, status, { type: 'error', error }, { 'x-should-retry': 'false' });
+    if (step.error) return sendError(response, step.error);
+    // A request for a title must not take the limits back.
+    limits = { ...limits, ...step.limits };
+    const headers = api.limitHeaders(limits, resets);
+    if (step.limits?.fiveHours >= 100) {
+      const error = { status: 429, type: api.limitError, message: 'The limit is reached.' };
+      return sendError(response, { ...error, resets_at: resets.fiveHours }, headers);
     }
-    const calls = (step.calls ?? []).map(({ name, input }) => ({
-      name,
+    const calls = (step.calls ?? []).map(({ input, ...tool }) => ({
+      ...tool,
       input: typeof input === 'function' ? input(raw) : input,
     }));
     const usage = { ...USAGE, ...step.usage };
-    const headers = api.limitHeaders({ ...LIMITS, ...step.limits }, Math.floor(Date.now() / 1000));
     api.send(response, headers, { ...step, calls, usage }, body, newId);
   }
 
@@ -80,10 +88,13 @@ export async function startModel() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${server.address().port}`,
+    /** When the limits reset, in seconds since 1970. */
+    resets,
     /** Sets the steps that answer a prompt. */
     script: (prompt, steps) => void scripts.set(prompt, steps),
-    /** Whether the agent has sent this text to the model. */
-    hasRead: (text) => requests.some((raw) => raw.includes(text)),
+    /** Whether the agent has sent this text, or a match of this pattern, to the model. */
+    hasRead: (text) =>
+      requests.some((raw) => (typeof text === 'string' ? raw.includes(text) : text.test(raw))),
     close() {
       server.close();
       server.closeAllConnections();
@@ -122,17 +133,19 @@ function nextStep(scripts, conversation, title) {
 
 const anthropic = {
   path: '/v1/messages',
+  limitError: 'rate_limit_error',
 
   conversation: ({ messages }) =>
     messages.map(({ role, content }) => ({ isModel: role === 'assistant', text: textOf(content) })),
 
-  limitHeaders: ({ fiveHours, week }, now) => ({
-    'anthropic-ratelimit-unified-status': 'allowed',
-    'anthropic-ratelimit-unified-reset': now + FIVE_HOURS_S,
+  limitHeaders: ({ fiveHours, week }, resets) => ({
+    'anthropic-ratelimit-unified-status': fiveHours < 100 ? 'allowed' : 'rejected',
+    'anthropic-ratelimit-unified-representative-claim': 'five_hour',
+    'anthropic-ratelimit-unified-reset': resets.fiveHours,
     'anthropic-ratelimit-unified-5h-utilization': fiveHours / 100,
-    'anthropic-ratelimit-unified-5h-reset': now + FIVE_HOURS_S,
+    'anthropic-ratelimit-unified-5h-reset': resets.fiveHours,
     'anthropic-ratelimit-unified-7d-utilization': week / 100,
-    'anthropic-ratelimit-unified-7d-reset': now + WEEK_S,
+    'anthropic-ratelimit-unified-7d-reset': resets.week,
   }),
 
   send(response, headers, { thinking, text, calls, usage }, body, newId) {
@@ -185,6 +198,7 @@ function inParts({ type, text, thinking, signature, input }) {
 
 const openai = {
   path: '/responses',
+  limitError: 'usage_limit_reached',
 
   conversation: ({ input }) =>
     input.map(({ type = '', role, content }) => ({
@@ -192,13 +206,13 @@ const openai = {
       text: textOf(content),
     })),
 
-  limitHeaders: ({ fiveHours, week }, now) => ({
+  limitHeaders: ({ fiveHours, week }, resets) => ({
     'x-codex-primary-used-percent': fiveHours,
     'x-codex-primary-window-minutes': FIVE_HOURS_S / 60,
-    'x-codex-primary-reset-at': now + FIVE_HOURS_S,
+    'x-codex-primary-reset-at': resets.fiveHours,
     'x-codex-secondary-used-percent': week,
     'x-codex-secondary-window-minutes': WEEK_S / 60,
-    'x-codex-secondary-reset-at': now + WEEK_S,
+    'x-codex-secondary-reset-at': resets.week,
   }),
 
   send(response, headers, { thinking, text, calls, usage }, body, newId) {
@@ -212,8 +226,8 @@ const openai = {
       const phase = calls.length > 0 ? 'commentary' : 'final_answer';
       output.push({ type: 'message', id: newId('msg'), role: 'assistant', phase, content });
     }
-    for (const { name, input } of calls) {
-      const call = { id: newId('fc'), call_id: newId('call'), name, status: 'completed' };
+    for (const { input, ...tool } of calls) {
+      const call = { id: newId('fc'), call_id: newId('call'), ...tool, status: 'completed' };
       if (typeof input === 'string') output.push({ type: 'custom_tool_call', ...call, input });
       else output.push({ type: 'function_call', ...call, arguments: JSON.stringify(input) });
     }
@@ -247,6 +261,10 @@ function textOf(content) {
 function sendJson(response, status, value, headers = {}) {
   response.writeHead(status, { 'content-type': 'application/json', ...headers });
   response.end(JSON.stringify(value));
+}
+
+function sendError(response, { status, ...error }, headers) {
+  sendJson(response, status, { type: 'error', error }, { ...headers, 'x-should-retry': 'false' });
 }
 
 function startStream(response, headers) {

@@ -86,8 +86,14 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       mkdirSync(temporary, { mode: 0o700 });
       for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
       t.model = await startModel();
-      const { isTrusted } = scenario;
-      const ownEnv = await agent.configure({ home, project, modelUrl: t.model.url, isTrusted });
+      const { isTrusted, hasSubscription } = scenario;
+      const ownEnv = await agent.configure({
+        home,
+        project,
+        modelUrl: t.model.url,
+        isTrusted,
+        hasSubscription,
+      });
       agentEnv = { ...env, ...ownEnv };
       writeFileSync(notifications, '');
       aep.configure({

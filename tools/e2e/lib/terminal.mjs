@@ -32,6 +32,9 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
     /** The process that tmux has started. */
     pid,
 
+    /** Runs commands on its tmux server, each a list of words. Returns their output. */
+    tmux,
+
     /** The visible text, or the last one that was seen if the terminal is closed. */
     async screen() {
       lastScreen = await tmux(['capture-pane', '-p', '-J']).catch(() => lastScreen);

@@ -36,7 +36,7 @@ const LAYERS = [
   { packages: ['agents', 'service'] },
   { packages: ['hook-client'] },
   { packages: ['api'] },
-  { packages: ['hub'] },
+  { packages: ['hub', 'mcp'] },
   { packages: ['control', 'plugin'] },
   { packages: ['history'] },
   { packages: ['history-postgres'] },
@@ -71,9 +71,11 @@ const LAYERS = [
       'plugin-notify',
       'plugin-otlp-export',
       'plugin-otlp-ingest',
+      'plugin-terminal',
       'plugin-uplink',
     ],
   },
+  { packages: ['plugin-limits'] },
 ];
 
 /** Packages that our bindings may use. Other people's bindings can use the same. */

@@ -1,14 +1,18 @@
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import {
+  type AddOnName,
   describeProblem,
+  findAddOns,
   type HookChange,
   HookError,
   installHooks,
+  uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
 import { isListening } from '@aepkit/hook-client';
-import { Argument, Command } from '@commander-js/extra-typings';
+import { Argument, Command, Option } from '@commander-js/extra-typings';
 
+import { addAddOn } from '../add-ons.js';
 import { describeHooks, findAgents, paintedDiff, readStatuses } from '../agent-hooks.js';
 import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { HOOK_PROGRAM, hookSocket, installation, userSettings, variable } from '../installation.js';
@@ -27,6 +31,14 @@ const changeCommand = (name: string) =>
     .addArgument(AGENT)
     .option('--all', 'Every agent on this machine')
     .option('--project', 'Change the settings of the project in this folder instead of your own')
+    .addOption(
+      new Option(
+        '--add-on <name>',
+        'Instead of the hooks: status-line shows limits in aepkit, and mcp lets the agent search the history',
+      )
+        .choices(['status-line', 'mcp'] as const)
+        .conflicts(['project', 'all', 'hold', 'events']),
+    )
     .option('--dry-run', 'Show the change without making it');
 
 const installCommand = changeCommand('install')
@@ -38,14 +50,18 @@ const installCommand = changeCommand('install')
   )
   .option('--events <name...>', 'Install only these hooks')
   .addHelpText('after', '\nExample: aep hooks install claude-code --dry-run');
-installCommand.action((name, flags) => forAgents(name, flags, install));
+installCommand.action((name, flags) =>
+  forAgents(name, flags, flags.addOn ? installOnly(flags.addOn) : install),
+);
 
 changeCommand('uninstall')
   .description(
     'Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.',
   )
   .addHelpText('after', '\nExample: aep hooks uninstall claude-code')
-  .action((name, flags) => forAgents(name, flags, uninstall));
+  .action((name, flags) =>
+    forAgents(name, flags, flags.addOn ? uninstallOnly(flags.addOn) : uninstall),
+  );
 
 hooksCommand
   .command('status')
@@ -116,6 +132,7 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   );
   await adviseOnUrl(title);
   if (hold === undefined) await adviseOnHold(agent, title);
+  if (project !== true) await adviseOnAddOns(agent);
   if (isChanged) sayOnce('hooks report new sessions. To add past ones, run: aep import --from all');
 }
 
@@ -156,6 +173,35 @@ async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise
   else if (change.after === undefined) {
     say(`removed ${change.file}, which had nothing but hooks of aep`);
   } else say(`removed the hooks of aep from ${change.file}`);
+}
+
+/** `aep hooks install --add-on`. */
+function installOnly(addOn: AddOnName) {
+  return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
+    const change = await addAddOn(agent, addOn, dryRun === true);
+    if (dryRun === true) return showDiff(change);
+    sayBackup(change);
+    const start = change.before === change.after ? 'nothing to do: ' : '';
+    say(`${start}the add-on ${addOn} is in ${change.file}`);
+  };
+}
+
+/** `aep hooks uninstall --add-on`. */
+function uninstallOnly(addOn: AddOnName) {
+  return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
+    const change = await uninstallAddOn(agent, addOn, { dryRun });
+    if (dryRun === true) return showDiff(change);
+    sayBackup(change);
+    if (change.before === change.after) say(`nothing to do: no add-on ${addOn} in ${change.file}`);
+    else say(`removed the add-on ${addOn} from ${change.file}`);
+  };
+}
+
+async function adviseOnAddOns(agent: string): Promise<void> {
+  const addOns = await findAddOns(agent);
+  if (addOns.some(({ name, installed }) => name === 'status-line' && !installed)) {
+    say(`to see its usage limits too, run: aep hooks install ${agent} --add-on status-line`);
+  }
 }
 
 async function showDiff(change: HookChange): Promise<void> {

@@ -15,6 +15,7 @@ import { saveChoices } from '@aepkit/plugin-hooks';
 import { hookSettings } from '@aepkit/plugin-hooks/settings';
 import { Command } from '@commander-js/extra-typings';
 
+import { offerAddOns } from '../add-ons.js';
 import { findAgents, paintedDiff } from '../agent-hooks.js';
 import { connect } from '../api.js';
 import { CliError, pastTime } from '../command.js';
@@ -102,6 +103,7 @@ async function connectAgents(data: string): Promise<void> {
       await print(`${title} has its hooks`);
     } else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
     await offerHiding(agent, privateFolders(data));
+    await offerAddOns(agent);
   }
 }
 

@@ -10,12 +10,13 @@ import { clientCommand, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { describeOffline, HistoryClient } from '../history.js';
 import { userSettings, variable } from '../installation.js';
+import { findGauges, limitLines, remarkLines } from '../limit-text.js';
 import { sessionLines } from '../session-text.js';
 import { exactJson, oneLine, print, say } from '../terminal.js';
 
 /** `aep status`. */
 export const statusCommand = clientCommand('status')
-  .description('Show which agent needs you, what the others do, and what is new.')
+  .description('Show which agent needs you, what the others do, and how near their limits are.')
   .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
   .option('--seen', 'Mark all that has happened as seen, here and on the page');
 statusCommand.action(status);
@@ -74,9 +75,14 @@ async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Pr
     history.call('GET /api/seen'),
   ]);
   const current = all.filter((session) => isListed(session, history.now, seen)).sort(byUrgency);
-  if (json === true) return current.map(exactJson);
+  const limits = await history.limits();
+  if (json === true) {
+    return current.map((session) => exactJson({ ...session, ...findGauges(limits, session) }));
+  }
+  const notes = [...remarkLines(limits, current), ...limitLines(limits)];
   return [
-    ...statusLines(current, history.now, seen),
+    ...statusLines(current, history.now, { seen, noteRows: notes.length }),
+    ...notes,
     ...lostLines(url, seen),
     ...(await uplinkLines(history)),
   ];
@@ -105,9 +111,10 @@ function byUrgency(a: Session, b: Session): number {
 function statusLines(
   current: readonly Session[],
   now: number,
-  { seenAt, finished, failed }: Seen,
+  { seen, noteRows }: { readonly seen: Seen; readonly noteRows: number },
 ): string[] {
-  const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS);
+  const { seenAt, finished, failed } = seen;
+  const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS - noteRows);
   const lines = sessionLines(current.slice(0, room), now);
   if (current.length === 0) lines.push('No agent needs you, and none works.');
   if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);

@@ -4,7 +4,13 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
-import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
+import {
+  findAddOns,
+  hookedProjects,
+  removeFolders,
+  uninstallAddOn,
+  uninstallHooks,
+} from '@aepkit/agents/hooks';
 import { stopCollector } from '@aepkit/collector/running';
 import {
   dataFolder,
@@ -27,7 +33,12 @@ import { say } from '../terminal.js';
  * Names that aepkit uses in a hook folder. Only these are deleted, because `hook` in a data folder
  * that a person has chosen can have other files, too.
  */
-const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
+const HOOK_PROGRAMS = [
+  'launch',
+  'status-line',
+  'node',
+  ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`),
+];
 const HOOK_DATA = ['agent-key', 'socket', 'spool', 'started', 'settings.json', 'lost.json'];
 
 /** `aep uninstall`. */
@@ -48,7 +59,7 @@ async function uninstall(flags: UninstallFlags): Promise<void> {
     throw new CliError('nothing was changed');
   }
 
-  const failures = await removeHooks();
+  const failures = [...(await removeHooks()), ...(await removeAddOns())];
   await removeHookPrograms(data);
   if (await uninstallService(data)) say('Removed the service.');
   if (await stopCollector(data)) say('Stopped the collector.');
@@ -115,6 +126,25 @@ async function removeHooks(): Promise<string[]> {
         failures.push(
           `any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`,
         );
+      }
+    }
+  }
+  return failures;
+}
+
+/**
+ * Removes the add-ons that are not in the file of the hooks. Returns what went wrong, for people.
+ */
+async function removeAddOns(): Promise<readonly string[]> {
+  const failures: string[] = [];
+  for (const agent of AGENTS.keys()) {
+    for (const { name, title, file, installed } of await findAddOns(agent)) {
+      if (!installed) continue;
+      try {
+        await uninstallAddOn(agent, name);
+        say(`Removed the ${title} from ${file}.`);
+      } catch (error) {
+        failures.push(`the ${title} of ${agent}: ${(error as Error).message}`);
       }
     }
   }

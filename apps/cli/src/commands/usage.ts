@@ -4,11 +4,14 @@ import { Option } from '@commander-js/extra-typings';
 
 import { clientCommand, type FlagsOf, pastTime, positive, UNTIL_FLAG } from '../command.js';
 import { folderNames, HistoryClient } from '../history.js';
+import { limitLines } from '../limit-text.js';
 import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
 export const usageCommand = clientCommand('usage')
-  .description('Show how many tokens your agents used, and what they cost.')
+  .description(
+    'Show how many tokens your agents used, what they cost, and how near the limits are.',
+  )
   .addOption(
     new Option('--by <group>', 'Print one line for each of these. A project is a folder')
       .choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn'])
@@ -46,11 +49,11 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
     since: flags.since ?? firstDay('7d'),
     until: flags.until,
   });
-  await print(
-    flags.json === true
-      ? JSON.stringify(report)
-      : usageLines(report, flags.explain ? explanation : summary),
-  );
+  const { now, agents: all } = await history.limits();
+  const agents = all.filter(({ agent }) => agent === (flags.agent ?? agent));
+  if (flags.json === true) return print(JSON.stringify({ ...report, limits: agents }));
+  const lines = usageLines(report, flags.explain ? explanation : summary);
+  await print([...lines, ...limitLines({ now, agents })]);
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */

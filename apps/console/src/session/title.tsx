@@ -10,10 +10,12 @@ import { splitPath } from '../conversation/parts.js';
 import { Icon } from '../drawing.js';
 import { formatCost, formatCount, STATE_NAMES, visible } from '../format.js';
 import { ConnectionState } from '../header.js';
+import { ContextMeter } from '../limits/session-gauges.js';
 import { agentName, agents, connection, describeSession, isNameShared } from '../live.js';
 import { useAction } from '../load.js';
 import { Menu } from '../menu.js';
 import { go } from '../route.js';
+import { SessionPlace, WayBack } from '../way-back.js';
 import { CopyMarkdown, SaveAs } from './export.js';
 
 interface TitleProps {
@@ -39,7 +41,12 @@ export function Title({ session, cost, onChange }: TitleProps) {
     mark({ name: (values.get('name') as string).trim() || null });
 
   // A narrow window has these in the menu.
-  const links = <CopyMarkdown session={session} />;
+  const links = (
+    <>
+      <WayBack session={session} />
+      <CopyMarkdown session={session} />
+    </>
+  );
   return (
     <div class="title">
       <div class="line">
@@ -90,6 +97,9 @@ export function Title({ session, cost, onChange }: TitleProps) {
                   </button>
                 </div>
               )}
+              <Dialog label="Folder and id" title="Folder and id">
+                <SessionPlace session={session} />
+              </Dialog>
               <Missing agent={session.agent} />
               {hasBrowserKey() && <Delete session={session} />}
             </>
@@ -128,6 +138,7 @@ function About({ session, cost }: Pick<TitleProps, 'session' | 'cost'>) {
           {formatCost(cost.usd)} {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}
         </span>
       )}
+      <ContextMeter session={session} />
     </div>
   );
 }

@@ -5,10 +5,11 @@ import { useMemo, useState } from 'preact/hooks';
 import { aep } from '../aep-command.js';
 import { api } from '../api.js';
 import { Icon } from '../drawing.js';
-import { formatCount, formatTime, sentence, visible } from '../format.js';
+import { formatCount, formatTime, sentence } from '../format.js';
 import { agents, minute, sessions } from '../live.js';
 import { useAction, useLoad } from '../load.js';
-import { Step, withTilde } from './steps.js';
+import { AddOn } from './add-on.js';
+import { changedLines, Step, withTilde } from './steps.js';
 
 const RELOAD_MS = 1000;
 
@@ -160,6 +161,12 @@ function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
           </button>
         </p>
       )}
+      {!preview &&
+        setup.addOns
+          .filter(({ installed }) => connected || installed)
+          .map((addOn) => (
+            <AddOn key={addOn.name} setup={setup} addOn={addOn} onChange={onChange} />
+          ))}
       {notes.map((text) => (
         <p key={text} class="note">
           {sentence(text)}
@@ -167,10 +174,4 @@ function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
       ))}
     </li>
   );
-}
-
-/** Returns a diff without its head, which names files and lines. */
-function changedLines(diff: string): string {
-  const lines = diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line));
-  return visible(lines.join('\n').trimEnd());
 }

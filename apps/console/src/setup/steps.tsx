@@ -176,3 +176,9 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
 export function withTilde(file: string): string {
   return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
 }
+
+/** Returns a diff without its head, which names files and lines. */
+export function changedLines(diff: string): string {
+  const lines = diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line));
+  return visible(lines.join('\n').trimEnd());
+}

@@ -58,6 +58,14 @@ export const hookSettings: HookSettings = {
   permissions,
   file: '.claude/settings.json',
   folderVariable: 'CLAUDE_CONFIG_DIR',
+  resumeCommand: 'claude --resume',
+  mcp: {
+    // By default, this file is beside the folder `.claude`, not in it.
+    file: ({ folder, env }) =>
+      env.CLAUDE_CONFIG_DIR ? `${folder}/.claude.json` : `${folder}.json`,
+    member: 'mcpServers',
+    entry: (command, args, env) => ({ type: 'stdio', command, args, env }),
+  },
   // `claude -p` and programs that start Claude Code have no terminal with a person.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
     CLAUDE_CODE_ENTRYPOINT === 'cli' &&

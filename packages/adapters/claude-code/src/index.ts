@@ -1,2 +1,3 @@
 export { adapter, AGENT, coverage, hookSettings } from './adapter.js';
 export { observe } from './observe.js';
+export { readStatusLine } from './status-line.js';

@@ -29,6 +29,7 @@ export const coverage: Coverage = {
 /** How Cline loads plugins. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Cline',
+  resumeCommand: 'cline --id',
   folder: '.cline',
   folderVariable: 'CLINE_DIR',
   file: '.cline/plugins/aepkit.js',

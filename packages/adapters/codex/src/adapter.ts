@@ -47,6 +47,12 @@ export const hookSettings: HookSettings = {
   permissions,
   file: '.codex/hooks.json',
   folderVariable: 'CODEX_HOME',
+  resumeCommand: 'codex resume',
+  mcp: {
+    file: ({ folder }) => `${folder}/config.toml`,
+    member: 'mcp_servers',
+    entry: (command, args, env) => ({ command, args, env }),
+  },
   // Before, hooks were an experiment that is off by default.
   versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },

@@ -4,6 +4,7 @@ import {
   type AgentMessage,
   branchEvent,
   errorEvent,
+  type Gauges,
   hasText,
   type HookEvent,
   messageEvent,
@@ -29,6 +30,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
+import { parseGauges } from './gauges.js';
 import {
   addedTokens,
   type CallOutcome,
@@ -87,6 +89,7 @@ export const transcript: TranscriptFormat = {
 class Reader implements TranscriptReader {
   version: string | undefined;
   isDetour = false;
+  gauges: Gauges | undefined;
   #turn: TranscriptTurn | undefined;
   /** Whether `codex exec` has started the session. */
   #isOneShot = false;
@@ -201,6 +204,7 @@ class Reader implements TranscriptReader {
 
   /** Only the totals of copied lines matter: this session adds to them. */
   #skipCopy(): readonly TranscriptStep[] {
+    this.gauges = undefined;
     this.#turn = undefined;
     this.#isTurnOpen = false;
     this.#run = undefined;
@@ -244,6 +248,7 @@ class Reader implements TranscriptReader {
       case 'item_completed':
         return this.#itemCompleted(own(payload, 'item'), time);
       case 'token_count':
+        this.gauges = parseGauges(payload, time);
         return this.#readTotals(own(payload, 'info'), time);
       case 'turn_aborted':
         this.#turn = { isOpen: false, since: time };

@@ -31,6 +31,7 @@ export const coverage: Coverage = {
 /** How Copilot CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Copilot CLI',
+  resumeCommand: 'copilot --resume',
   folder: '.copilot',
   folderVariable: 'COPILOT_HOME',
   file: '.copilot/hooks/aepkit.json',

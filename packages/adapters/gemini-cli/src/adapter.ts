@@ -42,6 +42,7 @@ const SYSTEM_FOLDERS: Readonly<Record<string, string>> = {
 /** How Gemini CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Gemini CLI',
+  resumeCommand: 'gemini --resume',
   permissions,
   file: '.gemini/settings.json',
   folderVariable: 'GEMINI_CLI_HOME',

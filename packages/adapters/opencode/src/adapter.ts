@@ -43,6 +43,16 @@ export const hookSettings: HookSettings = {
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',
+  resumeCommand: 'opencode --session',
+  mcp: {
+    file: ({ folder }) => `${folder}/opencode.json`,
+    member: 'mcp',
+    entry: (program, args, environment) => ({
+      type: 'local',
+      command: [program, ...args],
+      environment,
+    }),
+  },
   // Earlier versions take only a function as a plugin, which version 2 rejects.
   versions: { program: 'opencode', oldest: '1.3.4' },
   // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains,

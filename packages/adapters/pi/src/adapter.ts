@@ -25,6 +25,7 @@ export const coverage: Coverage = {
 /** How pi loads extensions. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'pi',
+  resumeCommand: 'pi --session',
   folder: '.pi/agent',
   folderVariable: 'PI_CODING_AGENT_DIR',
   file: '.pi/agent/extensions/aepkit.js',

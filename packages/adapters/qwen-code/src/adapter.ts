@@ -40,6 +40,7 @@ export const coverage: Coverage = {
 /** How Qwen Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Qwen Code',
+  resumeCommand: 'qwen --resume',
   permissions,
   file: '.qwen/settings.json',
   folderVariable: 'QWEN_HOME',

@@ -44,6 +44,8 @@ export type KnownAgent = Data<typeof KNOWN_AGENT>;
 /** Hook calls that were lost in the last week, and the time of the last loss. */
 const LOST_CALLS = Type.Object({ count: NUMBER, time: NUMBER });
 
+const ADD_ON_NAME = Type.Enum(['status-line', 'mcp'], { description: 'name of the add-on' });
+
 /** Schema of {@link AgentSetup}. */
 export const AGENT_SETUP = Type.Object({
   agent: METADATA,
@@ -53,13 +55,22 @@ export const AGENT_SETUP = Type.Object({
   connected: Type.Boolean(),
   outdated: Type.Boolean(),
   canHide: Type.Boolean(),
+  addOns: Type.Array(
+    Type.Object({
+      name: ADD_ON_NAME,
+      title: METADATA,
+      description: METADATA,
+      file: Type.String(),
+      installed: Type.Boolean(),
+    }),
+  ),
   problems: Type.Array(Type.String()),
   notes: Type.Array(Type.String()),
 });
 /**
  * An agent on this machine. It is `outdated` if connecting it again would change its hooks, for
  * example after an upgrade. With `canHide`, aepkit can add rules that hide its files from the
- * agent.
+ * agent. `addOns` are the entries that a person can choose besides the hooks.
  */
 export type AgentSetup = Data<typeof AGENT_SETUP>;
 
@@ -90,6 +101,7 @@ export const COMMAND_SETUP = Type.Object({
 export type CommandSetup = Data<typeof COMMAND_SETUP>;
 
 const AGENT = { agent: string('name of the agent') };
+const ADD_ON = { ...AGENT, addOn: ADD_ON_NAME };
 const PREVIEW = {
   summary: 'shows how `POST` changes the file',
   scope: 'owner',
@@ -155,6 +167,26 @@ export const SETUP_ROUTES = routeTable(
     summary: 'removes the hooks from the settings of an agent',
     scope: 'owner',
     parameters: AGENT,
+    response: CHANGED_AGENT,
+  }),
+
+  defineRoute('GET /api/setup/agents/{agent}/add-ons/{addOn}', {
+    ...PREVIEW,
+    summary: 'shows how `PUT` changes the file',
+    parameters: ADD_ON,
+  }),
+
+  defineRoute('PUT /api/setup/agents/{agent}/add-ons/{addOn}', {
+    summary: 'adds the status line or the MCP server of aepkit to the settings of an agent',
+    scope: 'owner',
+    parameters: ADD_ON,
+    response: CHANGED_AGENT,
+  }),
+
+  defineRoute('DELETE /api/setup/agents/{agent}/add-ons/{addOn}', {
+    summary: 'removes an add-on from the settings of an agent',
+    scope: 'owner',
+    parameters: ADD_ON,
     response: CHANGED_AGENT,
   }),
 

@@ -4,6 +4,7 @@ import { AUDIT_ROUTES } from './audit.js';
 import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
+import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
 import { OTLP_ROUTES } from './otlp.js';
@@ -15,6 +16,7 @@ import { SENDER_ROUTES } from './senders.js';
 import { SESSION_ROUTES } from './sessions.js';
 import { SETUP_ROUTES } from './setup.js';
 import { STORAGE_ROUTES } from './storage.js';
+import { TERMINAL_ROUTES } from './terminal.js';
 import { TIMELINE_ROUTES } from './timeline.js';
 import { TRANSCRIPT_ROUTES } from './transcripts.js';
 import { TREND_ROUTES } from './trends.js';
@@ -40,6 +42,8 @@ export type Routes = typeof SESSION_ROUTES &
   typeof PREVIEW_ROUTES &
   typeof SEARCH_ROUTES &
   typeof TREND_ROUTES &
+  typeof LIMIT_ROUTES &
+  typeof TERMINAL_ROUTES &
   typeof MARK_ROUTES &
   typeof SENDER_ROUTES &
   typeof STORAGE_ROUTES &
@@ -63,6 +67,8 @@ export const ROUTES: Routes = {
   ...PREVIEW_ROUTES,
   ...SEARCH_ROUTES,
   ...TREND_ROUTES,
+  ...LIMIT_ROUTES,
+  ...TERMINAL_ROUTES,
   ...MARK_ROUTES,
   ...SENDER_ROUTES,
   ...STORAGE_ROUTES,

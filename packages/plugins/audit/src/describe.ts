@@ -21,6 +21,10 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/setup/agents/{agent}/disconnect': (_input, { agent }) => `Disconnected ${agent.title}`,
   'POST /api/setup/agents/{agent}/hide': (_input, { agent }) =>
     `Hid the files of aepkit from ${agent.title}`,
+  'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
+    `Added the add-on ${addOn} to ${agent.title}`,
+  'DELETE /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
+    `Removed the add-on ${addOn} from ${agent.title}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,
   'POST /api/import': () => 'Started an import of past sessions',

@@ -33,6 +33,7 @@ import { LastCalls } from './last-calls.js';
 import { Previews } from './previews.js';
 import { Reconciler } from './reconciler/reconciler.js';
 import { hookRoute } from './route.js';
+import type { LiveSessions } from './services.js';
 import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
@@ -60,6 +61,8 @@ export class HookServer {
   readonly traces: TraceWriter;
   /** Handles `POST /hooks/{agent}`. */
   readonly take: RouteHandler;
+  /** The POST routes of the sockets, by path. */
+  readonly socketRoutes = new Map<string, RouteHandler>();
   readonly #parts: HookServerParts;
   readonly #adapters = new Map<string, HookAdapter>();
   /** How long a permission prompt of each agent may wait for a decision, in milliseconds. */
@@ -160,6 +163,11 @@ export class HookServer {
       const isOwner = this.#proofs.isOwner(findConnection(c));
       return take(c, isOwner ? { ...caller, sender: OWNER, authenticated: true } : caller);
     };
+    this.socketRoutes.set('/hooks/:agent', this.take);
+  }
+
+  get liveSessions(): LiveSessions {
+    return this.#reconciler;
   }
 
   /**
@@ -229,7 +237,7 @@ export class HookServer {
     // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
     // wait in a spool.
     const closers = await Promise.all(
-      this.#folders.map((folder) => openHookSocket(folder, this.take, log)),
+      this.#folders.map((folder) => openHookSocket(folder, this.socketRoutes, log)),
     );
     this.#socketClosers = closers.filter((close) => close !== undefined);
 

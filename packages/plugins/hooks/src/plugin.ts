@@ -12,6 +12,7 @@ import { commandRoutes } from './command-routes.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { previewRoute } from './previews.js';
+import { HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
 import { approvalTimes, loadCapture } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
 import { setupRoutes } from './setup-routes.js';
@@ -40,7 +41,7 @@ export const hooksPlugin = definePlugin({
     data: DATA_FOLDER,
     program: optional(PROGRAM),
   },
-  provides: [REDACTOR_OPTIONS, TRACE_STEPS],
+  provides: [REDACTOR_OPTIONS, TRACE_STEPS, LIVE_SESSIONS, HOOK_SOCKET],
   check(values) {
     loadCapture(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
@@ -55,6 +56,8 @@ export const hooksPlugin = definePlugin({
       agentsRoute(api);
       previewRoute(api);
       host.provide(TRACE_STEPS, undefined);
+      host.provide(LIVE_SESSIONS, { find: () => undefined, onGauges: () => undefined });
+      host.provide(HOOK_SOCKET, () => undefined);
       return undefined;
     }
 
@@ -74,6 +77,8 @@ export const hooksPlugin = definePlugin({
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.mapErrors(mapHookError);
     host.provide(TRACE_STEPS, server.traces);
+    host.provide(LIVE_SESSIONS, server.liveSessions);
+    host.provide(HOOK_SOCKET, (path, handle) => void server.socketRoutes.set(path, handle));
 
     return {
       start: (url) => server.start(url),

@@ -1,12 +1,16 @@
 import { AGENTS } from '@aepkit/agents';
 import {
+  type AddOnName,
   canHideFolders,
   describeProblem,
+  findAddOns,
   hideFolders,
   type HookChange,
   hookStatus,
+  installAddOn,
   installHooks,
   textDiff,
+  uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
 import { type AgentSetup, ROUTES } from '@aepkit/api';
@@ -63,6 +67,46 @@ export function setupRoutes(parts: SetupParts): void {
       return { agent: await readAgentSetup(agent, data), backup };
     });
   }
+  addOnRoutes(parts);
+}
+
+function addOnRoutes(parts: SetupParts): void {
+  const { api, data } = parts;
+  const install = (agent: string, addOn: AddOnName, dryRun: boolean): Promise<HookChange> => {
+    checkAgent(agent);
+    const { hookCommand, installation } = requireProgram(parts);
+    return installAddOn(agent, addOn, { data, program: hookCommand, installation, dryRun });
+  };
+
+  api(ROUTES['GET /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
+    const preview = await install(agent, addOn, true);
+    return { file: preview.file, diff: textDiff(preview) };
+  });
+
+  api(ROUTES['PUT /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
+    const { backup } = await install(agent, addOn, false);
+    return { agent: await readAgentSetup(agent, data), backup };
+  });
+
+  api(ROUTES['DELETE /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
+    checkAgent(agent);
+    const { backup } = await uninstallAddOn(agent, addOn);
+    return { agent: await readAgentSetup(agent, data), backup };
+  });
+}
+
+function checkAgent(agent: string): void {
+  if (AGENTS.has(agent)) return;
+  throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
+}
+
+function requireProgram({ program }: SetupParts): NonNullable<SetupParts['program']> {
+  if (program !== undefined) return program;
+  throw new RouteError(
+    409,
+    'no-hook-command',
+    'this collector has no hook command to install. Run: aep hooks install',
+  );
 }
 
 interface HookRequest {
@@ -74,22 +118,15 @@ interface HookRequest {
 }
 
 async function changeHooks(
-  { data, program }: SetupParts,
+  parts: SetupParts,
   { agent, action, dryRun }: HookRequest,
 ): Promise<HookChange> {
-  if (!AGENTS.has(agent)) {
-    throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
-  }
+  const { data } = parts;
+  checkAgent(agent);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
   if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
-  if (program === undefined) {
-    throw new RouteError(
-      409,
-      'no-hook-command',
-      'this collector has no hook command to install. Run: aep hooks install',
-    );
-  }
+  const program = requireProgram(parts);
   const { hookCommand, installation } = program;
   const { holdS } = await hookStatus(agent);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
@@ -105,6 +142,7 @@ async function readAgentSetup(agent: string, data: string): Promise<AgentSetup> 
     connected: hooks.length > 0,
     outdated,
     canHide: await canHideFolders(agent, privateFolders(data)),
+    addOns: await findAddOns(agent),
     problems: problems.map(describeProblem),
     notes,
   };

@@ -36,9 +36,9 @@ export function hookFolders(data: string, url: string): readonly string[] {
 }
 
 /**
- * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. An
- * existing socket is replaced: this collector has the lock of the data folder, or the default port
- * for the default folder. So the collector that created that socket is gone.
+ * Listens on the socket of a hook folder for POST at the paths of `routes`, and for nothing else.
+ * An existing socket is replaced: this collector has the lock of the data folder, or the default
+ * port for the default folder. So the collector that created that socket is gone.
  *
  * Returns a function that stops taking new calls, and settles when those that have begun have
  * a response. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
@@ -46,7 +46,7 @@ export function hookFolders(data: string, url: string): readonly string[] {
  */
 export async function openHookSocket(
   folder: string,
-  handle: RouteHandler,
+  routes: ReadonlyMap<string, RouteHandler>,
   log: Log,
 ): Promise<(() => Promise<void>) | undefined> {
   if (process.platform === 'win32') return undefined;
@@ -54,7 +54,7 @@ export async function openHookSocket(
     (error) => mapHookError(error) ?? mapHistoryError(error),
     (error) => log.error({ err: error }, 'a hook call failed'),
   );
-  app.post('/hooks/:agent', (c) => handle(c, OWNER));
+  for (const [path, handle] of routes) app.post(path, (c) => handle(c, OWNER));
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = createServer((request, response) => void listener(request, response));
 

@@ -1,22 +1,27 @@
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
-import { definePlugin, type Host, RouteError } from '@aepkit/plugin';
+import { definePlugin, defineService, type Host, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { DECISIONS } from '@aepkit/plugin-history-api';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { checkTopicReaders } from './check-topic.js';
+import type { Notice } from './message.js';
 import { Notifier } from './notifier.js';
 import { SentLog } from './sent-log.js';
 import { checkNotifySettings, settings } from './settings.js';
 
-export type { Message } from './message.js';
+export type { Message, Notice } from './message.js';
+
+/** Sends a notification on all channels, unless the settings forbid that now. It never throws. */
+export const NOTIFY = defineService<(notice: Notice) => void>('@aepkit/plugin-notify');
 
 /** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
   needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS },
+  provides: [NOTIFY],
   check: checkNotifySettings,
   doctor: checkTopicReaders,
   async setup(host, values, { api, history, data, decide }) {
@@ -24,6 +29,7 @@ export const notifyPlugin = definePlugin({
     await sent.load();
     const parts = { history, decide, sent, log: host.log };
     let notifier = new Notifier(values, parts);
+    host.provide(NOTIFY, (notice) => notifier.announce(notice));
 
     api(ROUTES['POST /api/notifications/test'], async () => {
       // A person who has just edited the settings file wants to test the new settings.

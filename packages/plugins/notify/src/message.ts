@@ -13,9 +13,9 @@ export interface Message {
   readonly id: string;
   /**
    * `too-late`: a decision from a button did not count. `not-confirmed`: its agent has given no
-   * sign that it did.
+   * sign that it did. `limit`: a usage limit is nearly or fully used.
    */
-  readonly reason: Trigger['reason'] | 'test' | 'too-late' | 'not-confirmed';
+  readonly reason: Trigger['reason'] | 'limit' | 'test' | 'too-late' | 'not-confirmed';
   readonly title: string;
   /** One sentence without content, such as `Claude Code wants to use Bash.` */
   readonly summary: string;
@@ -32,6 +32,9 @@ export interface Message {
     readonly body: string;
   }[];
 }
+
+/** A notification that is not about a session. Its text must not contain content. */
+export type Notice = Pick<Message, 'reason' | 'title' | 'text' | 'agent'>;
 
 /** A phone shows about this much of a notification. */
 const MAX_CHARS = 300;

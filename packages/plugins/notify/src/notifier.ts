@@ -11,7 +11,7 @@ import { resolveBelow } from '@aepkit/utils/http';
 import { checkConfirmation, describeFailure, sendDecision } from './button-decisions.js';
 import { Buttons } from './buttons.js';
 import { type Channel, createChannels, SendError } from './channels.js';
-import { composeMessage, createMessage, type Message } from './message.js';
+import { composeMessage, createMessage, type Message, type Notice } from './message.js';
 import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
 import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
@@ -94,6 +94,16 @@ export class Notifier {
    */
   test(): Promise<TestResult[]> {
     return Promise.all(this.#channels.map((channel) => this.#testChannel(channel)));
+  }
+
+  /** Sends a notice now, unless `notify-on` lacks its reason or the hours are quiet. */
+  announce(notice: Notice): void {
+    const values = this.#values;
+    if (!values['notify-on'].includes(notice.reason)) return;
+    if (isQuietTime(values['notify-quiet'], new Date())) return;
+    const [url] = values['public-url'].map((base) => resolveBelow(base, '/'));
+    const message = { ...createMessage(notice.reason, notice.title, notice.text), ...notice, url };
+    for (const channel of this.#channels) void this.#deliver(channel, message);
   }
 
   /** Drops the notifications that wait, and stops reading decisions. Never rejects. */

@@ -39,10 +39,10 @@ export const settings = {
     help: 'Program and its arguments. It runs for each notification, and gets it as JSON on standard input.',
   }),
   'notify-on': list({
-    default: ['asks-you', 'your-turn', 'failed'],
+    default: ['asks-you', 'your-turn', 'failed', 'limit'],
     flag: false,
     live: true,
-    help: 'States of a session that cause a notification.',
+    help: 'States of a session that cause a notification, and `limit` for 80 % and 100 % of a usage limit.',
   }),
   'notify-delay-ms': integer({
     default: 10_000,
@@ -77,7 +77,7 @@ export type NotifyValues = PluginValues<typeof settings>;
 
 type SettingName = keyof typeof settings;
 
-const REASONS = ['asks-you', 'your-turn', 'failed'];
+const REASONS = ['asks-you', 'your-turn', 'failed', 'limit'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
 /**
  * ntfy allows 64 characters in a topic. Buttons use a second topic, with `-answers` appended, which

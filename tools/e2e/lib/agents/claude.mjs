@@ -13,7 +13,7 @@ export const claude = {
   flagsForAnswers: [],
   program: /claude$/,
 
-  configure({ home, project, modelUrl, isTrusted }) {
+  configure({ home, project, modelUrl, isTrusted, hasSubscription }) {
     const permissions = { allow: ['Bash(sh build.sh)', 'Bash(echo *)'] };
     if (isTrusted) permissions.allow.push('Bash', 'Edit', 'Write');
     writeJson(join(home, '.claude/settings.json'), { permissions, spinnerTipsEnabled: false });
@@ -24,7 +24,8 @@ export const claude = {
       projects: { [project]: { hasTrustDialogAccepted: true } },
     });
     return {
-      ANTHROPIC_API_KEY: 'test-key',
+      // Claude Code reads the headers with the limits only with the token of a subscription.
+      [hasSubscription ? 'CLAUDE_CODE_OAUTH_TOKEN' : 'ANTHROPIC_API_KEY']: 'test-key',
       ANTHROPIC_BASE_URL: modelUrl,
       CLAUDE_CODE_ENABLE_TODO_TOOLS: '1',
       CLAUDE_CODE_TMPDIR: join(home, 'tmp'),

@@ -1,4 +1,4 @@
-import type { TranscriptFormat, TranscriptStep, TranscriptTurn } from '@aepkit/adapter-kit';
+import type { Gauges, TranscriptFormat, TranscriptStep, TranscriptTurn } from '@aepkit/adapter-kit';
 import {
   findSubagentTranscripts,
   followedTranscript,
@@ -37,6 +37,7 @@ export class LiveTranscript {
   #searchedAt = 0;
   /** Whether the main file has grown since the subagents were read. */
   #hasGrown = false;
+  #takenGauges: Gauges | undefined;
 
   /**
    * @param readUntil time up to which an earlier collector has read, in milliseconds since 1970. An
@@ -61,6 +62,14 @@ export class LiveTranscript {
   /** The latest turn, if the agent marks turns. */
   get turn(): TranscriptTurn | undefined {
     return this.#main?.reader.turn;
+  }
+
+  /** Returns the latest limits and context, if they are new since the last call. */
+  takeGauges(): Gauges | undefined {
+    const gauges = this.#main?.reader.gauges;
+    const isNew = gauges !== this.#takenGauges;
+    this.#takenGauges = gauges;
+    return isNew ? gauges : undefined;
   }
 
   /**

@@ -17,6 +17,7 @@ import type { Log } from '@aepkit/plugin';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepkit/utils';
 
 import { reopenIfAnswerIsLost } from '../held-requests.js';
+import type { GaugeListener, LiveSessionInfo, LiveSessions, SessionName } from '../services.js';
 import { FROM_TRANSCRIPTS, type TranscriptParts } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
@@ -40,16 +41,15 @@ export interface ReconcilerParts extends TranscriptParts {
   readonly log: Log;
 }
 
-type SessionName = Pick<HookRecord, 'agent' | 'session'>;
-
 /** Makes the stored state of live sessions follow their agents. It does nothing before `load`. */
-export class Reconciler {
+export class Reconciler implements LiveSessions {
   readonly #parts: ReconcilerParts;
   readonly #sources = new Map<string, AgentSources>();
   readonly #sessions = new BoundedMap<LiveSession>(MAX_SESSIONS);
   /** By agent: the session with the latest turn. */
   readonly #latest = new Map<string, LiveSession>();
   readonly #looks = new Map<LiveSession, Promise<void>>();
+  readonly #gaugeListeners: GaugeListener[] = [];
   readonly #closing = new AbortController();
   readonly #save = coalesced(() => this.#writeSessions());
   /** The sessions in the file, as JSON. */
@@ -155,6 +155,17 @@ export class Reconciler {
     return this.#sessions.get(toKey({ agent, session }))?.observe().state === 'waiting';
   }
 
+  find(name: SessionName): LiveSessionInfo | undefined {
+    const live = this.#sessions.get(toKey(name));
+    if (live === undefined || live.hasEnded) return undefined;
+    const { process, levels } = live.saved;
+    return { process, allowsNumbers: levels.ceiling !== 'none' };
+  }
+
+  onGauges(listener: GaugeListener): void {
+    this.#gaugeListeners.push(listener);
+  }
+
   /** Returns which signals of an agent have worked in its latest session. */
   describeSignals(name: string): HookState['signals'] {
     const agent = this.#parts.agents.find(({ adapter }) => adapter.agent === name);
@@ -203,6 +214,7 @@ export class Reconciler {
     // The transcript comes first: it may say how the turn of an agent that is gone has ended.
     const errors: unknown[] = [];
     await this.#readTranscript(live).catch((error: unknown) => errors.push(error));
+    this.#reportGauges(live);
     await this.#readBranch(live).catch((error: unknown) => errors.push(error));
     await this.#parts.hookIngest
       .add(live.saved, (adapter) => this.#reconcile(live, adapter), FROM_TRANSCRIPTS)
@@ -234,6 +246,12 @@ export class Reconciler {
       await storeUnreported(this.#parts, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
+  }
+
+  #reportGauges({ saved, transcript }: LiveSession): void {
+    const gauges = transcript?.takeGauges();
+    if (gauges === undefined || saved.levels.ceiling === 'none') return;
+    for (const listener of this.#gaugeListeners) listener(saved, gauges);
   }
 
   async #readBranch({ saved, branch, hasEnded }: LiveSession): Promise<void> {

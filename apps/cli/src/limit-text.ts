@@ -1,0 +1,71 @@
+// Usage limits, context and cache in `aep status` and `aep usage`.
+import {
+  formatCost,
+  formatDuration,
+  formatMinutesLeft,
+  formatReset,
+  formatWindow,
+  isCacheEnding,
+  NEARLY_FULL_PERCENT,
+  NOTABLE_CONTEXT_PERCENT,
+  roundPercent,
+} from '@aepkit/activity';
+import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
+
+import { column, oneLine, paint, shortId } from './terminal.js';
+
+/** Figures that are older than this get their age, in milliseconds. */
+const FRESH_MS = 60_000;
+
+/** Returns an empty line and a line for each agent with limits. Empty if none has any. */
+export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): string[] {
+  const width = Math.max(0, ...agents.map(({ title }) => title.length));
+  const lines = agents.map(({ title, limits, updatedAt }) => {
+    const cells = limits.map((limit) => describeLimit(limit, now));
+    const ageMs = now - updatedAt;
+    if (ageMs >= FRESH_MS) cells.push(paint.dim(`${formatDuration(ageMs)} ago`));
+    return `${column(oneLine(title), width)}  ${cells.join('   ')}`;
+  });
+  return lines.length === 0 ? [] : ['', paint.dim('Limits used'), ...lines];
+}
+
+function describeLimit(limit: AgentLimits['limits'][number], now: number): string {
+  const name = formatWindow(limit.windowMs);
+  if (limit.resetsAt <= now) return `${name}: no figure since the reset`;
+  const percent = roundPercent(limit.usedPercent);
+  const text = `${name}: ${percent} %, resets ${formatReset(limit.resetsAt, now)}`;
+  if (percent === 100) return paint.red(text);
+  return percent >= NEARLY_FULL_PERCENT ? paint.bold(text) : text;
+}
+
+/** Returns the figures of a session. */
+export function findGauges(
+  { sessions }: Limits,
+  { agent, session }: Session,
+): SessionGauges | undefined {
+  return sessions.find((each) => each.agent === agent && each.session === session);
+}
+
+/** Returns a line for each session whose context is filling up, or whose cache ends soon. */
+export function remarkLines(limits: Limits, sessions: readonly Session[]): string[] {
+  const lines = sessions.flatMap((session) => {
+    const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);
+    const remarks = gauges === undefined ? [] : describeGauges(gauges, session, limits.now);
+    const name = oneLine(`${session.name} (${shortId(session.session)})`);
+    return remarks.length === 0 ? [] : `${name}: ${remarks.join(', ')}`;
+  });
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+function describeGauges({ contextPercent, cache }: SessionGauges, { state }: Session, now: number) {
+  const remarks: string[] = [];
+  const percent = roundPercent(contextPercent ?? 0);
+  if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent} %`);
+  if (cache !== null && state !== 'working' && isCacheEnding(cache, now)) {
+    const cost = formatCost(cache.extraUsd);
+    remarks.push(
+      `cache ends in ${formatMinutesLeft(cache.endsAt, now)}, then going on costs about ${cost} more`,
+    );
+  }
+  return remarks;
+}

@@ -1,0 +1,42 @@
+// Claude Code passes its limits only to the command of its status line: no hook or transcript has
+// them.
+import {
+  checkLimits,
+  checkPercent,
+  own,
+  ownCount,
+  ownNumber,
+  ownString,
+  type PromptCache,
+  type ReadStatusLine,
+} from '@aepkit/adapter-kit';
+
+const HOUR_MS = 3_600_000;
+/** Lengths of the periods, by their members in `rate_limits`. */
+const WINDOWS_MS = { five_hour: 5 * HOUR_MS, seven_day: 7 * 24 * HOUR_MS };
+
+/** Reads limits, context and cache from the input of the status line. Read by the collector. */
+export const readStatusLine: ReadStatusLine = (input) => {
+  const session = ownString(input, 'session_id');
+  if (session === undefined) return undefined;
+
+  const limits = Object.entries(WINDOWS_MS).map(([name, windowMs]) => {
+    const limit = own(own(input, 'rate_limits'), name);
+    const usedPercent = ownNumber(limit, 'used_percentage');
+    return { windowMs, usedPercent, resetsAt: 1000 * ownNumber(limit, 'resets_at') };
+  });
+  const contextPercent = checkPercent(ownNumber(own(input, 'context_window'), 'used_percentage'));
+  return {
+    session,
+    gauges: { limits: checkLimits(limits), contextPercent, cache: readCache(input) },
+  };
+};
+
+function readCache(input: unknown): PromptCache | undefined {
+  const cache = own(input, 'prompt_cache');
+  const endsAt = 1000 * ownCount(cache, 'expires_at');
+  const tokens = ownCount(cache, 'recache_tokens_if_cold');
+  const model = ownString(own(input, 'model'), 'id');
+  if (endsAt === 0 || tokens === 0 || model === undefined) return undefined;
+  return { endsAt, lastsAnHour: ownString(cache, 'ttl') === '1h', tokens, model };
+}

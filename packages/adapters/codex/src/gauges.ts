@@ -1,0 +1,45 @@
+// Reads limits and context from the `token_count` lines of a Codex transcript.
+import {
+  checkLimits,
+  type Gauges,
+  own,
+  ownCount,
+  ownNumber,
+  ownString,
+  type UsageLimit,
+} from '@aepkit/adapter-kit';
+
+/** Codex takes this many tokens for its own instructions, and leaves them out of its percentage. */
+const BASELINE_TOKENS = 12_000;
+
+/** Returns the figures in the payload of a line. `time` is that of the line. */
+export function parseGauges(payload: unknown, time: number): Gauges {
+  return {
+    time,
+    limits: parseLimits(own(payload, 'rate_limits'), time),
+    contextPercent: parseContext(own(payload, 'info')),
+  };
+}
+
+function parseLimits(limits: unknown, time: number): UsageLimit[] {
+  // Some models have limits of their own, under another id.
+  if ((ownString(limits, 'limit_id') ?? 'codex') !== 'codex') return [];
+  const windows = ['primary', 'secondary'].map((name) => {
+    const window = own(limits, name);
+    // Older versions give the time that is left.
+    const resetsAt =
+      1000 * ownNumber(window, 'resets_at') || time + 1000 * ownNumber(window, 'resets_in_seconds');
+    const windowMs = 60_000 * ownNumber(window, 'window_minutes');
+    return { windowMs, usedPercent: ownNumber(window, 'used_percent'), resetsAt };
+  });
+  return checkLimits(windows);
+}
+
+function parseContext(info: unknown): number | undefined {
+  const size = ownCount(info, 'model_context_window') - BASELINE_TOKENS;
+  const tokens = ownCount(own(info, 'last_token_usage'), 'total_tokens');
+  if (size <= 0 || tokens === 0) return undefined;
+  const used = Math.min(size, Math.max(0, tokens - BASELINE_TOKENS));
+  // The terminal rounds what is left.
+  return 100 - Math.round((100 * (size - used)) / size);
+}

@@ -1,0 +1,152 @@
+// An add-on is an entry in the settings of an agent that a person can choose besides the hooks.
+import { resolve } from 'node:path';
+
+import type { McpSettings } from '@aepkit/adapter-kit';
+import { hookFolder } from '@aepkit/config/folders';
+import { type Installation, lastingPaths } from '@aepkit/installation';
+
+import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
+import { HookError } from './errors.js';
+import { findHooks } from './hook-entries.js';
+import { writeHookFolder } from './hook-folder.js';
+import { hooksTarget } from './install-hooks.js';
+import { readRecord, recordFolder } from './install-record.js';
+import { agentFolder } from './installed-agent.js';
+import { type Agent, loadAgent } from './list.js';
+import { findMcpFormat } from './mcp-entry.js';
+import { readSettings } from './settings-file.js';
+import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
+
+/** `status-line`: aepkit reads the limits there. `mcp`: the agent can search the history. */
+export type AddOnName = 'status-line' | 'mcp';
+
+/** An add-on that an agent can have. */
+export interface AddOnStatus {
+  readonly name: AddOnName;
+  /** Its name for people, such as `status line`. */
+  readonly title: string;
+  /** What it does, in sentences for people. */
+  readonly description: string;
+  readonly file: string;
+  readonly installed: boolean;
+}
+
+/** Options of {@link installAddOn}. */
+export interface AddOnOptions {
+  /** Data folder of the collector. */
+  readonly data: string;
+  /** File with the whole hook command, as for `installHooks`. */
+  readonly program: string;
+  /** The MCP entry runs the lasting copy of this program. */
+  readonly installation: Pick<Installation, 'keep'>;
+  /** Returns the change without making it. */
+  readonly dryRun?: boolean | undefined;
+}
+
+interface AddOn extends Omit<AddOnStatus, 'file' | 'installed'> {
+  readonly target: SettingsTarget;
+  readonly isIn: (text: string) => boolean;
+  /** Writes the programs that the entry runs. */
+  readonly prepare: (options: AddOnOptions) => Promise<void>;
+  /** `original` is the text without any entry of aepkit. */
+  readonly add: (text: string, original: string, data: string) => string;
+  readonly remove: (text: string, original: string | undefined) => string | undefined;
+}
+
+/** Returns the add-ons that an agent can have on this system. */
+export async function findAddOns(agent: string): Promise<AddOnStatus[]> {
+  const statuses = listAddOns(await loadAgent(agent)).map(async (addOn) => {
+    const { name, title, description, target, isIn } = addOn;
+    const { file } = target;
+    // If the file cannot be read any more, `aep uninstall` has to try it, and to say why it fails.
+    const installed = await readSettings(file)
+      .then((text) => isIn(text ?? ''))
+      .catch(() => isIn(readRecord(recordFolder(agent, file))?.after ?? ''));
+    return { name, title, description, file, installed };
+  });
+  return await Promise.all(statuses);
+}
+
+/** Adds an add-on to the settings of the user. Throws {@link HookError} and InstallationError. */
+export async function installAddOn(
+  agent: string,
+  name: AddOnName,
+  options: AddOnOptions,
+): Promise<HookChange> {
+  const { target, prepare, add } = await loadAddOn(agent, name);
+  if (options.dryRun !== true) await prepare(options);
+  return changeSettings(target, options, (text = '', original = '') =>
+    add(text, original, options.data),
+  );
+}
+
+/** Takes back {@link installAddOn}. Throws {@link HookError}. */
+export async function uninstallAddOn(
+  agent: string,
+  name: AddOnName,
+  options: Pick<AddOnOptions, 'dryRun'> = {},
+): Promise<HookChange> {
+  const { target, remove } = await loadAddOn(agent, name);
+  return changeSettings(target, options, (text, original) => text && remove(text, original));
+}
+
+async function loadAddOn(agentName: string, name: AddOnName): Promise<AddOn> {
+  const agent = await loadAgent(agentName);
+  const addOn = listAddOns(agent).find((each) => each.name === name);
+  if (addOn !== undefined) return addOn;
+  throw new HookError(
+    'unsupported',
+    `aepkit has no add-on ${name} for ${agent.hookSettings.title}`,
+  );
+}
+
+function listAddOns(agent: Agent): AddOn[] {
+  const { mcp } = agent.hookSettings;
+  // Our script needs `sh` and the socket.
+  const hasLine = agent.readStatusLine !== undefined && process.platform !== 'win32';
+  return [...(hasLine ? [statusLineAddOn(agent)] : []), ...(mcp ? [mcpAddOn(agent, mcp)] : [])];
+}
+
+function statusLineAddOn(agent: Agent): AddOn {
+  const name = agent.adapter.agent;
+  return {
+    name: 'status-line',
+    title: 'status line',
+    description: `${agent.hookSettings.title} reports its limits, context and cache only to its status line. aepkit can read them there. A line of your own keeps working.`,
+    target: hooksTarget(agent),
+    isIn: hasStatusLine,
+    prepare: ({ data, program }) => writeHookFolder(hookFolder(data), program),
+    add: (text, _original, data) =>
+      addStatusLine(removeStatusLine(text.trim() === '' ? '{}\n' : text), name, hookFolder(data)),
+    remove: (text, original) =>
+      findHooks(text, name).length === 0 ? original : removeStatusLine(text),
+  };
+}
+
+function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddOn {
+  const { member } = settings;
+  const file = resolve(settings.file({ folder: agentFolder(hookSettings), env: process.env }));
+  const format = findMcpFormat(file);
+  const isIn = (text: string): boolean => format.find(text, member) !== undefined;
+  return {
+    name: 'mcp',
+    title: 'history search',
+    description: `${hookSettings.title} can search earlier sessions of the project that it works in, through MCP. It cannot change them. What it finds goes to its model.`,
+    target: {
+      agent: adapter.agent,
+      file,
+      hasOurs: isIn,
+      removeOurs: (text, earlier) => format.remove(text, member, earlier),
+    },
+    isIn,
+    prepare: ({ installation }) => installation.keep(),
+    add(text, original, data) {
+      const { node, main } = lastingPaths();
+      // Some agents pass only a few variables on, so the entry names the data folder.
+      const entry = settings.entry(node, [main, 'mcp'], { AEP_DATA: resolve(data) });
+      const isCurrent = JSON.stringify(format.find(text, member)) === JSON.stringify(entry);
+      return isCurrent ? text : format.add(original, member, entry);
+    },
+    remove: (_text, original) => original,
+  };
+}

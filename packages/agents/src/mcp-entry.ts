@@ -1,0 +1,95 @@
+// Adds and removes the MCP server `aepkit` in the settings of an agent, which are JSON or TOML.
+// Callers put the path of the file before each error message.
+import { isDeepStrictEqual } from 'node:util';
+
+import { ignoreErrors, isObject, own } from '@aepkit/utils';
+import { findNodeAtLocation } from 'jsonc-parser';
+import { parse, stringify } from 'smol-toml';
+
+import { appendChild, removeAt } from './edit-json.js';
+import { HookError } from './errors.js';
+import { asObject, parseSettings, readSettingsText } from './hook-entries.js';
+
+const SERVER = 'aepkit';
+
+/** Edits one format. `member` has the servers by name. Each method throws {@link HookError}. */
+export interface McpFormat {
+  /** Returns our entry, or undefined. */
+  find(text: string, member: string): unknown;
+  /** Adds our entry to a file that does not have it. */
+  add(text: string, member: string, entry: object): string;
+  /** Removes our entry. `earlier` is the text from before it was added. */
+  remove(text: string, member: string, earlier: string): string;
+}
+
+/** Returns the format of a file. */
+export function findMcpFormat(file: string): McpFormat {
+  return file.endsWith('.toml') ? TOML : JSON_FORMAT;
+}
+
+const JSON_FORMAT: McpFormat = {
+  find: (text, member) => own(own(readSettingsText(text), member), SERVER),
+
+  add(given, member, entry) {
+    const text = given.trim() === '' ? '{}\n' : given;
+    const root = parseSettings(text);
+    const servers = findNodeAtLocation(root, [member]);
+    if (servers === undefined) return appendChild(text, root, { [SERVER]: entry }, member);
+    if (servers.type === 'object') return appendChild(text, servers, entry, SERVER);
+    throw new HookError('invalid-settings', `has a member "${member}" that is not an object`);
+  },
+
+  remove(text, member, earlier) {
+    const root = parseSettings(text);
+    const isAlone = findNodeAtLocation(root, [member])?.children?.length === 1;
+    const isNew = !isObject(own(readSettingsText(earlier), member));
+    return removeAt(text, root, isAlone && isNew ? [member] : [member, SERVER]);
+  },
+};
+
+// No library edits TOML and keeps its comments. So these methods edit lines, and check the result.
+const TOML: McpFormat = {
+  find: (text, member) => own(own(parseToml(text), member), SERVER),
+
+  add(text, member, entry) {
+    const tables = stringify({ [member]: { [SERVER]: entry } });
+    if (text === '') return tables;
+    return checkRest(`${text}${text.endsWith('\n') ? '' : '\n'}\n${tables}`, text, member);
+  },
+
+  remove(text, member) {
+    // A table of ours with the empty line before it, up to the next empty line, comment or table.
+    const tables = new RegExp(
+      String.raw`(?:^\r?\n)?^\[${member}\.${SERVER}(?:\..+)?\]\r?\n(?:[^\r\n#[].*\r?\n?)*`,
+      'gm',
+    );
+    const edited = checkRest(text.replace(tables, ''), text, member);
+    if (TOML.find(edited, member) !== undefined) throw cannotEdit(member);
+    return edited;
+  },
+};
+
+function parseToml(text: string): Readonly<Record<string, unknown>> {
+  const settings = ignoreErrors(() => parse(text));
+  if (settings === undefined) throw new HookError('invalid-settings', 'is not valid TOML');
+  return settings;
+}
+
+/** Returns `edited` if it differs from `text` only in our entry. */
+function checkRest(edited: string, text: string, member: string): string {
+  const readRest = (each: string): unknown => {
+    const settings = parseToml(each);
+    return { ...settings, [member]: { ...asObject(settings[member]), [SERVER]: undefined } };
+  };
+  const rest = ignoreErrors(() => readRest(edited));
+  if (!isDeepStrictEqual(rest, readRest(text))) throw cannotEdit(member);
+  return edited;
+}
+
+function cannotEdit(member: string): HookError {
+  const advice = `Add or remove ${member}.${SERVER} yourself`;
+  return new HookError(
+    'invalid-settings',
+    `has "${member}" in a form that aepkit cannot edit. ${advice}`,
+  );
+}

@@ -1,0 +1,47 @@
+// People paste this command into a shell, and any sender of Events chooses its parts.
+import { AGENTS } from './list.js';
+
+/** The parts of a session that {@link resumeCommand} needs. */
+export interface ResumedSession {
+  readonly agent: string;
+  /** The agent's own id. */
+  readonly session: string;
+  /** Absolute, or with `~` for the home folder. Null if it is unknown. */
+  readonly folder: string | null;
+}
+
+/** An id that no shell changes, and that no agent takes for a flag or a path. */
+const PLAIN_ID = /^\w[\w.-]{0,199}$/;
+/** A terminal would obey control characters, and others can hide a part of the line. */
+const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
+
+/**
+ * Returns a line for sh, bash, zsh and fish that continues a session:
+ * `cd ~/shop && claude --resume ID`. It has no `cd` if the folder is unknown, redacted, on Windows,
+ * or has invisible characters. Undefined if the agent has no such command, or the id is strange.
+ */
+export async function resumeCommand({
+  agent,
+  session,
+  folder,
+}: ResumedSession): Promise<string | undefined> {
+  const start = (await AGENTS.get(agent)?.())?.hookSettings.resumeCommand;
+  if (start === undefined || !PLAIN_ID.test(session)) return undefined;
+  const path = folder === null ? undefined : quoteFolder(folder);
+  return path === undefined ? `${start} ${session}` : `cd ${path} && ${start} ${session}`;
+}
+
+function quoteFolder(folder: string): string | undefined {
+  if (INVISIBLE.test(folder) || folder.includes('[REDACTED')) return undefined;
+  if (folder === '~') return folder;
+  // In quotes, `~` would not stand for the home folder.
+  if (folder.startsWith('~/')) return `~/${quoteWord(folder.slice(2))}`;
+  return folder.startsWith('/') ? quoteWord(folder) : undefined;
+}
+
+/** Quotes a word for sh, bash, zsh and fish, if necessary. */
+export function quoteWord(word: string): string {
+  if (/^[\w./-]+$/.test(word)) return word;
+  // For fish, a backslash is special also inside single quotes. So it is outside of them.
+  return `'${word.replace(/['\\]/g, (special) => `'\\${special}'`)}'`;
+}

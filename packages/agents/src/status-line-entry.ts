@@ -1,0 +1,77 @@
+// Adds and removes our part of `statusLine` in the settings of an agent. There is only one such
+// command, so ours contains the user's own. That also runs if the files of aepkit are gone.
+// Callers put the path of the file before each error message.
+import { join } from 'node:path';
+
+import { own, ownString } from '@aepkit/utils';
+import { findNodeAtLocation } from 'jsonc-parser';
+
+import { appendChild, removeAt } from './edit-json.js';
+import { HookError } from './errors.js';
+import { shellWord, splitWords } from './hook-command.js';
+import { parseSettings, readSettingsText } from './hook-entries.js';
+
+const MEMBER = 'statusLine';
+/** Seconds between two runs of our line. An own line may be slow, so it keeps its pace. */
+const REFRESH_S = 5;
+const ALONE = /^test -s (.+\/status-line'?) && exec sh \1 [\w-]+; cat >\/dev\/null$/s;
+const WITH_OWN =
+  /^aep_own=(.+); test -s (.+\/status-line'?) && exec sh \2 [\w-]+ "\$aep_own"; eval "\$aep_own"$/s;
+
+/** Returns whether the status line runs our script. */
+export function hasStatusLine(text: string): boolean {
+  const command = readCommand(text) ?? '';
+  return ALONE.test(command) || findOwnCommand(command) !== undefined;
+}
+
+/**
+ * Adds our script to settings that do not have it.
+ *
+ * @param folder folder that `writeHookFolder` has written
+ */
+export function addStatusLine(text: string, agent: string, folder: string): string {
+  const script = shellWord(join(folder, 'status-line'));
+  const call = `test -s ${script} && exec sh ${script} ${agent}`;
+  const root = parseSettings(text);
+  if (findNodeAtLocation(root, [MEMBER]) === undefined) {
+    const entry = {
+      type: 'command',
+      command: `${call}; cat >/dev/null`,
+      refreshInterval: REFRESH_S,
+    };
+    return appendChild(text, root, entry, MEMBER);
+  }
+
+  const ownCommand = readCommand(text);
+  if (ownCommand === undefined) {
+    throw new HookError(
+      'invalid-settings',
+      `has a member "${MEMBER}" without a command. Remove it`,
+    );
+  }
+  return setCommand(text, `aep_own=${shellWord(ownCommand)}; ${call} "$aep_own"; eval "$aep_own"`);
+}
+
+/** Takes back {@link addStatusLine}. A status line without our script stays as it is. */
+export function removeStatusLine(text: string): string {
+  const command = readCommand(text) ?? '';
+  if (ALONE.test(command)) return removeAt(text, parseSettings(text), [MEMBER]);
+  const ownCommand = findOwnCommand(command);
+  return ownCommand === undefined ? text : setCommand(text, ownCommand);
+}
+
+function findOwnCommand(command: string): string | undefined {
+  const words = splitWords(WITH_OWN.exec(command)?.[1] ?? '');
+  return words.length === 1 ? words[0] : undefined;
+}
+
+function readCommand(text: string): string | undefined {
+  return ownString(own(readSettingsText(text), MEMBER), 'command');
+}
+
+function setCommand(text: string, command: string): string {
+  const node = findNodeAtLocation(parseSettings(text), [MEMBER, 'command']);
+  if (node === undefined) return text;
+  const rest = text.slice(node.offset + node.length);
+  return text.slice(0, node.offset) + JSON.stringify(command) + rest;
+}

@@ -1,0 +1,31 @@
+# Passes the input of an agent's status line to the collector of aepkit, and runs the user's own line.
+# `aep hooks install` and each start of the collector write this file anew.
+# Usage: sh status-line AGENT [OWN-COMMAND] < input
+
+# The own command must get the environment as it was. So our variables have a prefix, and are not exported.
+aep_input=$(cat)
+# Version managers put slow wrappers on the path.
+aep_perl=/usr/bin/perl
+[ -x $aep_perl ] || aep_perl=perl
+
+# An own line may not run again for hours. So `dated` asks for the time beside our note.
+aep_note=$(unset PERL5OPT PERL_UNICODE PERLIO; printf %s "$aep_input" | LC_ALL=C $aep_perl -e '
+  my ($path, $target) = @ARGV;
+  alarm 1; # ends this process if the collector hangs
+  local $/;
+  my $input = <STDIN>;
+  # As in launch.sh, no module has to load.
+  socket my $socket, 1, 1, 0 or exit;
+  connect $socket, $^O eq "linux" ? pack "S a108", 1, $path : pack "C2 a104", 106, 1, $path or exit;
+  syswrite $socket, "POST /status-line/$target HTTP/1.0\r\nHost: localhost\r\nContent-Length: " . length($input) . "\r\n\r\n$input";
+  print $1 if <$socket> =~ m{^HTTP/1.1 200 .*?\r\n\r\n(.*)}s;
+' "${0%/*}/socket" "$1${2:+?dated}") 2>/dev/null
+
+aep_line= aep_code=0
+if [ -n "$2" ]; then
+  aep_line=$(printf '%s\n' "$aep_input" | /bin/sh -c "$2")
+  aep_code=$?
+fi
+[ -z "$aep_line" ] || printf '%s\n' "$aep_line"
+[ -z "$aep_note" ] || printf '%s\n' "$aep_note"
+exit $aep_code

@@ -1,0 +1,51 @@
+// Decides which sessions an agent may read.
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+
+import { isKeyless } from '@aepkit/access/principal';
+import type { Session } from '@aepkit/api';
+import { isInFolder, withTilde } from '@aepkit/config/folders';
+
+/** The sessions that a tool may return. */
+export interface Selection {
+  /** For the parameter `folder` of the API. It narrows a query, but `includes` decides. */
+  readonly folders: readonly string[] | undefined;
+  /** For the model. */
+  readonly description: string;
+  readonly includes: (session: Session) => boolean;
+}
+
+/** All projects. Any user of this machine can send without a key, and must not reach a model. */
+export const ALL_PROJECTS: Selection = {
+  folders: undefined,
+  description: 'all projects',
+  includes: ({ sender }) => !isKeyless(sender),
+};
+
+/** Returns the project around a folder: its Git repository, or else the folder itself. */
+export function selectProject(folder: string): Selection {
+  const root = findRepository(resolve(folder)) ?? resolve(folder);
+  const folders = [...new Set([withTilde(root), root])];
+  // An agent that starts in the home folder would otherwise get all projects.
+  const isInside = containsHome(root) ? Object.is : isInFolder;
+  return {
+    folders,
+    description: `only the project ${withTilde(root)}. Only the user can widen this`,
+    includes: (session) =>
+      ALL_PROJECTS.includes(session) &&
+      folders.some((each) => isInside(session.folder ?? '', each)),
+  };
+}
+
+/** The content of `.git` is not read: an agent could make it point to another project. */
+function findRepository(folder: string): string | undefined {
+  for (let path = folder; !containsHome(path); path = dirname(path)) {
+    if (existsSync(join(path, '.git'))) return path;
+  }
+  return undefined;
+}
+
+function containsHome(path: string): boolean {
+  return path === dirname(path) || isInFolder(homedir(), path);
+}

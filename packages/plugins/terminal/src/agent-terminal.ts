@@ -1,0 +1,40 @@
+// Asks the system about the terminal of a process.
+import { execFile } from 'node:child_process';
+import { readFile, readlink } from 'node:fs/promises';
+import { promisify } from 'node:util';
+
+/** Longest wait for `ps` or `tmux`, in milliseconds. */
+const MAX_WAIT_MS = 3000;
+/** `TMUX` has the socket of the server, its process id and the number of a session. */
+const TMUX_ON_LINUX = /(?:^|\0)TMUX=(\/[^\0]+),\d+,\d+(?:\0|$)/;
+const TMUX_IN_PS = / TMUX=(\/[^=]+),\d+,\d+(?: |$)/m;
+
+/** Runs a program without a shell, and returns its output. Rejects if it fails or hangs. */
+export async function run(program: string, args: readonly string[]): Promise<string> {
+  const options = { timeout: MAX_WAIT_MS, killSignal: 'SIGKILL' } as const;
+  return (await promisify(execFile)(program, args, options)).stdout;
+}
+
+/**
+ * Returns the socket of the tmux server in which a process has started. Rejects if it has ended.
+ */
+export async function findTmuxSocket(pid: number): Promise<string | undefined> {
+  if (process.platform !== 'linux') {
+    return TMUX_IN_PS.exec(await run('ps', ['-wwE', '-o', 'command=', '-p', String(pid)]))?.[1];
+  }
+  // A tmux server can make its client run commands. So a process in a sandbox must not choose one.
+  const namespace = await readlink(`/proc/${pid}/ns/pid`);
+  if (namespace !== (await readlink('/proc/self/ns/pid'))) return undefined;
+  return TMUX_ON_LINUX.exec(await readFile(`/proc/${pid}/environ`, 'utf8'))?.[1];
+}
+
+/**
+ * Returns the device of the terminal whose keys go to a process, such as `/dev/pts/3`. Undefined
+ * for a background service, and after Ctrl-Z. Rejects if the process has ended.
+ */
+export async function findForegroundDevice(pid: number): Promise<string | undefined> {
+  const output = await run('ps', ['-o', 'stat=', '-o', 'tty=', '-p', String(pid)]);
+  const [state = '', device] = output.trim().split(/\s+/);
+  // `+`: in the foreground. `T`: stopped.
+  return state.includes('+') && !state.startsWith('T') ? `/dev/${device}` : undefined;
+}

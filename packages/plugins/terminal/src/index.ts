@@ -1,0 +1,86 @@
+import { isKeyless, mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { quoteWord, resumeCommand } from '@aepkit/agents';
+import { ROUTES, type Terminal } from '@aepkit/api';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-api';
+import { LIVE_SESSIONS, type SessionName } from '@aepkit/plugin-hooks';
+import { HISTORY } from '@aepkit/storage';
+
+import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
+
+export type { TmuxPane } from './tmux-pane.js';
+
+/**
+ * Returns the tmux pane of a live session, if the keys of that pane go to its agent now. Each call
+ * checks that anew, so call it right before you use the pane. It never rejects.
+ *
+ * An agent that has several sessions in one terminal may show another one.
+ */
+export const FIND_TERMINAL =
+  defineService<(name: SessionName) => Promise<TmuxPane | undefined>>('@aepkit/plugin-terminal');
+
+/**
+ * Provides {@link FIND_TERMINAL}, and adds the routes under `/api/sessions/{sessionId}/terminal`.
+ */
+export const terminalPlugin = definePlugin({
+  name: 'terminal',
+  needs: { api: API, history: HISTORY, live: LIVE_SESSIONS },
+  provides: [FIND_TERMINAL],
+  setup(host, _values, { api, history, live }) {
+    const findTerminal = async (name: SessionName): Promise<TmuxPane | undefined> => {
+      const agentProcess = live.find(name)?.process;
+      return agentProcess === undefined ? undefined : await findPane(agentProcess);
+    };
+    host.provide(FIND_TERMINAL, findTerminal);
+
+    // Another sender could use the id of a session of the owner.
+    const findOwnTerminal = async (summary: SessionSummary): Promise<TmuxPane | undefined> =>
+      summary.sender === OWNER ? await findTerminal(summary) : undefined;
+
+    api(
+      ROUTES['GET /api/sessions/{sessionId}/terminal'],
+      async ({ sessionId }, caller) => {
+        const summary = await findSession(history, sessionId, caller);
+        // Only a caller who can go there learns of the terminal, and starts `tmux`.
+        const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
+        const terminal = pane === undefined ? null : viewPane(pane);
+        return { terminal, resumeCommand: (await findResumeCommand(summary)) ?? null };
+      },
+      { obeysSenders: true },
+    );
+
+    api(
+      ROUTES['POST /api/sessions/{sessionId}/terminal/focus'],
+      async ({ sessionId }, caller) => {
+        const pane = await findOwnTerminal(await findSession(history, sessionId, caller));
+        const shown = pane && (await focusPane(pane).catch(() => undefined));
+        if (pane === undefined || shown === undefined) {
+          const advice = 'the agent does not run in a pane of tmux now. Use the resume command';
+          throw new RouteError(409, 'no-terminal', advice);
+        }
+        const attachCommand = `tmux -S ${quoteWord(pane.socket)} attach -t ${pane.id}`;
+        return { shown, attachCommand };
+      },
+      { obeysSenders: true },
+    );
+  },
+});
+
+async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary === undefined || !mayAccessSender(caller, summary.sender)) {
+    throw new RouteError(404, 'unknown-session', 'there is no such session');
+  }
+  return summary;
+}
+
+/** Any user of this machine can send without a key, and must not lead you into their folder. */
+async function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
+  if (isKeyless(sender)) return undefined;
+  return await resumeCommand({ agent, session, folder: activity?.folder ?? null });
+}
+
+function viewPane({ socket, id, name }: TmuxPane): Terminal {
+  return { name, socket, pane: id };
+}

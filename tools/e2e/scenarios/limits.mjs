@@ -1,0 +1,99 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { write } from '../lib/files.mjs';
+
+/** A status line of the user, with quotes. It prints the figures as Claude Code passes them. */
+const OWN_LINE = String.raw`perl -ne 'print "mine: 5h $1" if /five_hour":\{"used_percentage":(\d+)/; print " week $1" if /seven_day":\{"used_percentage":(\d+)/; print " context $1" if /"used_percentage":(\d+),"remaining/'`;
+
+/** How each agent shows its figures in the terminal. */
+const TERMINALS = {
+  claude: {
+    async prepare(t) {
+      const file = join(t.home, '.claude/settings.json');
+      const settings = JSON.parse(readFileSync(file, 'utf8'));
+      const statusLine = { type: 'command', command: OWN_LINE };
+      writeFileSync(file, JSON.stringify({ ...settings, statusLine }));
+      await t.aep.run('hooks', 'install', 'claude-code', '--add-on', 'status-line');
+    },
+    figures: /mine: 5h (?<fiveHours>\d+) week (?<week>\d+) context (?<context>\d+)/,
+    reached: /hit your 5-hour limit · resets (\d+)(?::(\d\d))?([ap])m/,
+  },
+  codex: {
+    prepare(t) {
+      const file = join(t.home, '.codex/config.toml');
+      const items = ['model-with-reasoning', 'context-used'];
+      write(file, `tui.status_line = ${JSON.stringify(items)}\n${readFileSync(file, 'utf8')}`);
+    },
+    // With the key of another provider, its terminal has the reset time, but no percentages.
+    figures: /Context (?<context>\d+)% used/,
+    reached: /hit your usage limit\. Try again at (?:.*? )?(\d+):(\d\d) ([AP])M/,
+  },
+};
+
+async function readFigures(t) {
+  const { agents, sessions } = await t.aep.call('GET /api/limits');
+  const [fiveHours, week] = (agents[0]?.limits ?? []).map(({ usedPercent }) => usedPercent);
+  return { fiveHours, week, context: sessions[0]?.contextPercent };
+}
+
+async function readScreen(t) {
+  const { figures } = TERMINALS[t.agent.name];
+  await t.terminal.waitFor(figures);
+  const { groups } = figures.exec(await t.terminal.screen());
+  return Object.fromEntries(Object.entries(groups).map(([name, value]) => [name, Number(value)]));
+}
+
+/** Returns the reset time in the terminal, as the page writes it. */
+async function readReset(t) {
+  const { reached } = TERMINALS[t.agent.name];
+  await t.terminal.waitFor(reached);
+  const [, hour, minute = '00', half] = reached.exec(await t.terminal.screen());
+  const hours = (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
+  return `${String(hours).padStart(2, '0')}:${minute}`;
+}
+
+/** Usage limits, context and cache. */
+export const scenarios = [
+  {
+    name: 'limits-equal-the-terminal',
+    agents: ['claude', 'codex'],
+    hasSubscription: true,
+    settings: { 'notify-on': ['limit'] },
+    expects: 'Page and command show the figures of the terminal, and 80 % and 100 % notify once.',
+    prepare: (t) => TERMINALS[t.agent.name].prepare(t),
+    async run(t) {
+      const usage = { input: 220_000, cached: 200_000 };
+      await t.say('Read the shop', [{ text: 'Read.', usage, limits: { fiveHours: 57, week: 29 } }]);
+      await t.idle('Read.');
+      const shown = await readScreen(t);
+      await t.expect('the figures of the terminal', () => readFigures(t), shown);
+      await t.openPage();
+      await t.shows('the limits', '.limits.beside .cells', [/5 hours\s+57 %/, /Week\s+29 %/]);
+      await t.notified('below 80 %', []);
+
+      await t.say('Test it', [{ text: 'Tested.', usage, limits: { fiveHours: 82 } }]);
+      await t.idle('Tested.');
+      const nearly = { reason: 'limit', text: /82 % of its limit for 5 hours/ };
+      await t.notified('at 82 %', [nearly]);
+
+      await t.say('Ship it', [{ limits: { fiveHours: 100 } }]);
+      const reset = await readReset(t);
+      await t.notified('at 100 %', [
+        nearly,
+        { reason: 'limit', text: new RegExp(`100 %.*${reset}`) },
+      ]);
+      await t.shows('the full limit', '.limits.beside .fail + *', [new RegExp(reset)]);
+      const { stdout } = await t.aep.run('status');
+      t.expectNow(
+        'aep status',
+        stdout,
+        new RegExp(`5 hours: 100 %, resets .*${reset} +Week: 29 %`),
+      );
+
+      await t.page.locator('a.strip').click();
+      await t.shows('the context', '.context-used', [`context ${shown.context} %`]);
+      if (t.agent.name === 'claude') await t.shows('the cache', '.cache', [/cache ends .*\$\d/]);
+    },
+  },
+];
