@@ -21,8 +21,11 @@ const MAX_PARTS = 1000;
 
 const BEFORE = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
 const AFTER = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
-/** A patch is the input of its own tool, or part of the command `apply_patch`. */
-const PATCH = /^(?:[^\n]*\bapply_?patch\b[^\n]*\n)?\s*\*\*\* Begin Patch\r?\n/;
+/**
+ * A patch is the input of its own tool, or part of the command `apply_patch`. Without the
+ * lookahead, a line that repeats that word would take quadratic time.
+ */
+const PATCH = /^(?:(?=[^\n]*\bapply_?patch\b)[^\n]*\n)?\s*\*\*\* Begin Patch\r?\n/;
 /** How the results of agents begin if the file did not exist. */
 const CREATED = /^(?:File created|Created (?:new )?file|Successfully created)/;
 

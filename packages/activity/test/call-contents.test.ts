@@ -54,6 +54,10 @@ it.each<[string, JsonObject]>([
   ]);
 });
 
+it('a line of megabytes that repeats apply_patch does not stop the reading', () => {
+  expect(findFileDiffs('Bash', { command: 'apply_patch '.repeat(200_000) })).toEqual([]);
+});
+
 it('a tool that only looks like an edit changes no file', () => {
   expect(findFileDiffs('Read', { file_path: 'a' })).toEqual([]);
   expect(findFileDiffs('mcp__wiki__write', { path: 'a', content: 'b' })).toEqual([]);
