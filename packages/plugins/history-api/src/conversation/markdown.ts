@@ -5,7 +5,10 @@ import { describeItem } from '@aepkit/api/client';
 
 /** A longer document ends with a note. */
 const MAX_CHARS = 32_000_000;
-const FENCE = /^ {0,3}(`{3,}(?!.*`)|~{3,})(.*)$/gm;
+/**
+ * The lookahead stops at the next backtick. With `.*`, a line of them would take quadratic time.
+ */
+const FENCE = /^ {0,3}(`{3,}(?!.*?`)|~{3,})(.*)$/gm;
 
 /** Returns the document. Texts of the person and of the agent are Markdown already. */
 export async function toMarkdown(
