@@ -65,6 +65,19 @@ describe('readTrace', () => {
     ]);
   });
 
+  it('the steps of a denied call stay in proportion to its deeply nested input', () => {
+    const input = `{"a":${'['.repeat(90)}${'0,'.repeat(10_000)}0${']'.repeat(90)}}`;
+    const name = 'claude_code.tool.blocked_on_user';
+    const spans = [
+      buildSpan(1, 0, SESSION),
+      buildSpan(2, 1, { ...TOOL, 'gen_ai.tool.call.arguments': input }),
+      buildSpan(3, 2, { decision: 'reject', source: 'user_reject' }, { name }),
+    ];
+    const { length } = JSON.stringify(readTrace(spans.map(readSpan)));
+    expect(length).toBeGreaterThan(input.length);
+    expect(length).toBeLessThan(5 * input.length);
+  });
+
   it('reads the ai.* names of the AI SDK', () => {
     const prompt = JSON.stringify({
       messages: [{ role: 'user', content: [{ type: 'text', text: 'Hi' }] }],

@@ -133,9 +133,12 @@ function readToolCall(span: AgentSpan, children: readonly AgentSpan[]): Call[] {
   }
   // `tool.denied` is only for rules (AEP-0002 §4.1).
   if (deniedBy === 'person') {
+    // Nobody can answer any more, so there is no preview. That of a deeply nested input would be a
+    // hundred times as large as its span.
+    const event = permissionRequest(tool, { input: null });
     return [
       start,
-      { hook: 'PermissionRequest', time: startMs, event: permissionRequest(tool) },
+      { hook: 'PermissionRequest', time: startMs, event },
       { hook: 'PermissionReply', time: endMs, members: { ...members, allowed: false } },
     ];
   }
