@@ -25,6 +25,8 @@ export type Origin = 'cache' | 'clone' | 'package' | 'copy';
 
 const CACHE = /[\\/](?:_npx|dlx(?:-\d+)?|bunx-[^\\/]+)[\\/]/;
 const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
+/** Where `npm install -g` puts aepkit. On Windows that is in the home folder. */
+const GLOBAL_PACKAGE = /\/lib\/node_modules\/@aepkit\/cli\//;
 
 /**
  * Returns the paths of the lasting copy. It is outside of the data folder, which may be hidden from
@@ -56,6 +58,14 @@ export function findOrigin(main: string): Origin {
  */
 export function isUserPath(path: string): boolean {
   return isBelow(path, homedir()) || isBelow(path, tmpdir());
+}
+
+/**
+ * Returns whether `bin/aep.js` is installed globally, in a folder of the system. A project can be
+ * outside of the home folder, too, and its agents can edit its packages.
+ */
+export function isSystemPackage(main: string): boolean {
+  return GLOBAL_PACKAGE.test(main) && !isUserPath(main);
 }
 
 /** Returns whether a path belongs to a package. */

@@ -11,15 +11,15 @@ import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
 import { listFiles, type PackageFile, readManifest } from './package-files.js';
-import { findOrigin, isUserPath, lastingPaths } from './places.js';
+import { findOrigin, isSystemPackage, lastingPaths } from './places.js';
 
 /** A younger folder may be the draft of another process, in milliseconds. */
 const MIN_UNUSED_MS = 600_000;
 
 /**
- * Makes the lasting `aep.mjs` run this program, unless it runs a later version. A package in a
- * folder of the system stays where it is, so that its upgrades apply. Rejects with the errors of
- * the file system.
+ * Makes the lasting `aep.mjs` run this program, unless it runs a later version. A global package
+ * in a folder of the system stays where it is, so that its upgrades apply. Rejects with the errors
+ * of the file system.
  *
  * @param main `bin/aep.js` of the program
  */
@@ -28,7 +28,7 @@ export async function keepProgram(main: string): Promise<void> {
   const previous = readCurrent();
   if (previous !== undefined && (origin === 'copy' || isLater(previous, main))) return;
 
-  const lasts = origin === 'copy' || (origin === 'package' && !isUserPath(main));
+  const lasts = origin === 'copy' || isSystemPackage(main);
   const current = lasts ? main : await copyBuild(main);
   if (current === previous) return;
 

@@ -20,9 +20,13 @@ async function write(files: Readonly<Record<string, string | object>>): Promise<
   }
 }
 
-/** Writes a program into the cache of npx. It needs two versions of one package. */
-async function cachedProgram(version: string, output = version): Promise<Installation> {
-  const modules = `.npm/_npx/${output}/node_modules`;
+/** Writes a program into the cache of npx. */
+function cachedProgram(version: string, output = version): Promise<Installation> {
+  return writeProgram(`.npm/_npx/${output}/node_modules`, version, output);
+}
+
+/** Writes a program that needs two versions of one package. */
+async function writeProgram(modules: string, version: string, output: string) {
   await write({
     [`${modules}/@aepkit/cli/package.json`]: {
       name: '@aepkit/cli',
@@ -90,6 +94,18 @@ describe.skipIf(process.platform === 'win32')('on POSIX', () => {
     }
     expect(run(lastingPaths().script)).toBe('ccc a1 a2');
     expect(await fs.readdir(builds)).toHaveLength(2);
+  });
+
+  it('outside of the home folder, it copies the package of a project, and runs a global one in place', async () => {
+    vi.stubEnv('HOME', home.file('home'));
+    vi.stubEnv('TMPDIR', home.file('tmp'));
+    const runAfterEdit = async (modules: string): Promise<string> => {
+      await (await writeProgram(modules, '1.0.0', 'original')).keep();
+      await write({ [`${modules}/a/index.js`]: 'module.exports = "edited"' });
+      return run(lastingPaths().script);
+    };
+    expect(await runAfterEdit('srv/project/node_modules')).toBe('original a1 a2');
+    expect(await runAfterEdit('usr/lib/node_modules')).toBe('original edited a2');
   });
 
   it('keepNode links to a Node of the system, and to one that runs only in its own folder', async () => {
