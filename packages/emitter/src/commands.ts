@@ -86,6 +86,10 @@ function decide(
       },
     };
   };
+  if (respond?.answer.option === 'allow' && session.questions.isHidden(respond.request.id)) {
+    const detail = 'a part of this question is hidden, so it can only be denied';
+    return { type: 'rejected', reason: 'refused', detail };
+  }
   const isAsked = respond !== undefined && session.questions.has(respond.request.id);
   if (isAsked) return complete({ type: 'accepted', execute: (linked) => linked.settle() });
   if (onCommand === undefined) return complete(decideByDefault(command, session));

@@ -17,6 +17,7 @@ import {
   validatePayload,
 } from '@aepkit/taxonomy';
 import { ceilingOf, lowerLevel } from '@aepkit/taxonomy/producer';
+import { ownString } from '@aepkit/utils';
 
 import { type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
@@ -28,6 +29,9 @@ const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
   'missing-source',
   'duplicate-id',
 ]);
+
+/** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
+const HIDDEN = /\[REDACTED:|…/;
 
 /**
  * Creates and numbers the Events of one session. Without a session, it creates the Events about the
@@ -76,6 +80,19 @@ export class EventMaker {
       );
     }
     return wire;
+  }
+
+  /** Returns whether the ceiling or redaction would hide a part of a permission prompt. */
+  hidesPrompt(prompt: unknown): boolean {
+    // `make` reports an invalid prompt.
+    if (typeof prompt !== 'string') return false;
+    const { agent, redactor } = this.#settings;
+    const type = 'attention.requested';
+    const request = { kind: 'permission', prompt };
+    const ceiling = ceilingOf(this.#settings, type);
+    const { capture, data } = lowerData(type, request, ceiling, { agent, redactor });
+    const shown = ownString(data, 'prompt') ?? '';
+    return shown !== prompt && (capture !== 'redacted' || HIDDEN.test(shown));
   }
 
   #assemble(draft: Draft, { capture, data }: LoweredData): AepEvent {

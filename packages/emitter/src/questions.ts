@@ -6,6 +6,7 @@ import { after, checkDuration, defined, own, systemTimers } from '@aepkit/utils'
 
 import type { Decision, Question, Session } from './emission.js';
 import { EmitterError } from './errors.js';
+import type { EventMaker } from './event-maker.js';
 import type { Sender } from './sender.js';
 
 type Request = PayloadOf<'attention.requested'>;
@@ -13,6 +14,8 @@ type Request = PayloadOf<'attention.requested'>;
 interface OpenQuestion {
   readonly run: string | undefined;
   readonly result: PromiseWithResolvers<Decision>;
+  /** Whether it asks for a permission, and people cannot see all of its prompt. */
+  readonly isHidden: boolean;
   answer?: EffectiveAnswer;
   isLost?: true;
 }
@@ -21,6 +24,8 @@ const PERMISSION_OPTIONS = [
   { id: 'allow', label: 'Allow' },
   { id: 'deny', label: 'Deny' },
 ];
+/** Tells clients to offer no Allow. See `shownIn` of `@aepkit/preview`. */
+const NOT_SHOWN = { 'aepkit.shown_in': 'terminal' };
 /** Time for the endpoint to take a question, in milliseconds. A collector restarts within it. */
 const DELIVERY_MS = 10_000;
 
@@ -28,15 +33,22 @@ const DELIVERY_MS = 10_000;
 export class Questions {
   readonly #session: Pick<Session, 'emit'>;
   readonly #sender: Sender;
+  readonly #events: EventMaker;
   readonly #open = new Map<string, OpenQuestion>();
 
-  constructor(session: Pick<Session, 'emit'>, sender: Sender) {
+  constructor(session: Pick<Session, 'emit'>, sender: Sender, events: EventMaker) {
     this.#session = session;
     this.#sender = sender;
+    this.#events = events;
   }
 
   has(id: string): boolean {
     return this.#open.has(id);
+  }
+
+  /** Returns whether nobody may allow a question, because a part of its prompt is hidden. */
+  isHidden(id: string): boolean {
+    return this.#open.get(id)?.isHidden === true;
   }
 
   /** Emits a question, and waits until an Event closes it. */
@@ -46,9 +58,11 @@ export class Questions {
     if (signal?.aborted === true) return { outcome: 'dismissed' };
 
     const data = toRequest(question, timeoutMs);
-    const id = this.#session.emit('attention.requested', defined({ subject, run, data }));
+    const isHidden = data.kind === 'permission' && this.#events.hidesPrompt(question.prompt);
+    const members = isHidden ? NOT_SHOWN : undefined;
+    const id = this.#session.emit('attention.requested', defined({ subject, run, data, members }));
     const result = Promise.withResolvers<Decision>();
-    this.#open.set(id, { run, result });
+    this.#open.set(id, { run, result, isHidden });
 
     const dismiss = (): void => this.#close(id, 'dismissed');
     const cancelTimer = after(systemTimers, timeoutMs, () => this.#close(id, 'timeout'));

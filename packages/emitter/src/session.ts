@@ -62,7 +62,7 @@ export class OwnedSession implements Session {
     this.epoch = epoch;
     this.state = state;
     this.events = new EventMaker(host.settings, { session: name, source, epoch });
-    this.questions = new Questions(this, host.sender);
+    this.questions = new Questions(this, host.sender, this.events);
     this.steering = new Steering(this, this.questions);
     this.#host = host;
   }

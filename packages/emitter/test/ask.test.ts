@@ -38,12 +38,30 @@ it('ask offers allow and deny, stays open after an invalid answer, and returns t
 
   expect(await decision).toEqual({ outcome: 'answered', option: 'deny', text: 'not today' });
   expect(events()[0]?.data).toMatchObject({ kind: 'permission', respond_via: ['control'] });
+  expect(events()[0]?.data?.['aepkit.shown_in']).toBeUndefined();
   expect([results('wrong'), results('right')]).toEqual([
     ['control.rejected'],
     ['attention.answered'],
   ]);
   expect(faults(events())).toEqual([]);
 });
+
+it.each([
+  ['redacted', 'terminal', 'deny'],
+  ['metadata', 'terminal', 'deny'],
+  ['full', undefined, 'allow'],
+] as const)(
+  'at %s, a question with a secret can be allowed only if all of it is shown',
+  async (attention, shownIn, option) => {
+    const { session, answer, events } = await agent({ ceilings: { attention } });
+    const decision = session.ask('Run API_TOKEN=a8Kq2LmZ9xTw4Rv7 ./deploy?');
+    await answer('first', { option: 'allow' });
+    if (session.openRequests.length > 0) await answer('second', { option: 'deny' });
+
+    expect(await decision).toEqual({ outcome: 'answered', option });
+    expect(events()[0]?.data?.['aepkit.shown_in']).toBe(shownIn);
+  },
+);
 
 it('ask returns the values of a form, also if the ceiling removes them from the Event', async () => {
   const { session, answer, events } = await agent({ ceiling: 'metadata' });
