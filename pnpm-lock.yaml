@@ -1478,9 +1478,6 @@ importers:
         specifier: 8.8.1
         version: 8.8.1
     devDependencies:
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit

@@ -23,7 +23,7 @@ export const closing = (collector: Collector) => ({
 });
 
 /** A request that a receiver has got. */
-export interface Received {
+interface Received {
   readonly request: IncomingMessage;
   readonly body: Buffer;
   readonly spans: readonly Span[];

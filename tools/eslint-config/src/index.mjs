@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+
 import js from '@eslint/js';
 import stylistic from '@stylistic/eslint-plugin';
 import { defineConfig, globalIgnores } from 'eslint/config';
@@ -40,7 +42,12 @@ export const config = defineConfig(
   tseslint.configs.stylisticTypeChecked,
   {
     linterOptions: { reportUnusedDisableDirectives: 'error' },
-    languageOptions: { parserOptions: { projectService: true } },
+    languageOptions: {
+      parserOptions: {
+        project: ['tsconfig.lint.json', 'apps/console/tsconfig.json'],
+        tsconfigRootDir: join(import.meta.dirname, '../../..'),
+      },
+    },
     plugins: {
       '@stylistic': stylistic,
       'simple-import-sort': importSort,
@@ -71,6 +78,8 @@ export const config = defineConfig(
         'error',
         { allowConstantLoopConditions: 'only-allowed-literals' },
       ],
+      // It is slow, and `erasableSyntaxOnly` forbids enums.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       '@typescript-eslint/no-unused-vars': [
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_' },

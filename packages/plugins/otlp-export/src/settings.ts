@@ -39,7 +39,7 @@ export const settings = {
 };
 
 /** A kind of telemetry. It is also the last part of its path. */
-export type Signal = 'traces' | 'logs';
+type Signal = 'traces' | 'logs';
 
 /** Checked settings of the export of one signal. */
 export interface ExportSettings {

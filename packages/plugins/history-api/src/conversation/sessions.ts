@@ -25,7 +25,7 @@ interface Cached {
 }
 
 /** The whole input and result of a call. Undefined if they are not stored, or hidden. */
-export interface CallPayload {
+interface CallPayload {
   readonly input: JsonValue | undefined;
   readonly result: JsonValue | undefined;
 }
