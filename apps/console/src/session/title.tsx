@@ -57,7 +57,10 @@ export function Title({ session, cost, onChange }: TitleProps) {
           <form
             onSubmit={withValues(rename)}
             onKeyDown={(event) => {
-              if (event.key === 'Escape') setEditing(false);
+              if (event.key !== 'Escape') return;
+              // Otherwise the key would also leave the session.
+              event.preventDefault();
+              setEditing(false);
             }}
           >
             <input
@@ -88,14 +91,14 @@ export function Title({ session, cost, onChange }: TitleProps) {
               <SaveAs session={session} format="Markdown" />
               <SaveAs session={session} format="HTML" />
               {hasBrowserKey() && (
-                <div class="list" onClick={close}>
-                  <button class="text-btn" onClick={() => setEditing(true)}>
-                    Rename
-                  </button>
-                  <button class="text-btn" onClick={() => mark({ pinned: !pinned })}>
-                    {pinned ? 'Unpin' : 'Pin'}
-                  </button>
-                </div>
+                <>
+                  <Entry label="Rename" close={close} onChoose={() => setEditing(true)} />
+                  <Entry
+                    label={pinned ? 'Unpin' : 'Pin'}
+                    close={close}
+                    onChoose={() => mark({ pinned: !pinned })}
+                  />
+                </>
               )}
               <Dialog label="Folder and id" title="Folder and id">
                 <SessionPlace session={session} />
@@ -107,6 +110,19 @@ export function Title({ session, cost, onChange }: TitleProps) {
         </Menu>
       </div>
     </div>
+  );
+}
+
+/** An entry of the menu. It closes the menu first, so that what it opens can take the focus. */
+function Entry(props: { label: string; close: () => void; onChoose: () => void }) {
+  const choose = (): void => {
+    props.close();
+    props.onChoose();
+  };
+  return (
+    <button class="text-btn" onClick={choose}>
+      {props.label}
+    </button>
   );
 }
 

@@ -30,10 +30,9 @@ export function AddOn({ setup, addOn, onChange }: AddOnProps) {
   const where = <span class="sr-only"> in {setup.title}</span>;
   return (
     <>
-      <p class="line apart">
-        <span class="note grow">
-          {installed && <b>{sentence(title)} is on. </b>}
-          {description}
+      <p class="offer wrap">
+        <span class="note">
+          <b>{installed ? `${sentence(title)} is on.` : `${sentence(title)}.`}</b> {description}
         </span>
         {installed ? (
           <button class="text-btn num" onClick={() => run(() => change('DELETE'))}>

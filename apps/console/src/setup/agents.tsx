@@ -154,8 +154,8 @@ function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
         </button>
       )}
       {connected && canHide && !preview && (
-        <p class="wrap">
-          <span class="note grow">It can read the history of all your projects.</span>
+        <p class="offer wrap">
+          <span class="note">It can read the history of all your projects.</span>
           <button class="btn small" onClick={() => show(CHANGES.hide)}>
             Hide aepkit’s files<span class="sr-only"> from {title}</span>
           </button>
