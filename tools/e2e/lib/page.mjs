@@ -27,10 +27,14 @@ const SCREENS = {
   wide: { width: 1440, height: 930 },
 };
 
-/** Saves the page in each width and theme, if the variable `PICTURES` names a folder. */
+const folder = process.env.PICTURES;
+
+/** Whether the variable `PICTURES` names a folder. An ordinary run takes no pictures. */
+export const wantsPictures = folder !== undefined;
+
+/** Saves the page in each width and theme, if pictures are wanted. */
 export async function takePictures(page, view) {
-  const folder = process.env.PICTURES;
-  if (folder === undefined) return;
+  if (!wantsPictures) return;
   await page.mouse.move(0, 0);
   for (const [screen, size] of Object.entries(SCREENS)) {
     await page.setViewportSize(size);

@@ -1,16 +1,20 @@
 import { readFileSync } from 'node:fs';
 
-import { takePictures } from '../lib/page.mjs';
+import { takePictures, wantsPictures } from '../lib/page.mjs';
 import { createTurns, prepareProject } from '../lib/refund-story.mjs';
 
 const click = (t, name) => t.page.getByRole('button', { name }).first().click();
 const withText = (selector, text) => `${selector}:has-text("${text}")`;
+/** Opens or closes a line. Lines move when something loads, so a click could miss. */
+const toggle = (t, selector, text) => t.page.locator(withText(selector, text)).press('Enter');
 
 async function rename(t, name) {
-  await click(t, 'More');
+  await click(t, /^More$/);
   await click(t, 'Rename');
-  await t.page.getByLabel('Name of the session').fill(name);
+  await t.shows('the field for the name has the focus', '.title input:focus', ['']);
+  await t.page.keyboard.insertText(name);
   await t.page.keyboard.press('Enter');
+  await t.shows('the new name', 'h1', [name]);
 }
 
 async function checkConversation(t) {
@@ -21,10 +25,21 @@ async function checkConversation(t) {
   await t.shows('thinking', withText('.fold', 'Thinking'), [/Old refunds have no reason/]);
   await t.shows('a failure', withText('.fold', 'migrate.sh'), [/failed 2 times[^]*lock timeout/]);
   await t.shows('the to-do list', '.side .is-in-progress', ['Add the column, and run the tests']);
-  await click(t, 'Subagent: Who keeps a lock');
+  // The subagent runs in the background. Its line gets the arrow when it has ended.
+  await t.shows('the subagent', withText('.fold:has(.icon-fold)', 'Subagent'), [/1 call/]);
+  await toggle(t, '.fold', 'Subagent: Who keeps a lock');
   await t.shows('the report', '.inside .markdown', [/^The hourly export/]);
   await t.shows('the call of the subagent', '.inside .row', [/^Read\s+src\/export\.ts/]);
-  await click(t, 'Follow');
+}
+
+async function checkCall(t) {
+  await toggle(t, '.fold', 'routes.ts, queue.ts');
+  await toggle(t, '.inside .row', 'queue.ts');
+  await t.shows('the diff of a call', '.details .added', [/chargeback/]);
+  await takePictures(t.page, 'call');
+  await click(t, 'Close');
+  await t.shows('the closed call', '.details', []);
+  await toggle(t, '.fold', 'routes.ts, queue.ts');
 }
 
 async function checkChanges(t) {
@@ -44,7 +59,7 @@ async function checkChanges(t) {
 }
 
 async function checkExport(t) {
-  await click(t, 'More');
+  await click(t, /^More$/);
   const saved = t.page.waitForEvent('download');
   await click(t, 'Save as HTML');
   const html = readFileSync(await (await saved).path(), 'utf8');
@@ -61,6 +76,7 @@ async function checkWithoutText(t, steps) {
   await t.terminal.waitForNo('Refunds store a reason now.');
   await t.say('Look again', [steps[0], ...steps.slice(3, 5), { text: 'Seen.' }]);
   await t.idle('Seen.');
+  await t.expect('a second session', async () => (await t.aep.sessions()).length, 2);
   const [{ sessionId }] = await t.aep.sessions();
   await t.page.goto(`${t.aep.url}/s/${sessionId}`);
   await t.shows('the tab without text', '.flow-head > .tabs [aria-pressed=true]', ['Calls 5']);
@@ -77,35 +93,36 @@ export const scenarios = [
   {
     name: 'three-tabs',
     agents: ['claude'],
-    answersFromElsewhere: true,
     expects:
       'The page shows conversation, calls and changes while the agent works, and saves them.',
-    prepare: prepareProject,
+    async prepare(t) {
+      prepareProject(t);
+      // The pictures show how full the context is. Only the status line reports that.
+      if (wantsPictures) {
+        await t.aep.run('hooks', 'install', 'claude-code', '--add-on', 'status-line');
+      }
+    },
     async run(t) {
       const [first, second, third] = createTurns(t);
       await t.say(...first);
       await t.idle('lists what we accept');
-      const page = await t.openPage();
-      await page.locator('a.strip').click();
-      await rename(t, 'Refund reasons and currencies');
       await t.say(...second);
       await t.idle('It is 422 now');
       await t.say(...third);
       await t.dialog();
 
+      // The page opens late, since it costs time to draw each step.
+      const page = await t.openPage();
+      await page.locator('a.strip').press('Enter');
+      await rename(t, 'Refund reasons and currencies');
       await t.shows('the card', '.flow .card', [/sh deploy\.sh/]);
-      await click(t, /Edited .*queue\.ts/);
-      await page.locator(withText('.inside .row', 'queue.ts')).click();
-      await t.shows('the diff of a call', '.details .added', [/chargeback/]);
-      await takePictures(page, 'call');
-      await click(t, 'Close');
-      await click(t, /Edited .*queue\.ts/);
-      await page.getByRole('button', { name: 'Allow', exact: true }).click();
-      await t.started('deploy.sh');
-      // The answered card goes when it loses pointer and focus. That moves the lines above it.
-      await page.locator('h1').click();
-      await t.shows('the card, afterwards', '.flow .card', []);
       await checkConversation(t);
+      await checkCall(t);
+
+      await t.respond(await t.question('deploy.sh'), '--option', 'allow');
+      await t.started('deploy.sh');
+      await t.shows('the card, afterwards', '.flow .card', []);
+      await click(t, 'Follow');
       await takePictures(page, 'conversation');
 
       t.finish('deploy.sh');
