@@ -17,7 +17,7 @@ type IsHarmless = (flags: Flags, args: readonly string[]) => boolean;
 /** Commands that agents may always run. An entry includes its subcommands. */
 const OPEN_COMMANDS: readonly string[] = [
   ...['status', 'sessions', 'show', 'search', 'usage', 'roster', 'help', 'completion'],
-  ...['emit', 'demo', 'validate', 'conformance', 'identity verify', 'weida inspect', 'hook'],
+  ...['demo', 'validate', 'conformance', 'identity verify', 'weida inspect', 'hook'],
   ...['hooks status', 'service status', 'spool status', 'token list', 'token senders'],
 ];
 
@@ -25,8 +25,9 @@ const OPEN_COMMANDS: readonly string[] = [
 const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
   inbox: ({ interactive, list, json }) =>
     interactive === undefined && ((list ?? json) === true || !process.stdin.isTTY),
+  emit: usesNoKey,
   // These two would write to any path, also where the agent itself may not.
-  tail: ({ state }) => state === undefined,
+  tail: (flags) => flags.state === undefined && usesNoKey(flags),
   export: (_flags, [target]) => target === '-',
   open: ({ print }) => print === true,
   mcp: () => true,

@@ -47,6 +47,8 @@ it.each([
   'stop',
   'export ~/anywhere',
   'tail --state ~/anywhere',
+  'tail --key ~/peer.pem',
+  'emit --type run.started --key ~/peer.pem',
   'weida key ~/anywhere',
   'weida serve weida://127.0.0.1:0 --clients anyone',
   'collector --plugins ~/plugin.mjs',

@@ -228,6 +228,14 @@ it.each<[string, (response: ServerResponse) => unknown, RegExp]>([
   expect(JSON.stringify(t.log.messages)).not.toContain(SECRET);
 });
 
+it('goes on after a batch that has only spans which the receiver rejects', async () => {
+  const t = await start();
+  t.receiver.respond = (response, spans) => response.writeHead(spans.length > 0 ? 400 : 200).end();
+  await t.send(buildTurn('one'));
+  await t.caughtUp();
+  expect(await t.states()).toMatchObject([{ sent: 0, rejected: 3, error: null }]);
+});
+
 it('waits as long as the receiver asks', async () => {
   const t = await start();
   using timers = vi.spyOn(systemTimers, 'setTimeout');

@@ -191,6 +191,14 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     },
   );
 
+  it('keeps a turn although one of its calls cannot be stored', async ({ expect }) => {
+    const call = { attributes: { ...TOOL, 'gen_ai.tool.call.arguments': '[1e999]' } };
+    const name = 'claude_code.tool.blocked_on_user';
+    const denial = { name, attributes: { decision: 'reject' } };
+    await send(collector.url, buildTrace('odd', { attributes: AGENT }, call, denial));
+    await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
+  });
+
   it('removes a secret from a result that is large enough for a thread', async ({ expect }) => {
     const result = `password=not-a-real-password\n${'word '.repeat(40_000)}`;
     const attributes = { ...TOOL, 'gen_ai.tool.call.result': result };

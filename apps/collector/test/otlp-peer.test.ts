@@ -21,7 +21,9 @@ async function findPort(): Promise<string> {
   return String((server.address() as AddressInfo).port);
 }
 
-it('a real receiver accepts and shows traces and logs', async ({ skip }) => {
+it('a real receiver shows traces and logs, also those from while it was killed', async ({
+  skip,
+}) => {
   const hasPrograms =
     spawnSync('tmux', ['-V']).status === 0 && spawnSync(PROGRAM, ['-v']).status === 0;
   skip(!hasPrograms, 'needs tmux and otel-tui. Install them, or set AEPKIT_OTEL_TUI');
@@ -39,10 +41,17 @@ it('a real receiver accepts and shows traces and logs', async ({ skip }) => {
     '0',
     '--disable-internal-metrics',
   ];
+  const url = `http://127.0.0.1:${port}`;
+  const probe = () =>
+    fetch(url).then(
+      ({ status }) => status,
+      () => 'down',
+    );
+  // The pane stays after its program has ended, so that the program can be started in it again.
   await tmux('new-session', '-d', '-x', '220', '-y', '50', PROGRAM, ...flags);
   await using _terminal = { [Symbol.asyncDispose]: async () => void (await tmux('kill-server')) };
-  const url = `http://127.0.0.1:${port}`;
-  await expect.poll(() => fetch(url).then(({ status }) => status, String)).toBe(404);
+  await tmux('set-option', '-g', 'remain-on-exit', 'on');
+  await expect.poll(probe).toBe(404);
 
   const collector = await startCollector({
     port: 0,
@@ -52,17 +61,22 @@ it('a real receiver accepts and shows traces and logs', async ({ skip }) => {
     'otlp-signals': ['traces', 'logs'],
   });
   await using _running = closing(collector);
+  const readState = () => createClient({ url: collector.url }).call('GET /api/otlp-export');
+
+  process.kill(Number(await tmux('display-message', '-p', '#{pane_pid}')), 'SIGKILL');
+  await expect.poll(probe).toBe('down');
   await post(collector.url, ndjson(buildTurn('one')));
+  const failing = { waiting: 5, error: expect.any(String) };
+  await expect.poll(readState).toMatchObject({ signals: [failing, failing] });
+  await tmux('respawn-pane', '-k');
 
   const done = { waiting: 0, rejected: 0, error: null };
-  await expect
-    .poll(() => createClient({ url: collector.url }).call('GET /api/otlp-export'))
-    .toMatchObject({
-      signals: [
-        { ...done, sent: 3 },
-        { ...done, sent: 5 },
-      ],
-    });
+  await expect.poll(readState, { timeout: 90_000 }).toMatchObject({
+    signals: [
+      { ...done, sent: 3 },
+      { ...done, sent: 5 },
+    ],
+  });
   await expect.poll(() => tmux('capture-pane', '-p')).toContain('invoke_agent a1');
   await tmux('send-keys', 'Tab', 'Tab');
   await expect.poll(() => tmux('capture-pane', '-p')).toContain('"model":"gpt-5"');

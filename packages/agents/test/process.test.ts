@@ -9,7 +9,10 @@ import { findAgentProcess, findCommands, isRunning, processScope } from '../src/
 async function startShells(): Promise<number> {
   const env = { ...process.env, CALL_ID: 'c1' };
   const shell = spawn('sh', ['-c', `sh -c 'echo $$; read line'; true`], { env });
-  onTestFinished(() => void shell.stdin.end());
+  onTestFinished(async () => {
+    shell.stdin.end();
+    await once(shell, 'exit');
+  });
   const [output] = (await once(shell.stdout, 'data')) as [Buffer];
   return Number(output);
 }

@@ -11,6 +11,7 @@ import {
   TRACE_HOST,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
+import { EnvelopeError } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { CaptureSettings } from '@aepkit/hook-client/protocol';
 import type { Hub } from '@aepkit/hub';
@@ -103,7 +104,7 @@ export class TraceWriter implements TraceSteps {
       try {
         records.push(await this.#read(agent, step, caller));
       } catch (error) {
-        if (!(error instanceof AdapterError)) throw error;
+        if (!(error instanceof AdapterError || error instanceof EnvelopeError)) throw error;
         errors.push(error);
       }
     }

@@ -14,7 +14,7 @@ import type { ExportSettings } from './settings.js';
 const TIMEOUT_MS = 30_000;
 const MAX_RESPONSE_BYTES = 65_536;
 const MAX_REASON_CHARS = 200;
-/** If this many single items get 400 before any is accepted, the fault is not in the items. */
+/** If this many single items get 400 before any is accepted, the fault may not be in the items. */
 const MAX_REJECTED_IN_A_ROW = 32;
 
 const ADVICE: Readonly<Record<number, string>> = {
@@ -85,8 +85,12 @@ export class OtlpClient {
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
         dropped.push(answer);
-        const isHopeless = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
-        if (status === 400 && isHopeless && !hasAccepted) throw new ReceiverError(answer);
+        const isSuspect = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
+        if (status !== 400 || !isSuspect || hasAccepted) continue;
+        // An empty request shows whether the receiver rejects everything, as it may without a
+        // header. Otherwise a few bad items would stop the export for good.
+        hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
+        if (!hasAccepted) throw new ReceiverError(answer);
       }
     }
     for (const answer of dropped) this.#count(1, { ...answer, rejected: 1 });
