@@ -22,7 +22,8 @@ async function told(
   vi.spyOn(process.stdout, 'write').mockImplementation(() => true);
   try {
     await tail(path, { follow: false, resume: true, ...options });
-    return text;
+    // This process has no token, which another test is about.
+    return text.replace(/^Events come without their text.*\n/m, '');
   } finally {
     vi.restoreAllMocks();
     if (before === undefined) Reflect.deleteProperty(process.stderr, 'isTTY');

@@ -62,7 +62,7 @@ beforeAll(async () => {
   const program = {
     sources: { userConfig: home.file('config.toml') },
     hookCommand: import.meta.filename,
-    main: '/aep.js',
+    main: '/usr/lib/node_modules/@aepkit/cli/bin/aep.js',
   };
   collector = await startCollector(
     { port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] },
@@ -305,6 +305,7 @@ it('each route answers as the description says', async () => {
   await change('POST /api/delete', { sessionIds: [open.sessionId] });
   await change('POST /api/senders/move', { from: 'anonymous', to: 'owner' });
   await change('POST /api/prune');
+  await get('otlp-export');
   await get('uplink');
   await get('uplinks/{id}', '', { id: 'other' });
 

@@ -49,7 +49,15 @@ it('a real receiver shows traces and logs, also those from while it was killed',
     );
   // The pane stays after its program has ended, so that the program can be started in it again.
   await tmux('new-session', '-d', '-x', '220', '-y', '50', PROGRAM, ...flags);
-  await using _terminal = { [Symbol.asyncDispose]: async () => void (await tmux('kill-server')) };
+  const kill = async () =>
+    process.kill(Number(await tmux('display-message', '-p', '#{pane_pid}')), 'SIGKILL');
+  await using _terminal = {
+    async [Symbol.asyncDispose]() {
+      // The program outlives its terminal. It is gone already if the test has failed early.
+      await kill().catch(() => undefined);
+      await tmux('kill-server');
+    },
+  };
   await tmux('set-option', '-g', 'remain-on-exit', 'on');
   await expect.poll(probe).toBe(404);
 
@@ -63,7 +71,7 @@ it('a real receiver shows traces and logs, also those from while it was killed',
   await using _running = closing(collector);
   const readState = () => createClient({ url: collector.url }).call('GET /api/otlp-export');
 
-  process.kill(Number(await tmux('display-message', '-p', '#{pane_pid}')), 'SIGKILL');
+  await kill();
   await expect.poll(probe).toBe('down');
   await post(collector.url, ndjson(buildTurn('one')));
   const failing = { waiting: 5, error: expect.any(String) };

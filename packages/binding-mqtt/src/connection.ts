@@ -3,6 +3,7 @@ import { TLSSocket } from 'node:tls';
 
 import { connectionInfo, type RequestInfo } from '@aepkit/access';
 import type { FairBudget } from '@aepkit/access/fair-budget';
+import { isTextWithheld } from '@aepkit/access/principal';
 import type { EndpointValues } from '@aepkit/config';
 import { type Connection, HubError } from '@aepkit/hub';
 import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
@@ -192,6 +193,7 @@ class MqttConnection {
       throw error;
     }
     this.#stream = { topic, connection };
+    if (isTextWithheld(principal, capture)) this.#outbox.sendWithheld();
   }
 
   /** Returns the error for the client, and counts it. */

@@ -47,6 +47,11 @@ export class Outbox {
     return this.#written;
   }
 
+  /** Tells the client that its Events come without their text. */
+  sendWithheld(): void {
+    this.#sendStatus({ type: 'withheld' });
+  }
+
   #sendStatus(status: Status): void {
     if (this.wantsStatus) this.#publish(STATUS_TOPIC, JSON.stringify(status));
   }

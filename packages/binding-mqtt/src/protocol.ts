@@ -28,6 +28,8 @@ export type Status =
   | ErrorStatus
   /** The endpoint has no earlier Events of a session than this position (AEP-0003 §5). */
   | ({ readonly type: 'replay-exhausted' } & Position)
+  /** Events come without their text, because the client has no token. */
+  | { readonly type: 'withheld' }
   /** The endpoint ends the connection. `reason` is a `CloseReason` of the hub. */
   | { readonly type: 'closing'; readonly reason: string };
 

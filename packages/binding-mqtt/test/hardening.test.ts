@@ -52,6 +52,13 @@ it('a plain client gets Events only through the hub, even with the id of another
   await expect.poll(() => reader.messages).toMatchObject([{ id: 'plain', capture: 'metadata' }]);
 });
 
+it('a client without a token is told that its Events have no text', async () => {
+  const { client, messages } = await open();
+  await client.subscribeAsync('aep/status');
+  await client.subscribeAsync('aep/stream/filter={"session":"none"}');
+  await expect.poll(() => messages).toEqual([{ type: 'withheld' }]);
+});
+
 it('a rejected message gets its reason and no PUBACK, and later messages do not overtake it', async () => {
   const { client, messages } = await open();
   await client.subscribeAsync('aep/status');

@@ -13,7 +13,7 @@ describe('options of sseBinding', () => {
     const hub = { connect: () => ({ subscribe: vi.fn() }) };
     await sseBinding({
       hub: hub as never,
-      access: { admit: vi.fn(), crossOrigin: vi.fn() },
+      access: { admit: () => ({ authenticated: true }) as never, crossOrigin: vi.fn() },
     }).request('/stream', {}, FROM_LOOPBACK);
     vi.advanceTimersToNextTimer();
     expect(clock.now()).toBe(15_000);

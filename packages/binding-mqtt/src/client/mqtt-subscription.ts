@@ -69,6 +69,7 @@ export class MqttSubscription extends Subscription {
       onEvent: (text) => this.#handleEvent(text),
       onStatus: (status) => {
         if (status.type === 'closing') this.#closingReason = status.reason;
+        else if (status.type === 'withheld') this.push(status);
         else this.receiveGapMarker(status);
       },
     });
