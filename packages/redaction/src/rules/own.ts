@@ -15,6 +15,13 @@ export const OWN_SECRETS: readonly Rule[] = [
     harmless: ['set notify-ntfy first'],
   },
   {
+    finds: 'headers for an OpenTelemetry receiver',
+    before: /otlp[-_]headers["']?[ \t]*[=:][ \t]*["']?/gi,
+    value: /(?<=["'])[^\n"'`]+|[^\s"'`]+/y,
+    secret: ['otlp-headers = "⟦x-team=shop 1⟧"', 'OTEL_EXPORTER_OTLP_HEADERS=⟦x-team=shop⟧ node'],
+    harmless: ['otlp-headers-file = "headers"'],
+  },
+  {
     finds: 'topics of ntfy',
     before: /\bntfy(?:\.[\w-]{1,63}){1,6}(?::\d{1,5})?\//g,
     value: /[\w-]+/y,
