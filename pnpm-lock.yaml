@@ -1455,10 +1455,6 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
 
   packages/otlp:
     dependencies:
@@ -1826,10 +1822,6 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
 
   packages/plugins/local-agents:
     dependencies:
@@ -2091,10 +2083,6 @@ importers:
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../storage
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
 
   packages/plugins/uplink:
     dependencies:

@@ -155,7 +155,7 @@ const SENT_WORDS = new Map<string | null, string>([
 ]);
 
 /** Returns a decision that the agent has not confirmed: `Allow sent`. Undefined for any other. */
-export function describeUnconfirmed(request: Request): string | undefined {
+function describeUnconfirmed(request: Request): string | undefined {
   const word = SENT_WORDS.get(request.decision) ?? 'Answer';
   if (request.outcome === 'unconfirmed') return `${word} not confirmed`;
   if (request.outcome !== 'sent') return undefined;

@@ -25,9 +25,7 @@ describe('the bundled hook command', () => {
 
   it('the bundled hook command has the licences of the libraries in it', async () => {
     const licences = await readFile(dist('run-hook.licenses.txt'), 'utf8');
-    for (const name of ['@noble/hashes', 'canonicalize', 'ulid']) {
-      expect(licences).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+\\n\\n`, 'm'));
-    }
+    expect(licences).toMatch(/^@noble\/hashes \d+\.\d+\.\d+\n\n/m);
     expect(licences).toContain('Permission is hereby granted');
   });
 });

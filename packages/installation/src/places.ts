@@ -26,7 +26,7 @@ export type Origin = 'cache' | 'clone' | 'package' | 'copy';
 const CACHE = /[\\/](?:_npx|dlx(?:-\d+)?|bunx-[^\\/]+)[\\/]/;
 const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
 /** Where `npm install -g` puts aepkit. On Windows that is in the home folder. */
-const GLOBAL_PACKAGE = /\/lib\/node_modules\/@aepkit\/cli\//;
+const GLOBAL_PACKAGE = '/lib/node_modules/@aepkit/cli/';
 
 /**
  * Returns the paths of the lasting copy. It is outside of the data folder, which may be hidden from
@@ -65,7 +65,7 @@ export function isUserPath(path: string): boolean {
  * outside of the home folder, too, and its agents can edit its packages.
  */
 export function isSystemPackage(main: string): boolean {
-  return GLOBAL_PACKAGE.test(main) && !isUserPath(main);
+  return main.includes(GLOBAL_PACKAGE) && !isUserPath(main);
 }
 
 /** Returns whether a path belongs to a package. */

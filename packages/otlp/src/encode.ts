@@ -12,7 +12,7 @@ export const STATUS_ERROR = 2;
 export const NANOS_PER_MS = 1_000_000n;
 
 /** Returns the body of `POST /v1/traces`. JSON is on one line. */
-export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8Array {
+export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8Array<ArrayBuffer> {
   const resourceSpans = groupByResource(spans).map(({ resource, items }) => ({
     resource,
     scopeSpans: [...Map.groupBy(items, ({ scope }) => scope)].map(([name, ofScope]) => ({
@@ -24,7 +24,10 @@ export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8A
 }
 
 /** Returns the body of `POST /v1/logs` (AEP-0005 digest §3e). JSON is on one line. */
-export function encodeLogs(records: readonly LogRecord[], encoding: Encoding): Uint8Array {
+export function encodeLogs(
+  records: readonly LogRecord[],
+  encoding: Encoding,
+): Uint8Array<ArrayBuffer> {
   const resourceLogs = groupByResource(records).map(({ resource, items }) => {
     const logRecords = items.map((record) => writeRecord(record, encoding));
     return { resource, scopeLogs: [{ scope: { name: OWN_SCOPE }, logRecords }] };

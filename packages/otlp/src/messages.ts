@@ -22,9 +22,14 @@ export function findEncoding(contentType: string | null | undefined): Encoding |
 }
 
 /** Returns the bytes of a message. Its ids have to come from {@link writeId}. */
-export function encodeMessage(name: MessageName, message: object, encoding: Encoding): Uint8Array {
+export function encodeMessage(
+  name: MessageName,
+  message: object,
+  encoding: Encoding,
+): Uint8Array<ArrayBuffer> {
   if (encoding === 'json') return Buffer.from(JSON.stringify(message));
-  return findType(name).encode(message).finish();
+  // Its buffer is never shared, which `fetch` needs to know.
+  return findType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
 }
 
 /** Returns a message, whose members are not checked yet. Throws {@link OtlpError}. */

@@ -12,7 +12,7 @@ export interface Rejection {
 }
 
 /** Returns the body of a response with status 200. A rejection of spans is a partial success. */
-export function encodeResponse(encoding: Encoding, rejection?: Rejection): Uint8Array {
+export function encodeResponse(encoding: Encoding, rejection?: Rejection): Uint8Array<ArrayBuffer> {
   const partialSuccess = rejection && {
     rejectedSpans: String(rejection.rejected),
     errorMessage: rejection.message,
@@ -21,7 +21,7 @@ export function encodeResponse(encoding: Encoding, rejection?: Rejection): Uint8
 }
 
 /** Returns the body of a response with status 400 or above. */
-export function encodeFailure(encoding: Encoding, message: string): Uint8Array {
+export function encodeFailure(encoding: Encoding, message: string): Uint8Array<ArrayBuffer> {
   return encodeMessage('Failure', { message }, encoding);
 }
 

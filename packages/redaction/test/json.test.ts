@@ -246,7 +246,7 @@ describe('a JSON value', () => {
 
   it('loses properties that JSON does not show', () => {
     const input = Object.assign(['a'], { password: 'x', [Symbol('s')]: 'token=x' });
-    expect(Reflect.ownKeys(value(input) as object)).toEqual(['0', 'length']);
+    expect(Reflect.ownKeys(value(input))).toEqual(['0', 'length']);
   });
 
   it('must be JSON with at most 500 levels', () => {

@@ -9,7 +9,7 @@ import { formatCallDuration, formatClock, formatCount, visible } from '../format
 import { Text, toPlainLine } from '../text.js';
 
 /** An item of some kinds. */
-export type Item<Kind extends ConversationItem['kind']> = Extract<ConversationItem, { kind: Kind }>;
+type Item<Kind extends ConversationItem['kind']> = Extract<ConversationItem, { kind: Kind }>;
 
 /** An item that takes one line until a person opens it. */
 export type FoldItem = Item<

@@ -111,7 +111,8 @@ export class TraceBuffer<Caller> {
   /** Each service of a trace has its own turns, so that none is counted in two sessions. */
   #findTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
     const name = this.#identify(caller);
-    const owner = this.#senders.get(name) ?? { name, traces: new Map(), load: 0 };
+    const traces = new Map<string, Trace<Caller>>();
+    const owner = this.#senders.get(name) ?? { name, traces, load: 0 };
     this.#senders.set(name, owner);
     const key = `${agent} ${traceId}`;
     const empty = { chars: 0, hasRoot: false, lastAt: 0, dueAt: Infinity };

@@ -97,6 +97,7 @@ it.each([
     CODEX,
     '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl',
     [
+      'message.replied',
       'message.submitted',
       'run.error',
       'run.usage',
@@ -112,7 +113,7 @@ it.each([
   [
     GEMINI,
     'shop/chats/session-2026-10-01T10-00-a0000000.jsonl',
-    ['run.usage', 'run.usage', 'run.usage', 'run.usage'],
+    ['message.replied', 'message.replied', 'run.usage', 'run.usage', 'run.usage', 'run.usage'],
     [2100, 1500],
     ['npm test', '~/shop/shoes.txt'],
   ],
@@ -173,7 +174,7 @@ function recordedCalls(): readonly (TranscriptStep & { readonly lines: number })
   return calls.filter(({ events }) => events === undefined);
 }
 
-it('an import adds only the calls that hooks have missed, and the tokens', async () => {
+it('an import adds only the calls that hooks have missed, the messages and the tokens', async () => {
   const calls = recordedCalls();
   await withMachine(async ({ runImport, events, hook }) => {
     for (const call of calls) {
@@ -187,6 +188,9 @@ it('an import adds only the calls that hooks have missed, and the tokens', async
       'tool.completed run-a1 Edit',
       'tool.requested run-a1 Bash',
       'tool.requested run-a1 Edit',
+      'x.claude-code.message.replied run-a1 00000000-0000-4000-8000-000000000003.thinking',
+      'x.claude-code.message.replied run-a1 00000000-0000-4000-8000-000000000004',
+      'x.claude-code.message.replied run-a2 00000000-0000-4000-8000-000000000014',
       ...['a1', 'a1', 'a1', 'a1', 'a1', 'a2', 'a3', 'a5'].map(
         (run) => `x.claude-code.run.usage run-${run} undefined`,
       ),

@@ -2,7 +2,7 @@ import { isLoopbackHost } from '@aepkit/access';
 import { type Filter, parseFilter } from '@aepkit/attr-match';
 import { choice, list, string } from '@aepkit/config';
 import { wrapErrors } from '@aepkit/endpoint';
-import { type Capture, CAPTURES } from '@aepkit/envelope';
+import type { Capture } from '@aepkit/envelope';
 import type { PluginValues } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 import { readPrivateFile } from '@aepkit/utils/files';
@@ -21,7 +21,7 @@ export const settings = {
     help: 'What `otlp-export` sends: `traces`, `logs`, or both.',
   }),
   'otlp-capture': choice({
-    values: CAPTURES,
+    values: ['none', 'metadata', 'redacted', 'full'],
     default: 'metadata',
     help: 'The most that `otlp-export` sends of each Event. `metadata` is names and numbers, `redacted` is text without secrets.',
   }),
