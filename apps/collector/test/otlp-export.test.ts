@@ -60,7 +60,7 @@ const sessionsOf = (spans: readonly Span[]) => [
 ];
 const idsOf = (spans: readonly Span[]) => spans.map(({ spanId }) => spanId);
 
-it('[G-031, G-032] by default, no text of any hook call leaves, and the tokens add up to the usage', async () => {
+it('[E-127, G-031, G-032] by default, no text of any hook call leaves, and the tokens add up to the usage', async () => {
   const t = await start({ capture: 'redacted', 'otlp-signals': ['traces', 'logs'] });
   const tool = { tool_name: 'Bash', tool_use_id: 'c1', tool_input: { command: SECRET } };
   for (const [name, members] of [

@@ -37,7 +37,7 @@ const mapOut = (...input: Parameters<typeof toCloudEvent>) => JSON.parse(toCloud
 const withMembers = (members: object) => JSON.stringify({ ...mapOut(BARE), ...members });
 
 describe('toCloudEvent', () => {
-  it('[G-001, G-002, G-003, G-004, G-005, G-006, G-007, G-008] maps each attribute, also zeros and defaults', () => {
+  it('[E-019, G-001, G-002, G-003, G-004, G-005, G-006, G-007, G-008] maps each attribute, also zeros and defaults', () => {
     expect(mapOut(FULL)).toEqual({
       specversion: '1.0',
       datacontenttype: 'application/json',
@@ -132,7 +132,7 @@ describe('fromCloudEvent', () => {
     });
   });
 
-  it('[G-014, G-016] drops and reports illegal names, core names and values that are no scalars', () => {
+  it('[G-014, G-016] drops and reports illegal names, core names and values that are not scalars', () => {
     const onDropped = vi.fn();
     const bad = { aep_x: 1, Shop: 1, agent: 'forged', seq: 9, nested: {}, ratio: 0.5 };
     const text = withMembers({ ...bad, subject: null });

@@ -40,7 +40,7 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
   return { spans, rejected };
 }
 
-/** If a list of the wrong shape counted as empty, its spans would be lost without a word. */
+/** If a list of the wrong shape counted as empty, its spans would be lost silently. */
 function readList(message: unknown, name: string): readonly unknown[] {
   const list = own(message, name) ?? [];
   if (isObject(message) && Array.isArray(list)) return list;

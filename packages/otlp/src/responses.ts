@@ -3,7 +3,7 @@ import { ignoreErrors, own, ownString } from '@aepkit/utils';
 import { decodeMessage, encodeMessage, type Encoding } from './messages.js';
 import { readInteger } from './values.js';
 
-/** What a receiver says about the items that it has not taken. */
+/** Items that a receiver has not taken, and its reason. */
 export interface Rejection {
   /** Number of spans or log records, in a response that is a success for the others. */
   readonly rejected: number;
@@ -25,7 +25,7 @@ export function encodeFailure(encoding: Encoding, message: string): Uint8Array<A
   return encodeMessage('Failure', { message }, encoding);
 }
 
-/** Reads the body of a response of any status. One that cannot be read says nothing. */
+/** Reads the body of a response of any status. An unreadable body says nothing. */
 export function decodeResponse(bytes: Uint8Array, encoding: Encoding, status: number): Rejection {
   const name = status < 300 ? 'Response' : 'Failure';
   const body = ignoreErrors(() => decodeMessage(name, bytes, encoding));

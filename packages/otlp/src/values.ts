@@ -14,7 +14,7 @@ export function writeAttributes(attributes: JsonObject, depth = 0): object[] {
   }));
 }
 
-/** Returns a value as an `AnyValue`. What is nested too deeply becomes JSON text. */
+/** Returns a value as an `AnyValue`. A value that is too deep becomes JSON text. */
 export function writeValue(value: JsonValue | undefined, depth = 0): object {
   if (value === null || value === undefined) return {};
   if (typeof value === 'string') return { stringValue: value };

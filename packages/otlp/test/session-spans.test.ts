@@ -88,7 +88,7 @@ it('[G-019] a turn is one trace with its calls, subagents, waits and tokens', ()
   });
 });
 
-it('an interrupted turn ends its calls and subagents once, and is no error', () => {
+it('an interrupted turn ends its calls and subagents once, and is not an error', () => {
   const spans = toSpans(
     ['run.started'],
     ['delegation.subagent.started', {}, { subject: 'h1' }],

@@ -16,7 +16,7 @@ export interface Part {
   readonly subagent: string | undefined;
 }
 
-/** What is above a span. */
+/** The spans above a span. */
 interface Context {
   readonly turn: TurnSpans;
   readonly subagent?: string | undefined;

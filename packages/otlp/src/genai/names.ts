@@ -46,7 +46,7 @@ export const NAMES = {
 export type Meaning = keyof typeof NAMES;
 
 /**
- * What a span stands for. A `chain` is an agent or only one of its steps. `execution` and
+ * The role of a span. A `chain` is an agent or only one of its steps. `execution` and
  * `permission` are parts of a tool call.
  */
 export type Role = 'agent' | 'chain' | 'tool' | 'model' | 'execution' | 'permission';

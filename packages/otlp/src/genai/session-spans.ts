@@ -30,7 +30,7 @@ const MAX_SUBAGENTS = 100;
 /** The place of a span in its trace. */
 type Place = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
 
-/** What is known about the span of a turn, a call or a wait. */
+/** State of the span of a turn, a call or a wait. */
 interface RowSpan {
   readonly place: Place;
   /** The prompt or the arguments, until the span has ended. */

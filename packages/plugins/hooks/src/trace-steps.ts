@@ -51,7 +51,7 @@ export const TRACE_STEPS = defineService<TraceSteps | undefined>(
   '@aepkit/plugin-hooks/trace-steps',
 );
 
-/** What a {@link TraceWriter} needs. */
+/** Parts of a {@link TraceWriter}. */
 interface TraceWriterParts {
   readonly history: History;
   readonly hub: Hub;

@@ -32,7 +32,7 @@ export class SpanFinder {
   }
 
   /**
-   * Returns the spans. The same batch may come again.
+   * Returns the spans. The same batch may be repeated.
    *
    * @param through offset of the end of the batch
    */

@@ -79,7 +79,7 @@ export class OpenTraces {
     }
   }
 
-  /** Spans that come again after their trace has left the buffer would look like a new turn. */
+  /** Spans that are sent again after their trace has left the buffer look like a new turn. */
   async #isRepeated({ agent, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
     if (looseSteps === undefined) return false;
     for (const step of looseSteps) {
