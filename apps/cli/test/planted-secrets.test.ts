@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type Launched, tempDir } from '@aepkit/testkit';
+import { orMissing } from '@aepkit/utils/files';
 import { describe, expect, it } from 'vitest';
 
 import { MEMBER_SECRET, NAMED, PLANTED, SECRET_VARIABLE } from './planted-secrets.js';
@@ -20,10 +21,11 @@ const WORDS = {
 const spread = (word: string): string =>
   PLANTED.map(({ text }) => `${word} ${text} ${word}`).join('\n');
 
+const FOLDER = '/home/someone/shop';
 const call = (hook_event_name: string, members: object): string =>
   JSON.stringify({
     session_id: 'run',
-    cwd: '/home/someone/shop',
+    cwd: FOLDER,
     prompt_id: 'p1',
     hook_event_name,
     ...members,
@@ -81,7 +83,10 @@ async function* filesBelow(folder: string): AsyncGenerator<string> {
 async function allOf(folder: string): Promise<string> {
   const texts: string[] = [];
   for await (const path of filesBelow(folder)) {
-    texts.push((await readFile(path)).toString('latin1'));
+    // A running collector can replace a file meanwhile.
+    const text = (await orMissing(readFile(path, 'latin1'))) ?? '';
+    // While a session lives, that file has its working folder at every level: see docs/privacy.md.
+    texts.push(path.includes('live-sessions.json') ? text.replaceAll(FOLDER, '') : text);
   }
   return texts.join('\n');
 }
