@@ -18,7 +18,7 @@ export const OWN_SECRETS: readonly Rule[] = [
     finds: 'headers for an OpenTelemetry receiver',
     before: /otlp[-_]headers["']?[ \t]*[=:][ \t]*["']?/gi,
     value: /(?<=["'])[^\n"'`]+|[^\s"'`]+/y,
-    secret: ['otlp-headers = "⟦x-team=shop 1⟧"', 'OTEL_EXPORTER_OTLP_HEADERS=⟦x-team=shop⟧ node'],
+    secret: ['otlp-headers = "⟦x-team=blue 1⟧"', 'OTEL_EXPORTER_OTLP_HEADERS=⟦x-team=blue⟧ node'],
     harmless: ['otlp-headers-file = "headers"'],
   },
   {
