@@ -2,7 +2,7 @@ import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access
 import { AccessError, proofNeeded } from './errors.js';
 import { originKey } from './host.js';
 import type { ProvedPeer } from './peer.js';
-import { ANONYMOUS, hasRightsOf, type Principal, type Scope } from './principal.js';
+import { ANONYMOUS, type CallerId, hasRightsOf, type Principal, type Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import {
@@ -43,6 +43,7 @@ export class Access {
   readonly #owner: OwnerTokens;
   #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
+  #findByName: (name: string) => Principal | undefined = () => undefined;
   /** Finds the current rights of callers whose token came from {@link Access.addTokens}. */
   readonly #lookups = new WeakMap<Principal, () => Principal | undefined>();
 
@@ -58,10 +59,17 @@ export class Access {
    * Accepts tokens that come and go while the endpoint runs, besides the configured ones. `find`
    * should look a token up by its hash, so that the duration of a look-up says nothing about the
    * tokens.
+   *
+   * @param findByName finds these callers for {@link Access.findCaller}. Default: it finds none
    */
-  addTokens(find: (token: string) => Principal | undefined): void {
+  addTokens(
+    find: (token: string) => Principal | undefined,
+    findByName?: (name: string) => Principal | undefined,
+  ): void {
     const others = this.#findToken;
+    const othersByName = this.#findByName;
     this.#findToken = (token) => find(token) ?? others(token);
+    this.#findByName = (name) => findByName?.(name) ?? othersByName(name);
   }
 
   /**
@@ -103,6 +111,16 @@ export class Access {
    */
   findPrincipal(tokenId: string): Principal | undefined {
     return this.#tokens.byId(tokenId);
+  }
+
+  /**
+   * Returns the current rights of an earlier caller, for work that outlasts its request. Undefined
+   * if its token or key is gone. It does not find the owner token, which nobody can revoke.
+   */
+  findCaller({ name, tokenId }: CallerId): Principal | undefined {
+    const configured = tokenId === undefined ? undefined : this.findPrincipal(tokenId);
+    // A browser has the `tokenId` of the token that let it in, but can be removed alone.
+    return configured?.name === name ? configured : this.#findByName(name);
   }
 
   /** Returns the names of the configured tokens, each with its person if it has one. */

@@ -13,6 +13,7 @@ export { isLoopbackHost } from './host.js';
 export { isPeerToken, type ProvedPeer, toPeerToken } from './peer.js';
 export {
   ANONYMOUS,
+  type CallerId,
   type CallerRestriction,
   isKeyless,
   mayAccessSender,

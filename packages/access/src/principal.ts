@@ -58,6 +58,9 @@ export interface Principal {
   readonly needsProof?: true;
 }
 
+/** Identifies a caller, also after a restart. It contains no secret. */
+export type CallerId = Pick<Principal, 'name' | 'tokenId'>;
+
 /**
  * Returns whether the restriction of a caller includes an Event, or another object with `agent` and
  * `session`.

@@ -20,6 +20,15 @@ it.each([
   expect(rules.isRevoked(caller)).toBe(isRevoked);
 });
 
+it('findCaller finds a token after a restart, but not its successor or a removed browser', () => {
+  const caller = access({ tokens: [entry] }).authenticate(request(bearer(ALL)));
+  const rules = access({ tokens: [entry] });
+  expect(rules.findCaller(caller)).toEqual(caller);
+  expect(rules.findCaller({ ...caller, name: 'browser:removed' })).toBeUndefined();
+  rules.setTokens([{ ...entry, token: `${ALL}-new` }]);
+  expect(rules.findCaller(caller)).toBeUndefined();
+});
+
 it('a caller without a token is revoked by the first token', () => {
   const rules = access();
   const caller = rules.authenticate(request());

@@ -21,6 +21,7 @@ const REPLY_OBSTACLE = Type.Object({
     'turn-ended',
     'overtaken',
     'restarted',
+    'revoked',
     'not-taken',
   ]),
   message: METADATA,

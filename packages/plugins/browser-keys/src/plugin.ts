@@ -50,12 +50,15 @@ export const browserKeysPlugin = definePlugin({
     const browserKeys = await loadBrowserKeys(data);
     const origins = new PageOrigins(publicUrls);
 
-    access.addTokens((token) => {
-      const browserKey = browserKeys.find(token);
+    function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
       // So removing an address from `public-url` also ends the open streams of its browsers.
       if (browserKey === undefined || !origins.has(browserKey.origin)) return undefined;
       return toPrincipal(browserKey, access);
-    });
+    }
+    access.addTokens(
+      (token) => findRights(browserKeys.find(token)),
+      (name) => findRights(browserKeys.list().find(({ id }) => name === `${BROWSER}${id}`)),
+    );
 
     function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
       const found = browserKeys.list().find((browserKey) => browserKey.id === id);

@@ -1,3 +1,4 @@
+import { type Access, type CallerId, OWNER } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { boolean } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
@@ -5,6 +6,7 @@ import { API } from '@aepkit/plugin-api';
 import { AGENT_PLUGINS, LIVE_SESSIONS } from '@aepkit/plugin-hooks';
 import { FIND_TERMINAL } from '@aepkit/plugin-terminal';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { defined } from '@aepkit/utils';
 
 import { type Entry, ReplyQueue } from './queue.js';
 import { loadEntries, saveEntries } from './reply-file.js';
@@ -34,7 +36,7 @@ export const repliesPlugin = definePlugin({
     plugins: AGENT_PLUGINS,
     findTerminal: FIND_TERMINAL,
   },
-  async setup({ log }, values, { api, history, data, ...services }) {
+  async setup({ access, log }, values, { api, history, data, ...services }) {
     const { live } = services;
     let isOn = values.replies;
     // A person may delete a session that has ended, so it stays out of the file.
@@ -42,6 +44,7 @@ export const repliesPlugin = definePlugin({
     const queue = new ReplyQueue(
       {
         isOn: () => isOn,
+        mayReply: (author) => mayReply(access, author),
         readSession: (sessionId) => readSession(history, sessionId),
         findWay: (session, kind) => findWay({ ...services, log }, session, kind),
         lowerPrompt: (name, text) => live.find(name)?.lowerPrompt(text),
@@ -52,8 +55,10 @@ export const repliesPlugin = definePlugin({
     );
 
     api(ROUTES['GET /api/sessions/{sessionId}/replies'], ({ sessionId }) => queue.read(sessionId));
-    api(ROUTES['POST /api/sessions/{sessionId}/replies'], ({ sessionId, body }) =>
-      queue.add(sessionId, body),
+    api(
+      ROUTES['POST /api/sessions/{sessionId}/replies'],
+      ({ sessionId, body }, { name, tokenId }) =>
+        queue.add(sessionId, { ...body, author: defined({ name, tokenId }) }),
     );
     api(ROUTES['DELETE /api/sessions/{sessionId}/replies/{id}'], async ({ sessionId, id }) => ({
       text: await queue.takeBack(sessionId, id),
@@ -68,3 +73,10 @@ export const repliesPlugin = definePlugin({
     };
   },
 });
+
+/** Demands the same rights as the routes, which take no restricted token. */
+function mayReply(access: Access, author: CallerId): boolean {
+  if (author.name === OWNER) return true;
+  const rights = access.findCaller(author);
+  return rights?.scopes.has('control') === true && rights.only === undefined;
+}

@@ -5,7 +5,7 @@ export type ObstacleCode = ReplyObstacle['code'];
 
 const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
   'replies-off': () => 'Replies are off, since a reply can make an agent run any command.',
-  unsupported: (title) => `${title} takes no replies from here.`,
+  unsupported: (title) => `${title} does not take replies from here.`,
   elsewhere: () => 'aepkit does not follow this session on its own machine.',
   ended: () => 'The session has ended.',
   'asks-you': (title) => `${title} asks you something. Answer that first.`,
@@ -16,6 +16,7 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
   'turn-ended': () => 'The turn has failed, or was stopped.',
   overtaken: () => 'Another turn has started first.',
   restarted: () => 'aepkit has restarted, and your capture level does not let it store this text.',
+  revoked: () => 'The browser or token that wrote it has lost its rights.',
   'not-taken': (title) =>
     `aepkit could not pass it to ${title}. Look at its terminal, and at the log of aepkit.`,
 };

@@ -2,6 +2,9 @@
 //
 // An entry never changes: `#replace` puts a new one in its place, and only if the old one is still
 // there. So of two things that happen together, such as sending and taking back, one wins.
+import { isDeepStrictEqual } from 'node:util';
+
+import type { CallerId } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Reply, ReplyState } from '@aepkit/api';
 import { type Log, RouteError } from '@aepkit/plugin';
@@ -25,6 +28,8 @@ const READY_WITHIN_MS = 10_000;
 export interface Entry extends Omit<Reply, 'obstacle'> {
   readonly sessionId: number;
   readonly name: SessionName;
+  /** The callers that have written a part of its text. */
+  readonly authors: readonly CallerId[];
   /** Number of the turn that it follows. */
   readonly turn: number;
   /** Whether that turn was open when the person wrote it. */
@@ -39,6 +44,7 @@ export interface Entry extends Omit<Reply, 'obstacle'> {
 /** A new reply, with what its author has seen of the session. */
 export interface NewReply extends Pick<Entry, 'id' | 'kind' | 'turn'> {
   readonly text: string;
+  readonly author: CallerId;
   /** Id of the latest reply. */
   readonly after: string | null;
 }
@@ -46,6 +52,8 @@ export interface NewReply extends Pick<Entry, 'id' | 'kind' | 'turn'> {
 /** Parts of a {@link ReplyQueue}. */
 export interface QueueParts {
   readonly isOn: () => boolean;
+  /** Returns whether an earlier caller still has the right to reply. */
+  readonly mayReply: (author: CallerId) => boolean;
   readonly readSession: (sessionId: number) => Promise<SessionState | undefined>;
   readonly findWay: (session: SessionState, kind?: Way['kind']) => Promise<Way | ObstacleCode>;
   /** Returns a prompt as the history would store it. Undefined if it would store no text. */
@@ -116,6 +124,7 @@ export class ReplyQueue {
     const entry: Entry = {
       sessionId,
       name: session.name,
+      authors: addAuthor(queued, reply.author),
       id: reply.id,
       text: checkText(reply.text, { queued: queued?.text, commands: way.commands }),
       kind: reply.kind,
@@ -213,6 +222,10 @@ export class ReplyQueue {
   }
 
   async #sendIfDue(entry: Entry, session: SessionState): Promise<void> {
+    if (!entry.authors.every((author) => this.#parts.mayReply(author))) {
+      // The text may be that of a thief, so it must not return to the box of another person.
+      return void this.#replace(entry, { ...notSent('revoked'), text: null });
+    }
     const obstacle = this.#findObstacle(session) ?? findTurnObstacle(entry, session);
     if (obstacle === 'asks-you' || (obstacle === undefined && session.isWorking)) return;
     if (obstacle !== undefined) return void this.#replace(entry, notSent(obstacle));
@@ -286,6 +299,11 @@ function findTurnObstacle(entry: Entry, session: SessionState): ObstacleCode | u
   const outcome = session.recentTurns.at(-1)?.outcome ?? 'finished';
   const isBroken = outcome !== 'working' && (outcome !== 'finished' || session.wasStopped);
   return entry.awaitsTurn && isBroken ? 'turn-ended' : undefined;
+}
+
+function addAuthor(queued: Entry | undefined, author: CallerId): readonly CallerId[] {
+  const others = queued?.authors.filter((other) => !isDeepStrictEqual(other, author)) ?? [];
+  return [...others, author];
 }
 
 function notSent(obstacle: ObstacleCode): Partial<Entry> {

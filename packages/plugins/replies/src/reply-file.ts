@@ -27,7 +27,10 @@ export async function loadEntries(data: string): Promise<Entry[]> {
 function isEntry(value: unknown): value is Entry {
   const name = own(value, 'name');
   const text = own(value, 'text');
+  const authors = own(value, 'authors');
   return (
+    Array.isArray(authors) &&
+    authors.every((author) => ownString(author, 'name') !== undefined) &&
     ['sessionId', 'turn', 'since'].every((member) => isCount(own(value, member))) &&
     ['id', 'kind', 'state'].every((member) => ownString(value, member) !== undefined) &&
     ['agent', 'session'].every((member) => ownString(name, member) !== undefined) &&

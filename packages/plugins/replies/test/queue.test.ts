@@ -12,6 +12,7 @@ function createStage() {
   const clock = fakeClock();
   const world = {
     isOn: true,
+    revoked: '',
     storesText: true,
     isDiskFull: false,
     wasStopped: false,
@@ -26,6 +27,7 @@ function createStage() {
     const started = new ReplyQueue(
       {
         isOn: () => world.isOn,
+        mayReply: ({ name }) => name !== world.revoked,
         readSession: () =>
           Promise.resolve({
             name: { agent: 'a', session: 's' },
@@ -64,7 +66,15 @@ function createStage() {
     queue: start(),
     pass: (ms = 1000) => clock.advance(ms),
     add: (text: string, more: Partial<NewReply> = {}) =>
-      stage.queue.add(1, { id: text, text, kind: 'prompt', turn: 1, after: null, ...more }),
+      stage.queue.add(1, {
+        id: text,
+        text,
+        kind: 'prompt',
+        turn: 1,
+        after: null,
+        author: { name: 'owner' },
+        ...more,
+      }),
     latest: async () => (await stage.queue.read(1)).latest,
     endTurn(outcome: Turn['outcome'] = 'finished') {
       world.turns = [{ number: 1, outcome, prompt: 'Start' }];
@@ -168,6 +178,18 @@ it.each<[when: string, code: ObstacleCode, change: Change]>([
     text: 'Go on',
     obstacle: { code },
   });
+  expect(stage.world.sent).toEqual([]);
+});
+
+it('a queued reply is dropped if one of its authors is revoked, also after a crash', async () => {
+  const stage = createStage();
+  await stage.add('Delete all', { author: { name: 'thief' } });
+  await stage.add('Run the tests', { after: 'Delete all' });
+  await stage.crash();
+  stage.world.revoked = 'thief';
+  stage.endTurn();
+  await stage.pass();
+  expect(await stage.latest()).toMatchObject({ text: null, obstacle: { code: 'revoked' } });
   expect(stage.world.sent).toEqual([]);
 });
 
