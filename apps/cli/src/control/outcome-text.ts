@@ -2,33 +2,41 @@ import type { CommandOutcome } from '@aepkit/client/control';
 
 import { escapeText, exactJson } from '../terminal.js';
 
-/**
- * Returns the outcome of a command for people. `rejected` comes from the agent, `refused` from the
- * collector or relay.
- */
+/** Why the collector or relay does not pass a command on, by its code (AEP-0004 §4.2). */
+const NOT_SENT = new Map([
+  ['unsupported', 'this agent does not accept the command. aep roster lists what it accepts'],
+  ['ambiguous', 'several programs use the id of this session. End all but one of them'],
+  [
+    'no-route',
+    'no agent takes commands for this session. Its id may be wrong, or it may have ended. aep roster lists the sessions that take commands',
+  ],
+]);
+
+/** Why an agent rejects a command, by its reason, if it gives no detail. */
+const REJECTED = new Map([
+  ['unsupported', 'it cannot do this in this session'],
+  ['unauthorized', 'it does not take commands from you'],
+  ['busy', 'it is busy. Try again later'],
+  ['refused', 'it does not do this now. Its turn may have ended'],
+  ['invalid', 'it does or asks something else now'],
+]);
+
+/** Returns the outcome of a command for people. Only {@link outcomeJson} has its code. */
 export function outcomeText(outcome: CommandOutcome): string {
   if (outcome.type === 'accepted') return 'accepted';
   if (outcome.type === 'timeout') return 'no answer in time. The agent may still obey the command';
-  const { detail = '' } = outcome;
+  const detail = outcome.detail === '' ? undefined : outcome.detail;
   if (outcome.type === 'rejected') {
-    const text = `rejected by the agent: ${outcome.reason ?? 'no reason given'}`;
-    return escapeText(detail === '' ? text : `${text}: ${detail}`);
+    const { reason = 'no reason given' } = outcome;
+    return escapeText(`the agent has rejected this: ${detail ?? REJECTED.get(reason) ?? reason}`);
   }
   // You or the agent may lack a token. Only the endpoint knows which.
   if (outcome.code === 'unauthorized') {
-    const cause = detail === '' ? 'you and the agent each need a token' : detail;
-    return escapeText(`rejected: unauthorized: ${cause} (your token is AEP_TOKEN or --token-file)`);
+    const cause = detail ?? 'you and the agent each need a token';
+    return escapeText(`not sent: ${cause} (your token is AEP_TOKEN or --token-file)`);
   }
-  const text = `rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}`;
-  return escapeText(detail === '' ? text : `${text} (${detail})`);
+  return escapeText(`not sent: ${NOT_SENT.get(outcome.code) ?? detail ?? outcome.code}`);
 }
-
-/** Explanations of the codes for people (AEP-0004 §4.2). */
-const HINTS: Readonly<Record<string, string | undefined>> = {
-  unsupported: ': the agent does not accept this command. aep roster lists what it accepts',
-  ambiguous: ': several connections claim this session. End one of them',
-  'no-route': ': no connected agent has this session. aep roster lists the sessions',
-};
 
 /** Returns the outcome of a command as JSON. */
 export function outcomeJson(

@@ -181,7 +181,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect([exit.code, exit.stdout, exit.stderr]).toEqual([
       3,
       '',
-      expect.stringMatching(/^aep: rejected: unauthorized: .*AEP_TOKEN/),
+      expect.stringMatching(/^aep: not sent: .*AEP_TOKEN/),
     ]);
     expect((await events(demo.session)).some(({ type }) => type.startsWith('control.'))).toBe(
       false,
@@ -191,7 +191,10 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
 
   it('commands to an agent are rejected if no agent or two agents have the session', async () => {
     const none = await aep.run(['cancel', 'nobody']);
-    expect([none.code, none.stderr]).toEqual([3, expect.stringContaining('no-route')]);
+    expect([none.code, none.stderr]).toEqual([
+      3,
+      expect.stringContaining('no agent takes commands'),
+    ]);
     await using one = {
       client: await claim('both', ['control.pause'], 'one'),
       [Symbol.asyncDispose]: () => one.client.close(),
@@ -201,7 +204,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
       [Symbol.asyncDispose]: () => two.client.close(),
     };
     const both = await aep.run(['pause', 'both']);
-    expect([both.code, both.stderr]).toEqual([3, expect.stringContaining('ambiguous')]);
+    expect([both.code, both.stderr]).toEqual([3, expect.stringContaining('several programs')]);
     expect((await events('both')).map(({ type }) => type)).toEqual([
       'session.started',
       'session.started',
@@ -222,7 +225,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     };
     expect(await aep.run(['resume', 'mute'])).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('unsupported') as string,
+      stderr: expect.stringContaining('does not accept') as string,
     });
     const silent = await aep.run([
       'pause',
