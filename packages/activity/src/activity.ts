@@ -56,6 +56,8 @@ export interface SessionActivity extends Tokens {
   notice: { readonly turn: number; readonly prompt: string | null } | null;
   /** Set once a turn is asked to stop or pause. That turn may have ended. */
   phase?: Phase;
+  /** Number of calls when the latest pause was asked for. Only later ones wait in that pause. */
+  callsBeforePause?: number;
   /** Session of the agent that started this one. */
   parent: string | null;
   turns: number;

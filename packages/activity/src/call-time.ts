@@ -3,12 +3,24 @@ import type { Step } from './activity.js';
 import type { Call, Request } from './rows.js';
 
 /** Moves the start of a call past a wait for a person, which has just ended. */
-export function skipWait({ activity, time, changed }: Step, request: Request): void {
-  const call = activity.openCalls.find(({ number }) => number === request.call);
+export function skipWait(step: Step, request: Request): void {
+  const call = step.activity.openCalls.find(({ number }) => number === request.call);
   if (call === undefined) return;
 
   // A call does nothing before it is allowed, but it can open a form in the middle of its work.
-  const waitedFrom = request.kind === 'permission' ? call.startedAt : request.askedAt;
+  moveStart(step, call, request.kind === 'permission' ? call.startedAt : request.askedAt);
+}
+
+/** Moves the start of each call that has waited in a pause, which has just ended. */
+export function skipPause(step: Step, pausedAt: number): void {
+  const { openCalls, callsBeforePause = Infinity } = step.activity;
+  for (const call of openCalls) {
+    // An earlier call has run on during the pause.
+    if (call.number > callsBeforePause) moveStart(step, call, pausedAt);
+  }
+}
+
+function moveStart({ activity, time, changed }: Step, call: Call, waitedFrom: number): void {
   const ms = Math.max(0, time - Math.max(waitedFrom, call.startedAt));
   call.startedAt += ms;
   changed({ kind: 'call', row: call });

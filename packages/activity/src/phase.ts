@@ -1,5 +1,6 @@
 // A turn that is asked to stop or pause says so in `progress.status` (AEP-0004 §5).
 import { type SessionActivity, type Step, stringAt } from './activity.js';
+import { skipPause } from './call-time.js';
 import { findTurn } from './turns.js';
 
 const PHASE_NAMES = ['cancelling', 'pausing', 'paused'] as const;
@@ -20,8 +21,12 @@ export interface Phase {
 export function setPhase(step: Step): void {
   const { activity, data, time } = step;
   const given = stringAt(data, 'phase');
-  if (given === 'working') delete activity.phase;
   const name = PHASE_NAMES.find((each) => each === given);
+  const before = findPhase(activity);
+  const endsPause = given === 'working' || name === 'cancelling';
+  if (before?.name === 'paused' && endsPause) skipPause(step, before.since);
+  if (before === undefined && name !== undefined) activity.callsBeforePause = activity.calls;
+  if (given === 'working') delete activity.phase;
   const turn = findTurn(step)?.number;
   if (name === undefined || turn === undefined) return;
   if (activity.phase?.name === name && activity.phase.turn === turn) return;

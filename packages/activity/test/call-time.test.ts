@@ -62,3 +62,20 @@ it('a denied call takes no time', () => {
     toolMs: 0,
   });
 });
+
+it('a pause is not tool time, except for a call that runs on during it', () => {
+  const event = writer();
+  const phase = (at: number, name: string) =>
+    event('progress.status', { at, run: 'r', data: { phase: name } });
+  const events = [
+    event('run.started', { at: 0, run: 'r' }),
+    event('tool.requested', { at: 0, run: 'r' }),
+    phase(1, 'pausing'),
+    event('tool.requested', { at: 5, run: 'r' }),
+    phase(5, 'paused'),
+    phase(65, 'working'),
+    event('tool.completed', { at: 67, cause: 'e3' }),
+    event('tool.completed', { at: 70, cause: 'e1' }),
+  ];
+  expect(buildActivity(SOURCE, 's', events).toolMs).toBe(2000 + 70_000);
+});
