@@ -3,7 +3,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { callbackSink, type Connection } from '@aepkit/hub';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { createPrices, PRICES } from '@aepkit/plugin-history-api';
-import { LIVE_SESSIONS, type SessionName } from '@aepkit/plugin-hooks';
+import { LIVE_SESSIONS, type SessionName, toSessionKey } from '@aepkit/plugin-hooks';
 import { PAUSES } from '@aepkit/plugin-steering';
 import { HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
@@ -43,8 +43,9 @@ export const brakePlugin = definePlugin({
       }
     });
     const sink = callbackSink(({ type, agent, session = '' }: AepEvent) => {
-      if (!TRIGGERS.test(type) || live.find({ agent, session }) === undefined) return;
-      due.set(`${agent} ${session}`, { agent, session });
+      const name = { agent, session };
+      if (!TRIGGERS.test(type) || live.find(name) === undefined) return;
+      due.set(toSessionKey(name), name);
       void checkDue();
     });
 

@@ -5,7 +5,7 @@ import type { JsonObject } from '@aepkit/envelope';
 import { LISTEN_MS, RELEASED } from '@aepkit/hook-client/protocol';
 import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
-import type { AgentPlugins, SessionName } from './services.js';
+import { type AgentPlugins, type SessionName, toSessionKey } from './services.js';
 
 /** Sessions that can listen at a time. The one with the oldest poll gives way. */
 const MAX_LISTENERS = 256;
@@ -31,13 +31,13 @@ export class PluginListeners implements AgentPlugins {
   });
 
   isListening(name: SessionName): boolean {
-    const listener = this.#listeners.get(toKey(name));
+    const listener = this.#listeners.get(toSessionKey(name));
     return listener?.respond !== undefined || Date.now() < (listener?.dueAt ?? 0);
   }
 
   async send(name: SessionName, message: JsonObject): Promise<boolean> {
     for (;;) {
-      const listener = this.#listeners.get(toKey(name));
+      const listener = this.#listeners.get(toSessionKey(name));
       if (listener === undefined || !this.isListening(name)) return false;
       const { respond, next } = listener;
       if (respond !== undefined) {
@@ -54,8 +54,8 @@ export class PluginListeners implements AgentPlugins {
   async poll(name: SessionName, signal: AbortSignal): Promise<JsonObject | undefined> {
     const { promise, resolve } = Promise.withResolvers<JsonObject | undefined>();
     const listener: Listener = { respond: resolve, dueAt: 0, next: Promise.withResolvers() };
-    const previous = this.#listeners.get(toKey(name));
-    this.#listeners.set(toKey(name), listener);
+    const previous = this.#listeners.get(toSessionKey(name));
+    this.#listeners.set(toSessionKey(name), listener);
     previous?.respond?.({ type: RELEASED });
     previous?.next.resolve(true);
 
@@ -69,15 +69,11 @@ export class PluginListeners implements AgentPlugins {
 
   /** Ends the poll of a session that has ended. */
   release(name: SessionName): void {
-    this.#listeners.get(toKey(name))?.respond?.({ type: RELEASED });
+    this.#listeners.get(toSessionKey(name))?.respond?.({ type: RELEASED });
   }
 
   /** Ends all polls. */
   close(): void {
     for (const { respond } of this.#listeners.values()) respond?.();
   }
-}
-
-function toKey({ agent, session }: SessionName): string {
-  return `${agent} ${session}`;
 }

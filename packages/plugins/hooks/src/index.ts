@@ -7,7 +7,13 @@ export {
 export type { GateArrival, GatePlace } from './gates.js';
 export { hooksPlugin, PROGRAM, type Program } from './plugin.js';
 export { hookFolders } from './socket.js';
-export { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
+export {
+  AGENT_PLUGINS,
+  HOOK_CONTROL,
+  HOOK_SOCKET,
+  LIVE_SESSIONS,
+  toSessionKey,
+} from './services.js';
 export type {
   AgentPlugins,
   HookControl,

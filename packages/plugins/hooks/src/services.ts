@@ -9,6 +9,11 @@ import type { Gatekeeper } from './gates.js';
 /** An agent, and its own id of a session. */
 export type SessionName = Pick<HookRecord, 'agent' | 'session'>;
 
+/** Returns the key of a session in a map. The name of an agent has no space. */
+export function toSessionKey({ agent, session }: SessionName): string {
+  return `${agent} ${session}`;
+}
+
 /** A session of the owner that the collector follows. */
 export interface LiveSessionInfo {
   /** Process of the agent, for `@aepkit/agents/process`. It may have ended. */

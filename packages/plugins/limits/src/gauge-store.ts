@@ -2,7 +2,7 @@
 // session repeats its old figures, which must not replace newer ones.
 import { NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { Gauges, UsageLimit } from '@aepkit/adapter-kit';
-import type { SessionName } from '@aepkit/plugin-hooks';
+import { type SessionName, toSessionKey } from '@aepkit/plugin-hooks';
 import { BoundedMap } from '@aepkit/utils';
 
 const MAX_SESSIONS = 256;
@@ -45,7 +45,7 @@ export class GaugeStore {
 
   constructor({ agents, sessions }: GaugeState, warn: (agent: string, limit: UsageLimit) => void) {
     for (const entry of agents) this.#agents.set(entry.agent, entry);
-    for (const entry of sessions) this.#sessions.set(toKey(entry), entry);
+    for (const entry of sessions) this.#sessions.set(toSessionKey(entry), entry);
     this.#warn = warn;
   }
 
@@ -58,7 +58,7 @@ export class GaugeStore {
 
   /** Takes the figures of a session. Returns false if it has reported the same before. */
   add({ agent, session }: SessionName, gauges: Gauges): boolean {
-    const key = toKey({ agent, session });
+    const key = toSessionKey({ agent, session });
     const previous = this.#sessions.get(key)?.gauges;
     if (isSame(previous, gauges)) return false;
     this.#sessions.set(key, { agent, session, gauges });
@@ -122,8 +122,4 @@ function findWindow<T extends UsageLimit>(limits: readonly T[], { windowMs }: Us
 /** The file has lost the members that are undefined, so this compares JSON. */
 function isSame(a: object | undefined, b: object): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
-}
-
-function toKey({ agent, session }: SessionName): string {
-  return `${agent} ${session}`;
 }

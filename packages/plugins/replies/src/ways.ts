@@ -7,7 +7,7 @@ import { agentEnvironment } from '@aepkit/agents';
 import type { Reply } from '@aepkit/api';
 import type { Log } from '@aepkit/plugin';
 import type { AgentPlugins, LiveSessions, SessionName } from '@aepkit/plugin-hooks';
-import type { TmuxPane } from '@aepkit/plugin-terminal';
+import type { FindTerminal, SessionPane } from '@aepkit/plugin-terminal';
 
 import type { ObstacleCode } from './obstacles.js';
 import { readInput, type SeenInput, typePrompt } from './typing.js';
@@ -39,7 +39,7 @@ export interface Recipient {
 export interface WayParts {
   readonly live: Pick<LiveSessions, 'find'>;
   readonly plugins: AgentPlugins;
-  readonly findTerminal: (name: SessionName) => Promise<TmuxPane | undefined>;
+  readonly findTerminal: FindTerminal;
   readonly log: Log;
 }
 
@@ -76,14 +76,14 @@ async function findPromptWay(parts: WayParts, recipient: Recipient): Promise<Way
 }
 
 async function findTerminalWay(
-  { live, findTerminal }: WayParts,
+  { findTerminal }: WayParts,
   { name, isWorking }: Recipient,
   input: TerminalInput,
 ): Promise<Way | ObstacleCode> {
-  const read = async (pane: TmuxPane | undefined): Promise<SeenInput | undefined> => {
+  const read = async (pane: SessionPane | undefined): Promise<SeenInput | undefined> => {
     const seen = pane && (await readInput(pane, input).catch(() => undefined));
     // Only this says that the input line is that of this session, and that no turn has started.
-    return live.find(name)?.observe().state === 'idle' ? seen : undefined;
+    return pane?.readState() === 'idle' ? seen : undefined;
   };
 
   const pane = await findTerminal(name);

@@ -11,12 +11,13 @@ import type { Gate, GateVerdict, HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import type { GateResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
-import type {
-  GateArrival,
-  GatePlace,
-  HookControl,
-  LiveSessions,
-  SessionName,
+import {
+  type GateArrival,
+  type GatePlace,
+  type HookControl,
+  type LiveSessions,
+  type SessionName,
+  toSessionKey,
 } from '@aepkit/plugin-hooks';
 import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
 
@@ -63,7 +64,7 @@ export class Steerer {
 
   /** Returns the turn of a session, if it is steered. */
   find(name: SessionName): Readonly<SteeredTurn> | undefined {
-    return this.#turns.get(toKey(name));
+    return this.#turns.get(toSessionKey(name));
   }
 
   /** Lets the agent wait before its next call. A turn that stops stays so. */
@@ -104,7 +105,7 @@ export class Steerer {
 
   /** Call it for each Event that ends a turn. */
   noteEnd({ type, agent, session = '', run }: AepEvent): void {
-    const turn = this.#turns.get(toKey({ agent, session }));
+    const turn = this.#turns.get(toSessionKey({ agent, session }));
     if (turn === undefined || turn.run !== run) return;
     // A subagent can outlive a turn that has finished. After Esc, the call must not start.
     const isStopped = type === 'run.cancelled' || turn.phase === 'cancelling';
@@ -112,13 +113,13 @@ export class Steerer {
   }
 
   isClosed(place: GatePlace): boolean {
-    const turn = this.#turns.get(toKey(place));
+    const turn = this.#turns.get(toSessionKey(place));
     const gate = turn && this.#parts.ways.findGate(place);
     return gate !== undefined && (turn?.phase === 'cancelling' || gate.pauses === true);
   }
 
   async arrive(arrival: GateArrival): Promise<GateResponse> {
-    const turn = this.#turns.get(toKey(arrival));
+    const turn = this.#turns.get(toSessionKey(arrival));
     const gate = this.#parts.ways.findGate(arrival);
     if (turn === undefined || gate === undefined || !this.isClosed(arrival)) {
       return { verdict: 'go' };
@@ -136,11 +137,11 @@ export class Steerer {
   }
 
   #findOrAdd(name: SessionName, run: string, question?: PauseQuestion): SteeredTurn {
-    const known = this.#turns.get(toKey(name));
+    const known = this.#turns.get(toSessionKey(name));
     if (known?.run === run) return known;
     if (known !== undefined) void this.#finish(known, 'go');
     const turn = createTurn(name, run, question);
-    this.#turns.set(toKey(name), turn);
+    this.#turns.set(toSessionKey(name), turn);
     this.#parts.control.markClosedGates(true);
     return turn;
   }
@@ -213,7 +214,7 @@ export class Steerer {
   }
 
   #finish(turn: SteeredTurn, verdict: GateVerdict): Promise<void> {
-    const key = toKey(turn.name);
+    const key = toSessionKey(turn.name);
     if (this.#turns.get(key) === turn) this.#turns.delete(key);
     if (this.#turns.size === 0) this.#parts.control.markClosedGates(false);
     turn.phase = 'working';
@@ -245,8 +246,4 @@ export class Steerer {
 function release({ waiters }: SteeredTurn, verdict: GateVerdict): void {
   for (const waiter of waiters) waiter.release(verdict);
   waiters.clear();
-}
-
-function toKey({ agent, session }: SessionName): string {
-  return `${agent} ${session}`;
 }

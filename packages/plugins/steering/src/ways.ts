@@ -4,8 +4,14 @@ import { join } from 'node:path';
 import type { Gate } from '@aepkit/adapter-kit';
 import { type Agent, agentFolder } from '@aepkit/agents';
 import { formatTicket } from '@aepkit/hook-client/protocol';
-import type { AgentPlugins, GatePlace, LiveSessions, SessionName } from '@aepkit/plugin-hooks';
-import { pressKey, takesKeys, type TmuxPane } from '@aepkit/plugin-terminal';
+import {
+  type AgentPlugins,
+  type GatePlace,
+  type LiveSessions,
+  type SessionName,
+  toSessionKey,
+} from '@aepkit/plugin-hooks';
+import { type FindTerminal, pressKey, type SessionPane, takesKeys } from '@aepkit/plugin-terminal';
 import { BoundedMap } from '@aepkit/utils';
 
 import { withServer } from './agent-server.js';
@@ -33,7 +39,7 @@ export interface WaysParts {
   readonly agents: ReadonlyMap<string, Agent>;
   readonly live: LiveSessions;
   readonly plugins: AgentPlugins;
-  readonly findTerminal: (name: SessionName) => Promise<TmuxPane | undefined>;
+  readonly findTerminal: FindTerminal;
 }
 
 /** The ways to stop and pause the live sessions. */
@@ -93,23 +99,19 @@ export class Ways {
 
   async #findKey({ steering }: Agent, name: SessionName) {
     const key = steering?.stopKey;
-    if (key === undefined || (await this.#findPane(name)) === undefined) return undefined;
+    if (key === undefined) return undefined;
+    if ((await this.#findPane(name))?.readState() === undefined) return undefined;
     return async (_run: string, isOpen: () => boolean): Promise<void> => {
       // Look again: by now, the pane may run something else. In an idle agent, the key can open a
       // menu.
       const pane = await this.#findPane(name);
-      const state = this.#parts.live.find(name)?.observe().state;
-      if (pane !== undefined && state !== 'idle' && isOpen()) await pressKey(pane, key);
+      if (pane?.readState() === 'active' && isOpen()) await pressKey(pane, key);
     };
   }
 
-  /** If the state is unknown, the terminal may show another session. */
-  async #findPane(name: SessionName): Promise<TmuxPane | undefined> {
-    const { live, findTerminal } = this.#parts;
-    const pane = await findTerminal(name);
-    if (pane === undefined || !(await takesKeys(pane))) return undefined;
-    const state = live.find(name)?.observe().state ?? 'gone';
-    return state === 'unknown' || state === 'gone' ? undefined : pane;
+  async #findPane(name: SessionName): Promise<SessionPane | undefined> {
+    const pane = await this.#parts.findTerminal(name);
+    return pane !== undefined && (await takesKeys(pane)) ? pane : undefined;
   }
 
   #hasPlugin(name: SessionName): boolean {
@@ -119,7 +121,7 @@ export class Ways {
 
   /** A person can resume the session of a script, in another process. */
   #toKey(name: SessionName): string {
-    return `${name.agent} ${this.#parts.live.find(name)?.process} ${name.session}`;
+    return `${this.#parts.live.find(name)?.process} ${toSessionKey(name)}`;
   }
 }
 

@@ -4,7 +4,7 @@ import { ROUTES, type Terminal } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
-import { LIVE_SESSIONS, type SessionName } from '@aepkit/plugin-hooks';
+import { LIVE_SESSIONS, type LiveSessions, type SessionName } from '@aepkit/plugin-hooks';
 import { HISTORY } from '@aepkit/storage';
 import { quoteWord } from '@aepkit/utils';
 
@@ -13,14 +13,23 @@ import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
 export { pressKey, takesKeys } from './keys.js';
 export type { TmuxPane } from './tmux-pane.js';
 
+/** The tmux pane of a session. */
+export interface SessionPane extends TmuxPane {
+  /**
+   * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
+   * session, and must get no key and no text. Never throws.
+   */
+  readonly readState: () => 'idle' | 'active' | undefined;
+}
+
 /**
  * Returns the tmux pane of a live session, if the keys of that pane go to its agent now. Each call
  * checks that anew, so call it right before you use the pane. It never rejects.
- *
- * An agent that has several sessions in one terminal may show another one.
  */
-export const FIND_TERMINAL =
-  defineService<(name: SessionName) => Promise<TmuxPane | undefined>>('@aepkit/plugin-terminal');
+export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
+
+/** See {@link FindTerminal}. */
+export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/plugin-terminal');
 
 /**
  * Provides {@link FIND_TERMINAL}, and adds the routes under `/api/sessions/{sessionId}/terminal`.
@@ -30,9 +39,10 @@ export const terminalPlugin = definePlugin({
   needs: { api: API, history: HISTORY, live: LIVE_SESSIONS },
   provides: [FIND_TERMINAL],
   setup(host, _values, { api, history, live }) {
-    const findTerminal = async (name: SessionName): Promise<TmuxPane | undefined> => {
+    const findTerminal: FindTerminal = async (name) => {
       const agentProcess = live.find(name)?.process;
-      return agentProcess === undefined ? undefined : await findPane(agentProcess);
+      const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
+      return pane && { ...pane, readState: () => readState(live, name) };
     };
     host.provide(FIND_TERMINAL, findTerminal);
 
@@ -68,6 +78,12 @@ export const terminalPlugin = definePlugin({
     );
   },
 });
+
+function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPane['readState']> {
+  const state = live.find(name)?.observe().state ?? 'gone';
+  if (state === 'unknown' || state === 'gone') return undefined;
+  return state === 'idle' ? state : 'active';
+}
 
 async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
   const [summary] = await history.sessions({ sessionId });

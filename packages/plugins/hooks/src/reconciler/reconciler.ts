@@ -19,7 +19,13 @@ import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepk
 
 import { reopenIfAnswerIsLost } from '../held-requests.js';
 import type { ReadCall } from '../read-payload.js';
-import type { GaugeListener, LiveSessionInfo, LiveSessions, SessionName } from '../services.js';
+import {
+  type GaugeListener,
+  type LiveSessionInfo,
+  type LiveSessions,
+  type SessionName,
+  toSessionKey,
+} from '../services.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
@@ -107,7 +113,7 @@ export class Reconciler implements LiveSessions {
 
   /** Notes the commands of a hook call that is about to be stored, for readers of its Events. */
   noteCommands(record: HookRecord): void {
-    const digests = this.#sessions.get(toKey(record))?.commandDigests;
+    const digests = this.#sessions.get(toSessionKey(record))?.commandDigests;
     for (const { tool: { call, command } = {} } of record.events) {
       if (call !== undefined && command !== undefined) digests?.set(call, command);
     }
@@ -117,7 +123,7 @@ export class Reconciler implements LiveSessions {
   hookCalled(record: HookRecord): void {
     const { agent, session, ceiling, ceilings, events } = record;
     const live =
-      this.#sessions.touch(toKey(record)) ??
+      this.#sessions.touch(toSessionKey(record)) ??
       this.#follow({ agent, session, levels: { ceiling, ceilings }, isAgentProcess: false });
     if (live === undefined) return;
 
@@ -129,7 +135,7 @@ export class Reconciler implements LiveSessions {
 
   /** Notes the paths of a hook call that was stored. */
   setPaths(record: HookRecord, paths: Pick<ReadCall, 'transcript' | 'folder'>): void {
-    const saved = this.#sessions.get(toKey(record))?.saved;
+    const saved = this.#sessions.get(toSessionKey(record))?.saved;
     if (saved === undefined) return;
     // Other calls can come from a subagent, and name its transcript or its worktree.
     for (const name of ['transcript', 'folder'] as const) {
@@ -140,12 +146,14 @@ export class Reconciler implements LiveSessions {
 
   /** Returns whether a hook call should say which process has made it. That has a cost. */
   needsProcess(record: HookRecord): boolean {
-    return isStart(record) || this.#sessions.get(toKey(record))?.saved.isAgentProcess !== true;
+    return (
+      isStart(record) || this.#sessions.get(toSessionKey(record))?.saved.isAgentProcess !== true
+    );
   }
 
   /** Returns what the sources of a session add to a hook call that is about to be stored. */
   consultSources(record: HookRecord): PlaceOptions {
-    const live = this.#sessions.get(toKey(record));
+    const live = this.#sessions.get(toSessionKey(record));
     if (live === undefined || live.hasEnded) return {};
     const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
     const endsRun = ['run.finished', 'run.failed', 'run.cancelled'].some(has);
@@ -160,7 +168,7 @@ export class Reconciler implements LiveSessions {
 
   /** Looks at the agent now. Returns false only if it certainly takes no answer to a request. */
   mayStillWait({ agent, session = '', time, data }: AepEvent): boolean {
-    const live = this.#sessions.get(toKey({ agent, session }));
+    const live = this.#sessions.get(toSessionKey({ agent, session }));
     if (live === undefined) return true;
     const isHeldBack = data === undefined || data.expires_at !== undefined;
     return findRequestEnd(live.observe(), { askedAt: timeMs(time), isHeldBack }) === undefined;
@@ -168,11 +176,11 @@ export class Reconciler implements LiveSessions {
 
   /** Looks at the agent now. Returns true only if its terminal certainly shows a dialog. */
   showsDialog({ agent, session = '' }: AepEvent): boolean {
-    return this.#sessions.get(toKey({ agent, session }))?.observe().state === 'waiting';
+    return this.#sessions.get(toSessionKey({ agent, session }))?.observe().state === 'waiting';
   }
 
   find(name: SessionName): LiveSessionInfo | undefined {
-    const live = this.#sessions.get(toKey(name));
+    const live = this.#sessions.get(toSessionKey(name));
     if (live === undefined || live.hasEnded) return undefined;
     const { process, levels } = live.saved;
     const lowerPrompt = (prompt: string): string | undefined => {
@@ -223,7 +231,7 @@ export class Reconciler implements LiveSessions {
     const sources = this.#sources.get(saved.agent);
     if (sources === undefined) return undefined;
     const live = new LiveSession(saved, sources, readUntil);
-    this.#sessions.set(toKey(saved), live);
+    this.#sessions.set(toSessionKey(saved), live);
     return live;
   }
 
@@ -263,7 +271,7 @@ export class Reconciler implements LiveSessions {
       this.#parts.log.warn({ err, agent: live.saved.agent }, 'cannot follow a session');
     }
     live.isFailing = errors.length > 0;
-    if (live.isOver) this.#sessions.delete(toKey(live.saved));
+    if (live.isOver) this.#sessions.delete(toSessionKey(live.saved));
   }
 
   async #readTranscript(live: LiveSession): Promise<void> {
@@ -339,8 +347,4 @@ export class Reconciler implements LiveSessions {
 
 function isPath(value: unknown): value is string {
   return typeof value === 'string' && value.length <= MAX_PATH_LENGTH;
-}
-
-function toKey({ agent, session }: SessionName): string {
-  return `${agent} ${session}`;
 }
