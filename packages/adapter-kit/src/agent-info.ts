@@ -48,6 +48,11 @@ export interface HookSettings {
    */
   readonly isAttended?: (env: Readonly<Record<string, string | undefined>>) => boolean;
   /**
+   * Returns whether the agent runs as a script, by the arguments of its process. Then it does not
+   * wait in a pause. Only Linux shows the arguments. Default: never.
+   */
+  readonly isScript?: (args: readonly string[]) => boolean;
+  /**
    * Hooks of the adapter that are only installed on request, since they say little or come very
    * often.
    */

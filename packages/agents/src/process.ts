@@ -90,6 +90,14 @@ export function isRunning(name: string): boolean | undefined {
   }
 }
 
+/** Returns the arguments of a result of {@link findAgentProcess}. Empty except on Linux. */
+export function readArguments(name: string): readonly string[] {
+  if (process.platform !== 'linux') return [];
+  return readText(`/proc/${parseProcess(name).pid}/cmdline`)
+    .split('\0')
+    .slice(1, -1);
+}
+
 /** Returns whether a process of this machine is from before its last start. */
 export function isFromEarlierBoot(name: string): boolean {
   const [boot = ''] = parseProcess(name).scope.split('/');

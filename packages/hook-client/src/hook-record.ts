@@ -17,7 +17,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
 import { countLostCalls } from '@aepkit/agents/lost-calls';
-import { describeParent, findAgentProcess } from '@aepkit/agents/process';
+import { describeParent, findAgentProcess, readArguments } from '@aepkit/agents/process';
 import { hookFolder } from '@aepkit/config/folders';
 import {
   type DrainOutcome,
@@ -166,7 +166,9 @@ async function sendRecord(
 export async function findPauseMs(agent: string): Promise<number> {
   const { hookSettings } = await loadAgent(agent);
   const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');
-  return isCi || hookSettings.isAttended?.(process.env) === false ? 0 : 1000 * MAX_PAUSE_S;
+  if (isCi || hookSettings.isAttended?.(process.env) === false) return 0;
+  const args = readArguments((await findAgentProcess(describeParent())) ?? '');
+  return hookSettings.isScript?.(args) === true ? 0 : 1000 * MAX_PAUSE_S;
 }
 
 /** Body of the response to a pending approval. `held` says how the wait has ended. */

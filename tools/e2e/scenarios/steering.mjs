@@ -159,6 +159,23 @@ export const scenarios = [
     },
   },
   {
+    name: 'script-never-pauses',
+    agents: ['codex'],
+    isTrusted: true,
+    expects: 'A script passes a pause, also without the variable CI.',
+    async run(t) {
+      const call = run(t, 'true', { hold: gate() });
+      const script = t.runOnce('Find the invoices', [call, { text: 'Done.' }]);
+      await steps.reached(call.hold);
+      await t.agree('before the pause', { state: 'working' });
+      t.expectNow('pause', await send(t, 'pause'), 'accepted');
+      await t.agree('before the call', { phase: 'pausing' });
+      call.hold.open();
+      await script;
+      await t.agree('after the script', { phase: null, turns: ['finished'] });
+    },
+  },
+  {
     name: 'brake',
     agents: ['claude'],
     isTrusted: true,

@@ -21,6 +21,7 @@ import {
 } from '@aepkit/adapter-kit';
 
 import { permissions } from './permissions.js';
+import { isScript } from './steering.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
@@ -55,6 +56,7 @@ export const hookSettings: HookSettings = {
     entry: (command, args, env) => ({ command, args, env }),
   },
   onWindows: { powerShellMember: 'commandWindows' },
+  isScript,
   // Before, hooks were an experiment that is off by default.
   versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
