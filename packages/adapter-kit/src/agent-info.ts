@@ -161,8 +161,11 @@ export interface CommandRules {
   readonly file: string;
   /** Name of the list in a JSON file, such as `permissions.allow`. Default: a rule is a line. */
   readonly list?: string;
-  /** Returns the rule for a command, whose words need no quotes in a shell. */
-  readonly toRule: (words: readonly string[]) => string;
+  /**
+   * Returns the rule for a command, whose words need no quotes in a shell. Undefined if that rule
+   * would allow far more than the command.
+   */
+  readonly toRule: (words: readonly string[]) => string | undefined;
   /** The effect of such a rule, as a sentence for people. */
   readonly effect: string;
 }

@@ -91,7 +91,7 @@ export async function hideFolders(name: string, options: HideOptions): Promise<H
 const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
 const MAX_COMMAND_CHARS = 200;
 /** With a rule for `aep`, an agent would be one step closer to answering itself. */
-const OWN_COMMAND = /\baep(?:kit)?\b/;
+const OWN_COMMAND = /\baep(?:kit)?\b/i;
 
 /**
  * Returns the agent's own rule that allows a command. Undefined if aepkit cannot write one for this

@@ -47,10 +47,26 @@ it.each([
   expect(data?.options).toMatchObject([{ id: 'allow' }, { id: 'deny' }]);
 });
 
-it.each(['npm *', 'a && b', 'a "b"', 'a $B', 'A=1 b', 'a\nb', 'ls ~', 'a) b', 'npx aep respond'])(
-  'aepkit writes no rule for the command %j',
-  (command) => {
-    expect(createRule(claude, command)).toBeUndefined();
+it.each([
+  'npm *',
+  'a && b',
+  'a "b"',
+  'a $B',
+  'A=1 b',
+  'a\nb',
+  'ls ~',
+  'a) b',
+  'npx aep respond',
+  'AEP inbox',
+])('aepkit writes no rule for the command %j', (command) => {
+  expect(createRule(claude, command)).toBeUndefined();
+});
+
+it.each(['env', '/usr/bin/env A=1', 'bash -c', 'python3.12', 'timeout 5', 'npm run', 'git'])(
+  'Codex gets no rule for %j, since that would allow every command',
+  async (command) => {
+    expect(createRule(await loadAgent('codex'), command)).toBeUndefined();
+    expect(createRule(claude, command)).toBe(`Bash(${command})`);
   },
 );
 

@@ -1,5 +1,19 @@
 import type { PermissionSettings } from '@aepkit/adapter-kit';
 
+/** Programs that run the command or the code that follows them. */
+const RUNNER =
+  /^(?:(?:ba|da|z|k|fi|t?c)?sh|pwsh|powershell|cmd|env|sudo|doas|su|ssh|nice|nohup|time|timeout|watch|xargs|command|eval|exec|run|find|git|npm|npx|pnpm|yarn|uvx?|node|deno|bunx?|python|perl|ruby|php|lua|awk|osascript|docker)[\d.]*(?:\.exe)?$/i;
+
+/**
+ * A rule allows any words after its own. So the harmless `env` or `sh -c` would allow every
+ * command. This catches the usual cases, and the person still has to read the rule.
+ */
+function endsWithRunner(words: readonly string[]): boolean {
+  // Flags, numbers and variables can stand between a runner and its command.
+  const last = words.findLast((word) => !/^[-\d]|=/.test(word)) ?? '';
+  return RUNNER.test(last.slice(last.lastIndexOf('/') + 1));
+}
+
 /** The rules of Codex for commands. A command that a rule allows runs outside of the sandbox. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
@@ -20,7 +34,10 @@ export const permissions: PermissionSettings = {
   allow: {
     tool: 'Bash',
     file: 'rules/default.rules',
-    toRule: (words) => `prefix_rule(pattern=${JSON.stringify(words)}, decision="allow")`,
+    toRule: (words) =>
+      endsWithRunner(words)
+        ? undefined
+        : `prefix_rule(pattern=${JSON.stringify(words)}, decision="allow")`,
     effect:
       'From its next start, Codex runs every command that starts with these words without asking, in all your projects, and outside of its sandbox.',
   },
