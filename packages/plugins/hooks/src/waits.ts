@@ -2,6 +2,7 @@
 import type { ServerResponse } from 'node:http';
 
 import { OWNER, type Principal, senderOf } from '@aepkit/access';
+import { MAX_PAUSE_S } from '@aepkit/adapter-kit';
 import { GATE_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
@@ -58,6 +59,7 @@ export async function respondAfterWait(
   const place = parseTicket(body);
   if (place === undefined) throw invalid;
   writeProcessing(c);
-  const waitMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
+  const wantedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
+  const waitMs = Math.min(wantedMs, 1000 * MAX_PAUSE_S);
   return json(await gatekeeper().arrive({ ...place, waitMs, signal }), 200);
 }
