@@ -2,10 +2,12 @@ import { readFile } from 'node:fs/promises';
 
 import { createClient } from '@aepkit/api/client';
 import { LISTEN_TYPE } from '@aepkit/hook-client/protocol';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { type CollectorSettings, startCollector } from '../src/index.js';
+import { createBrowser } from './browser-support.js';
 import { asOwner } from './support.js';
 
 const READ = 'GET /api/sessions/{sessionId}/replies';
@@ -31,9 +33,10 @@ async function start(settings: CollectorSettings, isOwn = true) {
   const call = (members: object) =>
     post('application/json', JSON.stringify({ session_id: 's', ...members }), isOwn ? owner : {});
   await call({ hook_event_name: 'SessionStart' });
-  const api = createClient({ url, token: owner.authorization.replace('Bearer ', '') });
+  const ownerToken = owner.authorization.replace('Bearer ', '');
+  const api = createClient({ url, token: ownerToken });
   const { sessionId } = (await api.call('GET /api/sessions')).sessions[0]!;
-  return { dir, url, api, sessionId, post, call };
+  return { dir, url, api, ownerToken, sessionId, post, call };
 }
 
 it('replies are off by default', async () => {
@@ -41,7 +44,7 @@ it('replies are off by default', async () => {
   await expect(api.call(SEND, { sessionId, body })).rejects.toMatchObject({ code: 'replies-off' });
 });
 
-it('a session of another sender takes no reply', async () => {
+it('a session of another sender does not take a reply', async () => {
   const { api, sessionId } = await start({ replies: true }, false);
   await expect(api.call(SEND, { sessionId, body })).rejects.toMatchObject({ code: 'elsewhere' });
 });
@@ -68,4 +71,20 @@ it('a reply needs more than the file owner-token, and the default level stores n
   const audit = JSON.stringify(await api.call('GET /api/audit'));
   expect(audit).toContain(`the session ${sessionId} a prompt`);
   expect(audit).not.toContain('Ship it');
+});
+
+it('a queued reply ends with the key of the browser that wrote it', async () => {
+  const { url, api, ownerToken, sessionId, post, call } = await start({ replies: true });
+  const [, code = ''] = (await pageAddress({ url, token: ownerToken })).split('#code=');
+  const browser = await createBrowser(url, code);
+  const page = createClient({ url, token: (await browser.signIn(url)).body.token ?? '' });
+  await call({ hook_event_name: 'UserPromptSubmit', turn_id: 't', prompt: 'Build it' });
+  void post(LISTEN_TYPE, 's').catch(() => undefined);
+  const read = () => api.call(READ, { sessionId });
+  await expect.poll(read).toMatchObject({ way: { when: 'after-turn' } });
+
+  await page.call(SEND, { sessionId, body: { ...body, turn: 1 } });
+  expect(await read()).toMatchObject({ latest: { state: 'queued' } });
+  await api.call('DELETE /api/browser-keys/{id}', { id: browser.id });
+  await expect.poll(read).toMatchObject({ latest: { text: null, obstacle: { code: 'revoked' } } });
 });

@@ -78,6 +78,14 @@ describe('sessions and runs', () => {
     });
   });
 
+  it('adapter reports a turn that a content filter has blocked without a tool.denied or an error.raised [T-163]', () => {
+    const hook = feeder();
+    hook('UserPromptSubmit', { prompt_id: 'p1' });
+    hook('PreToolUse', bash);
+    const blocked = { error: 'invalid_request', error_details: 'blocked by a content filter' };
+    expect(types(hook('StopFailure', blocked))).toEqual(['run.failed']);
+  });
+
   it('adapter emits no second end for a repeated end hook [T-235]', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
@@ -241,7 +249,7 @@ describe('permission', () => {
     ['the next prompt comes', 'UserPromptSubmit', {}],
     ['the session ends', 'SessionEnd', {}],
   ])(
-    'adapter dismisses an unanswered request when %s, without a tool.denied [T-020]',
+    'adapter dismisses an unanswered request when %s, without a tool.denied [T-020, T-005]',
     (_, name, members) => {
       const hook = feeder();
       hook('PreToolUse', bash);
