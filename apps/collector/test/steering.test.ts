@@ -206,7 +206,7 @@ describe('pause', () => {
     expect(await turn.pass({ waitMs: SHORTEST_WAIT_MS })).toMatchObject({ verdict: 'stop' });
   });
 
-  it('an agent without a person goes on, and no longer offers a pause', async () => {
+  it('an agent without a person continues, and no longer offers a pause', async () => {
     const turn = await startTurn();
     await turn.send('pause');
     expect(await turn.pass({ waitMs: 0 })).toEqual({ verdict: 'go' });
@@ -214,7 +214,7 @@ describe('pause', () => {
     await expect.poll(turn.phase).toBeUndefined();
   });
 
-  it('something that is no ticket is rejected', async () => {
+  it('a gate rejects an invalid ticket', async () => {
     const turn = await startTurn();
     for (const text of ['', 'a/b', 'a/b/%', 'x'.repeat(5000)]) {
       expect((await turn.wait(text)).status).toBe(400);
@@ -252,7 +252,7 @@ describe('the brake', () => {
     await turn.run('npm test', 'PostToolUse');
     await turn.run('npm test', 'PostToolUseFailure');
     await turn.run('make', 'PostToolUseFailure');
-    // Sessions are checked in order, so the check of the first one is over after this.
+    // Sessions are checked in order, so the check of the first one has ended after this.
     await startLoop();
     expect(await turn.startCall()).toBeNull();
   });

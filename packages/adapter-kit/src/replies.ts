@@ -19,7 +19,7 @@ export interface Replies {
 export interface TerminalInput {
   /** Says what is in the input line. Anything unexpected must give `hidden`. */
   readonly read: (screen: Screen) => InputState;
-  /** Matches a text that the agent would take for a command, and not for a prompt. */
+  /** Matches a reply that the agent would treat as a command, and not as a prompt. */
   readonly commands: RegExp;
   /** Longest paste that the agent treats as typed text, in characters. It has at most one line. */
   readonly maxPasteChars: number;

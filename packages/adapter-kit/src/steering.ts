@@ -5,10 +5,10 @@ import type { JsonObject } from '@aepkit/envelope';
 /** Longest time that an agent waits at a gate, in seconds: 30 minutes. */
 export const MAX_PAUSE_S = 1800;
 
-/** Subject of a `progress.status` whose `phase` says that an agent stops, pauses or goes on. */
+/** Subject of a `progress.status` whose `phase` says that an agent stops, pauses or continues. */
 export const STEERING = 'steering';
 
-/** What the model and the terminal are told about a stop. */
+/** Reason for a stop, for the model and the terminal. */
 export const STOP_REASON = 'Stopped from aepkit';
 
 /**

@@ -128,7 +128,7 @@ export function isInFolder(path: string, folder: string): boolean {
 export function withTilde(path: string): string {
   const home = homedir();
   if (!isInFolder(path, home)) return path;
-  // Two spellings of the home folder can differ in length, but not in their number of parts.
+  // Two forms of the home folder can differ in length, but not in their number of parts.
   const partStart = process.platform === 'win32' ? /(?=[\\/])/ : /(?=\/)/;
   const depth = home.replace(/[\\/]$/, '').split(partStart).length;
   return `~${path

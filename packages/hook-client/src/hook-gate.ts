@@ -9,7 +9,7 @@ const TICKET_MS = 10_000;
 
 /**
  * Returns the verdict of the collector. Never rejects: if the collector ends, fails or hangs, the
- * agent goes on.
+ * agent continues.
  *
  * @param findWaitMs returns how long an agent may wait. With 0, it only learns of a stop
  */

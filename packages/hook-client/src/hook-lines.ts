@@ -6,13 +6,13 @@ import type { GateResponse } from './protocol/gate.js';
  */
 const MAX_WAITING_CHARS = 67_108_864;
 
-/** Beginning of a line that is no hook call, but a {@link HostRequest}. */
+/** Beginning of a line that is not a hook call, but a {@link HostRequest}. */
 const HOST_REQUEST = /^\{"(?:listen|gate)":/;
 
-/** What `plugin-host.ts` of `@aepkit/agents` can ask for. */
+/** A request from `plugin-host.ts` of `@aepkit/agents`. */
 type HostRequest = { readonly listen: readonly string[] } | { readonly gate: string };
 
-/** What {@link passLines} does with each kind of line. No function throws or rejects. */
+/** Handlers of {@link passLines} for each kind of line. No function throws or rejects. */
 export interface LineHandlers {
   /**
    * Passes on a hook call. It calls `onPending` if the collector has the call, and the call waits

@@ -38,7 +38,7 @@ export async function keepProgram(main: string): Promise<void> {
 }
 
 /**
- * Returns the text of the lasting `aep.mjs`. npm can remove a global package behind our back. A
+ * Returns the text of the lasting `aep.mjs`. npm can remove a global package at any time. A
  * service would then restart for ever, unless it ends with 0.
  */
 function createEntry(main: string): string {

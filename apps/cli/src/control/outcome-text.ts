@@ -8,7 +8,7 @@ const NOT_SENT = new Map([
   ['ambiguous', 'several programs use the id of this session. End all but one of them'],
   [
     'no-route',
-    'no agent takes commands for this session. Its id may be wrong, or it may have ended. aep roster lists the sessions that take commands',
+    'no agent is connected with this session. Its id may be wrong, or it may have ended. To list the connected sessions, run: aep roster',
   ],
 ]);
 

@@ -69,7 +69,7 @@ export async function importPast({
   if (dryRun === true) return 'done';
 
   const signal = interruptSignal();
-  // After a restart, the collector continues an import by itself.
+  // After a restart, the collector continues an import automatically.
   const { import: earlier } = await api.call('GET /api/import');
   if (earlier !== null) await followImport(api, earlier, signal);
   if (signal.aborted) return 'stopped';
@@ -78,7 +78,7 @@ export async function importPast({
   await print(json === true ? JSON.stringify(progress) : resultLines(progress));
   if (progress.state === 'failed') {
     throw new CliError(
-      `the import failed: ${progress.error ?? 'unknown error'}. The collector tries again by itself`,
+      `the import failed: ${progress.error ?? 'unknown error'}. The collector tries again automatically`,
     );
   }
   return progress.state === 'stopped' ? 'stopped' : 'done';

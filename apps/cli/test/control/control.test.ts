@@ -191,10 +191,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
 
   it('commands to an agent are rejected if no agent or two agents have the session', async () => {
     const none = await aep.run(['cancel', 'nobody']);
-    expect([none.code, none.stderr]).toEqual([
-      3,
-      expect.stringContaining('no agent takes commands'),
-    ]);
+    expect([none.code, none.stderr]).toEqual([3, expect.stringContaining('no agent is connected')]);
     await using one = {
       client: await claim('both', ['control.pause'], 'one'),
       [Symbol.asyncDispose]: () => one.client.close(),

@@ -12,7 +12,7 @@ import { useAction, useLoad } from '../load.js';
 import { TerminalButton } from '../way-back.js';
 import { useReply } from './use-reply.js';
 
-/** With these obstacles, a person has no reason to start a text. */
+/** With these obstacles, a person has no reason to start writing. */
 const LASTING: readonly string[] = ['replies-off', 'unsupported', 'elsewhere', 'ended', 'no-way'];
 
 interface ReplyBoxProps {
@@ -24,7 +24,7 @@ interface ReplyBoxProps {
   readonly onArrival?: () => void;
 }
 
-/** The reply of a session, or why it takes none. */
+/** The reply of a session, or why it does not take one. */
 export function ReplyBox({ session, takesFocus = false, remark, onArrival }: ReplyBoxProps) {
   const reply = useReply(session, onArrival);
   const { run, isBusy, alert } = useAction();
@@ -218,7 +218,7 @@ function Ended({ session: { sessionId, since } }: { session: Session }) {
       )}
       <p class="note">
         <b>Ended at {formatTime(since, minute.value)}.</b>{' '}
-        {typeof command === 'string' && 'Run this in a terminal to go on.'}
+        {typeof command === 'string' && 'Run this in a terminal to continue.'}
       </p>
     </>
   );

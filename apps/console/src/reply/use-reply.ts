@@ -10,11 +10,11 @@ import { useLoad } from '../load.js';
 
 /** No Event says that a terminal has a draft now, so the box asks this often, in milliseconds. */
 const RELOAD_MS = 5000;
-/** The same while a reply is on its way, or something keeps the agent from taking one. */
+/** The same while a reply is in flight, or something keeps the agent from taking one. */
 const QUICK_RELOAD_MS = 1000;
 const PASSING = ['sending', 'draft', 'no-input'];
 
-/** A text in the box. Its `id` is the idempotency key, so a second click sends nothing new. */
+/** The content of the box. Its `id` is the idempotency key, so a second click sends nothing new. */
 interface Draft {
   readonly id: string;
   readonly text: string;
@@ -30,7 +30,7 @@ function setDraft(sessionId: number, text: string): void {
   drafts.value = { ...drafts.value, [sessionId]: { id, text } };
 }
 
-/** Puts a text before the draft. */
+/** Puts text before the draft. */
 function restore(sessionId: number, text: string | null): void {
   setDraft(sessionId, [text, drafts.value[sessionId]?.text].filter(Boolean).join('\n\n'));
 }

@@ -123,7 +123,7 @@ function ImportResult({ job }: { job: ImportProgress }) {
   if (job.state === 'failed') {
     return (
       <p class="note fail" role="alert">
-        The import failed: {job.error}. aepkit tries again by itself.
+        The import failed: {job.error}. aepkit tries again automatically.
       </p>
     );
   }

@@ -75,7 +75,7 @@ export const hookSettings: HookSettings = {
 
 /** How a reply reaches Codex. Read by the collector. */
 export const replies: Replies = {
-  // With `=`, a text that starts with a dash is no flag.
+  // With `=`, a reply that starts with a dash is not a flag.
   command: (session, text) => ['codex', 'queue', '--thread', session, `--message=${text}`],
 };
 

@@ -9,7 +9,7 @@ const RUNNER =
  * command. This catches the usual cases, and the person still has to read the rule.
  */
 function endsWithRunner(words: readonly string[]): boolean {
-  // Flags, numbers and variables can stand between a runner and its command.
+  // Flags, numbers and variables can come between a runner and its command.
   const last = words.findLast((word) => !/^[-\d]|=/.test(word)) ?? '';
   return RUNNER.test(last.slice(last.lastIndexOf('/') + 1));
 }

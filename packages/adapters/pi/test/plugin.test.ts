@@ -78,7 +78,7 @@ it('the transcript of a fork leaves out the messages that pi has copied', () => 
   expect([stepsOn('2026-01-01'), stepsOn('2026-01-03')]).toEqual([0, 1]);
 });
 
-it('the Events have the reasons that pi gives, and a limit is no failure [T-241] [T-258]', async () => {
+it('the Events have the reasons that pi gives, and a limit is not a failure [T-241] [T-258]', async () => {
   const { sent } = await play([
     { hook: 'session_start', payload: { reason: 'fork' } },
     message('user'),

@@ -35,6 +35,6 @@ export const LISTEN_MS = 3_600_000;
 /** Body of the response to a ticket. */
 export interface GateResponse {
   readonly verdict: 'go' | 'stop';
-  /** What the hook prints for the agent. */
+  /** Output of the hook, for the agent. */
   readonly output?: object | undefined;
 }

@@ -14,7 +14,7 @@ const ANSWER_MS = 600_000;
 /** Turns for which an answer "Go on" is remembered. */
 const MAX_TURNS = 1000;
 
-/** What a person has allowed in one turn. */
+/** Failures and cost that a person has accepted for a turn. */
 interface Allowance {
   /** Failures up to the call with this number are known to them. */
   afterCall: number;
@@ -41,7 +41,7 @@ export class Brake {
   values: BrakeValues;
   readonly #parts: BrakeParts;
   readonly #allowances = new BoundedMap<Allowance>(MAX_TURNS);
-  /** What a person has allowed for the day that began at `since`. */
+  /** Cost that a person has accepted for the day that began at `since`. */
   #day = { since: 0, usd: 0 };
 
   constructor(parts: BrakeParts, values: BrakeValues) {

@@ -41,7 +41,7 @@ export interface CommandVerdict {
 export interface CommandHandler {
   /** Returns the types that it takes for an agent. The roster lists them. */
   accepts(agent: string): readonly string[];
-  /** Delays a command, well within its ack window. Hook calls go on meanwhile. Never rejects. */
+  /** Delays a command, well within its ack window. Hook calls continue meanwhile. Never rejects. */
   prepare?(command: AepEvent): Promise<void>;
   /**
    * Runs between the hook calls of the session. Returns undefined to leave the command to a handler

@@ -43,7 +43,7 @@ export function markClosedGates(folders: readonly string[], isAnyClosed: boolean
   }
 }
 
-/** Returns the gate of a ticket. Undefined if it is no ticket. */
+/** Returns the gate of a ticket. Undefined if the ticket is invalid. */
 export function parseTicket(ticket: string): GatePlace | undefined {
   const [agent = '', hook = '', session] =
     ignoreErrors(() => ticket.split('/').map(decodeURIComponent)) ?? [];

@@ -74,7 +74,7 @@ export const repliesPlugin = definePlugin({
   },
 });
 
-/** Demands the same rights as the routes, which take no restricted token. */
+/** Demands the same rights as the routes, which reject a restricted token. */
 function mayReply(access: Access, author: CallerId): boolean {
   if (author.name === OWNER) return true;
   const rights = access.findCaller(author);

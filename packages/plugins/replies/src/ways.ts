@@ -21,7 +21,7 @@ export interface Way {
   readonly kind: Reply['kind'];
   /** Whether the agent needs some seconds to notice a reply. */
   readonly isSlow?: boolean;
-  /** Matches a text that would be a command on this way. */
+  /** Matches a reply that would be a command on this way. */
   readonly commands?: RegExp;
   /** Returns false if the agent has certainly not got the text. Rejects if nobody knows. */
   readonly send: (text: string) => Promise<boolean>;

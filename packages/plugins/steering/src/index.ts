@@ -84,7 +84,7 @@ export const steeringPlugin = definePlugin({
       async start() {
         const left = live.list().filter((name) => steerer.find(name) === undefined);
         await Promise.all(left.map((name) => reportRelease(name, history, control))).catch(
-          (error: unknown) => log.warn({ err: error }, 'cannot store that paused agents go on'),
+          (error: unknown) => log.warn({ err: error }, 'cannot store that paused agents continue'),
         );
       },
       async stop() {

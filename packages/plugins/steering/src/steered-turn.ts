@@ -15,7 +15,7 @@ export interface PauseQuestion {
   readonly data: JsonObject;
   /** Time for an answer in milliseconds. After it, the turn is stopped. */
   readonly waitMs: number;
-  /** Called if a person lets the agent go on. */
+  /** Called if a person lets the agent continue. */
   readonly onGoOn: () => void;
 }
 
@@ -33,7 +33,7 @@ export interface Waiter {
   readonly release: (verdict: GateVerdict) => void;
 }
 
-/** A turn that is asked to stop or pause. With the phase `working`, that is over. */
+/** A turn that is asked to stop or pause. With the phase `working`, that has ended. */
 export interface SteeredTurn {
   readonly name: SessionName;
   readonly run: string;

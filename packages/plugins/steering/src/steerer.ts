@@ -3,7 +3,7 @@
 //     working → pausing → paused → working
 //     any of these → cancelling → the end of the turn
 //
-// The phases live in memory. So if the collector ends, every agent goes on.
+// The phases live in memory. So if the collector ends, every agent continues.
 import { addAbortListener } from 'node:events';
 
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
@@ -33,7 +33,7 @@ import {
 } from './steered-turn.js';
 import type { StopWay, Ways } from './ways.js';
 
-/** Maximum number of turns that are steered at a time. The oldest one goes on. */
+/** Maximum number of turns that are steered at a time. The oldest one continues. */
 const MAX_TURNS = 256;
 /** Maximum number of calls of one turn that wait. Further ones are denied. */
 const MAX_WAITERS = 64;
@@ -87,7 +87,7 @@ export class Steerer {
     void this.#finish(turn, 'go');
   }
 
-  /** Ends a turn. Without a way, it denies the calls that wait, and the agent goes on. */
+  /** Ends a turn. Without a way, it denies the calls that wait, and the agent continues. */
   stop(name: SessionName, run: string, way: StopWay | undefined, cause?: Cause): void {
     const turn = this.#findOrAdd(name, run);
     turn.cause = cause;
@@ -130,7 +130,7 @@ export class Steerer {
     return { verdict, output: gate.stop ?? gate.deny };
   }
 
-  /** Lets all agents go on. Resolves when that is stored. */
+  /** Lets all agents continue. Resolves when that is stored. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all([...this.#turns.values()].map((turn) => this.#finish(turn, 'go')));
@@ -148,7 +148,7 @@ export class Steerer {
 
   async #hold(turn: SteeredTurn, gate: Gate, arrival: GateArrival): Promise<GateVerdict> {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
-      // The agent has just shown that it can wait. So this is no hook of it, and must end no pause.
+      // The agent has just shown that it can wait. So this hook is foreign, and must not end a pause.
       if (turn.phase === 'paused') return 'stop';
       this.#parts.ways.markAsUnattended(arrival);
       void this.#finish(turn, 'go');
