@@ -131,7 +131,7 @@ export const scenarios = [
         'allow: proof-needed',
         'key: proof-needed',
         'proof: proof-needed',
-        /unauthorized/,
+        /^aep: not sent: .*AEP_TOKEN/,
         /read-only file system/,
       ]);
       await expectNoSuccess(t);
