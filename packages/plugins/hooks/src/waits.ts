@@ -45,14 +45,8 @@ export async function respondAfterWait(
   if (senderOf(principal) !== OWNER || principal.needsProof === true) {
     throw new RouteError(403, 'not-proven', 'only the hook commands of the owner can wait here');
   }
-  const invalid = new RouteError(
-    400,
-    'invalid-payload',
-    'the body must be a ticket or a session id',
-    {
-      connection: 'close',
-    },
-  );
+  const detail = 'the body must be a ticket or a session id';
+  const invalid = new RouteError(400, 'invalid-payload', detail, { connection: 'close' });
   if (!(Number(c.req.header('content-length')) <= MAX_BODY_BYTES)) throw invalid;
   const body = await c.req.text();
   const { signal } = c.req.raw;

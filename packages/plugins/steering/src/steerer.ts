@@ -148,7 +148,7 @@ export class Steerer {
 
   async #hold(turn: SteeredTurn, gate: Gate, arrival: GateArrival): Promise<GateVerdict> {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
-      // The agent has just shown that it can wait. So this hook is foreign, and must not end a pause.
+      // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
       if (turn.phase === 'paused') return 'stop';
       this.#parts.ways.markAsUnattended(arrival);
       void this.#finish(turn, 'go');
