@@ -175,8 +175,9 @@ class Step {
 
   /** Reads a session again that had an Event out of order, in the order of its positions. */
   readAgain(): boolean {
-    // The query has to see the sessions that `readLog` has just marked.
-    this.save();
+    // The query has to see the sessions that `readLog` has just marked. Save only those: each save
+    // makes FTS5 write a new part of its index, which it has to merge later.
+    if (this.#sessions.size > 0) this.save();
     const session = this.#db.value(NEXT_BEHIND);
     if (session === undefined) return false;
     const stored = this.#load(session);

@@ -53,6 +53,15 @@ const VERSION_6_TO_7 = `
   UPDATE state SET activities = 0;
 `;
 
+/**
+ * Adds the tier of a price, and gives the index of words a quarter of the default page size. FTS5
+ * merges its parts in bursts of a fixed number of pages, and commits wait for each burst.
+ */
+const VERSION_7_TO_8 = `
+  ALTER TABLE usages ADD COLUMN tier TEXT;
+  INSERT INTO texts (texts, rank) VALUES ('pgsz', 1000);
+`;
+
 /** Changes a schema from one version to a later one. */
 export interface Migration {
   /** 0: an empty file. */
@@ -70,7 +79,7 @@ export const MIGRATIONS: readonly Migration[] = [
   { from: 4, to: 5, sql: VERSION_4_TO_5 },
   { from: 5, to: 6, sql: VERSION_5_TO_6 },
   { from: 6, to: 7, sql: VERSION_6_TO_7 },
-  { from: 7, to: 8, sql: 'ALTER TABLE usages ADD COLUMN tier TEXT' },
+  { from: 7, to: 8, sql: VERSION_7_TO_8 },
 ];
 
 /** The version that this package writes. */

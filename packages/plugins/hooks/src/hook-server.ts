@@ -51,8 +51,11 @@ import { FROM_TRANSCRIPTS } from './transcripts/import-file.js';
 import { Imports } from './transcripts/import-job.js';
 import type { ReadTasks } from './transcripts/read-tasks.js';
 
-/** The thread that reads transcripts keeps little between lines. A hostile file ends only it. */
-const READER_MEMORY = { maxOldGenerationSizeMb: 512 };
+/**
+ * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
+ * Without the limit for the young generation, its garbage would double the memory of a collector.
+ */
+const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
 
 /** What a {@link HookServer} needs. */
 export interface HookServerParts {
