@@ -7,6 +7,8 @@ const THINKING = 'The price may be a quince.';
 const REMARK = 'I build the kumquat first.';
 const REPORT = 'The audit found a medlar.';
 const ANSWER = 'All is **mended**.';
+/** The last line is too far from `two` to be in a diff. */
+const CART = ['one', 'two', ...'abcdefgh', 'persimmon'].join('\n');
 const COMMIT = 'git add cart.js && git commit -m "Mend the price"';
 
 /** By agent: calls that change the line `two` of cart.js and add tax.js, and a to-do list. */
@@ -100,7 +102,7 @@ export const scenarios = [
       'Thinking, texts, to-do list, edits, commit and report are there once, also after an import.',
     isTrusted: true,
     prepare(t) {
-      t.write('cart.js', 'one\ntwo');
+      t.write('cart.js', CART);
       const git = (...words) => execFileSync('git', words, { cwd: t.path('.'), stdio: 'ignore' });
       git('init', '--initial-branch', 'main');
       git('config', 'user.name', 'Dev');
@@ -151,6 +153,7 @@ export const scenarios = [
       t.expectNow('aep import', code, 0);
       await t.expect('after an import', () => readItems(t), before);
       for (const word of ['quince', 'kumquat', 'mended']) await t.finds(word);
+      t.expectNow('copies of the file', await t.aep.rows('search', 'persimmon'), []);
       const { stdout } = await t.aep.run('show', await t.sessionId());
       t.expectNow(
         'aep show',
