@@ -45,8 +45,8 @@ export function endCall(
   const status = stringAt(data, 'status') ?? '';
   const isFailure = outcome === 'completed' && /^(?:error|fail)/.test(status);
   const reported = isFailure ? 'failed' : outcome;
-  // Agents report the denial by a person as a failure, or not at all.
-  if (call.outcome !== 'denied' || reported === 'completed') call.outcome = reported;
+  const before = call.outcome;
+  call.outcome = chooseOutcome(before, reported);
   // The call stays open, because its real end may still come.
   if (outcome === 'unfinished') return;
 
@@ -59,9 +59,19 @@ export function endCall(
 
   // A denied call has not run.
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
-  if (status === 'unknown') rememberUnclear(step, call);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
+  // A status has counted this failure already.
+  if (before === 'failed') return;
+  if (status === 'unknown') rememberUnclear(step, call);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
+}
+
+/** Returns the outcome of a call after its end. A denial or a status can have set it before. */
+function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call['outcome'] {
+  // Agents report the denial by a person as a failure, or not at all.
+  if (before === 'denied') return reported === 'completed' ? reported : before;
+  if (before === 'failed') return before;
+  return before === 'completed' && reported === 'unfinished' ? before : reported;
 }
 
 /**
@@ -107,13 +117,25 @@ function rememberUnclear({ activity: { unclearCalls }, data }: Step, call: Call)
 }
 
 /**
- * Handles `x.*.tool.status`, with which a transcript reports a failure or a denial that the hooks
- * of the agent left out.
+ * Handles `x.*.tool.status`, with which a transcript reports a success, a failure or a denial that
+ * the hooks of the agent left out.
  */
 export function correctCall(step: Step): void {
   const status = stringAt(step.data, 'status');
-  if (status === 'error') failCall(step);
-  if (status === 'denied') denyCall(step, findOpenCall(step)?.number ?? null);
+  const open = findOpenCall(step);
+  if (status === 'denied') denyCall(step, open?.number ?? null);
+  else if (open !== undefined) settleCall(step, open, status);
+  else if (status === 'error') failCall(step);
+}
+
+/** The call stays open, because a hook may still report its result. */
+function settleCall(step: Step, call: Call, status: string | null): void {
+  if (call.outcome !== 'running' && call.outcome !== 'unfinished') return;
+  if (status !== 'success' && status !== 'error') return;
+  call.outcome = status === 'error' ? 'failed' : 'completed';
+  call.endedAt = step.time;
+  step.changed({ kind: 'call', row: call });
+  if (status === 'error') addToTotal(step, call.turn, 'failedCalls', 1);
 }
 
 function failCall(step: Step): void {

@@ -67,3 +67,27 @@ it.each([
   ]);
   expect(toOverview(activity, START)).toMatchObject({ state, since: START + second * 1000 });
 });
+
+it.each([
+  [['error', 'tool.completed'], 'failed', 1],
+  [['error', 'x.a.tool.unfinished'], 'failed', 1],
+  [['x.a.tool.unfinished', 'error'], 'failed', 1],
+  [['error', 'tool.failed', 'error'], 'failed', 1],
+  [['success', 'x.a.tool.unfinished'], 'completed', 0],
+  [['x.a.tool.unfinished', 'success'], 'completed', 0],
+  [['denied', 'error'], 'denied', 0],
+])('an open call with the statuses and ends %j has %s', (reports, outcome, failedCalls) => {
+  const event = writer();
+  const tool = { name: 'Bash', call_id: 'c' };
+  const events = ['tool.requested', ...reports].map((report) =>
+    report.includes('.')
+      ? event(report, { data: { tool, status: 'unknown' } })
+      : event('x.a.tool.status', { data: { tool, status: report } }),
+  );
+  const outcomes: string[] = [];
+  const activity = buildActivity(SOURCE, 's', events, ({ kind, row }) => {
+    if (kind === 'call') outcomes.push(row.outcome);
+  });
+  expect(outcomes.at(-1)).toBe(outcome);
+  expect(activity).toMatchObject({ calls: 1, failedCalls });
+});

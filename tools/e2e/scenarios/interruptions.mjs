@@ -23,6 +23,11 @@ export const scenarios = [
       await t.escape();
       await t.terminal.waitFor(t.agent.screen.interrupted);
       await t.agree('after Esc', CANCELLED);
+
+      // Codex lets the command run on.
+      if (t.agent.aepName !== 'codex') return;
+      t.finish('build.sh');
+      await t.agree('after the command', { ...CANCELLED, calls: ['completed'] });
     },
   },
   {

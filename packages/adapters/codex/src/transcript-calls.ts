@@ -35,6 +35,8 @@ export interface Caller {
 export class ToolCalls {
   readonly #caller: Caller;
   readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
+  /** Ids of the commands whose result has left open how they end. */
+  readonly #unclear = new BoundedMap<true>(MAX_OPEN);
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -53,14 +55,23 @@ export class ToolCalls {
   search(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'id') ?? `search-${time}`;
     const start = this.start(id, { name: 'web_search', input: own(item, 'action') ?? null }, time);
-    this.noteOutcome(id, item);
+    this.noteOutcome(id, item, time);
     return [start, ...this.end(id, null, time)];
   }
 
-  /** Notes how a call has ended, from an item that comes before its result. */
-  noteOutcome(id: string, item: JsonValue | undefined): void {
+  /**
+   * Notes how a call has ended, from an item that comes before its result. A command that runs on
+   * in the background or after Esc has its result first. Then this reports its status.
+   */
+  noteOutcome(id: string, item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const outcome = parseOutcome(item);
     const call = this.#open.get(id);
-    if (call !== undefined) call.ended = parseOutcome(item);
+    if (call !== undefined) call.ended = outcome;
+
+    const { status } = outcome;
+    if (this.#unclear.get(id) !== true || (status !== 'success' && status !== 'error')) return [];
+    this.#unclear.delete(id);
+    return [this.#reportStatus({ id, name: 'Bash', status }, time)];
   }
 
   /** Reports the result of an open call. */
@@ -88,19 +99,24 @@ export class ToolCalls {
         data: { result: output, status, duration_ms: call.ended?.ms },
       },
     });
+    if (status === 'unknown' && name === 'Bash') this.#unclear.set(id, true);
     if (status !== 'error') return [result];
 
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own.
-    const failure: HookEvent = {
+    return [result, this.#reportStatus({ id, name, status }, time)];
+  }
+
+  #reportStatus(
+    { id, name, status }: Readonly<Record<'id' | 'name' | 'status', string>>,
+    time: number,
+  ): TranscriptStep {
+    const event: HookEvent = {
       type: `x.${AGENT}.tool.status`,
       subject: name,
       data: { tool: { name, call_id: id }, status },
     };
-    return [
-      result,
-      this.#caller.step('Status', { id: `status ${runAndCall}`, time, event: failure }),
-    ];
+    return this.#caller.step('Status', { id: `status ${this.#name(id)}`, time, event });
   }
 
   /** Returns the members that both hooks of a tool call have. */

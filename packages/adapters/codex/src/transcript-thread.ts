@@ -241,8 +241,7 @@ export class Thread implements Caller {
     for (const subagent of [own(item, 'receiver_thread_ids')].flat()) {
       if (typeof subagent === 'string') this.subagents.set(subagent, true);
     }
-    this.#calls.noteOutcome(ownString(item, 'id') ?? '', item);
-    return [];
+    return this.#calls.noteOutcome(ownString(item, 'id') ?? '', item, time);
   }
 
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
@@ -250,6 +249,8 @@ export class Thread implements Caller {
     // The calls of a subagent belong to the turn that waits for it.
     const rootTurn = this.subagent === undefined ? undefined : ownString(event, 'root_turn_id');
     const run = rootTurn ?? ownString(event, 'turn_id');
+    // After a crash, the turn before has no end. The next prompt cancels it.
+    if (this.#isNamed && run !== this.run) this.#isTurnOpen = false;
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.run = run;
     this.#lacksPrompt = this.#isNamed && !this.#isTurnOpen;

@@ -14,6 +14,8 @@ export class TokenCounter {
   #tier: string | undefined;
   /** Tokens of the thread so far, as Codex last reported them. */
   #total: Tokens | undefined;
+  /** Whether each answer has a record. After a crash, the totals differ from the records. */
+  #hasRecords = false;
 
   constructor(thread: string) {
     this.#thread = thread;
@@ -28,12 +30,14 @@ export class TokenCounter {
   readRecord(record: unknown, time: number): StepParts | undefined {
     const tokens = parseTokens(own(record, 'usage'));
     if (tokens === undefined) return undefined;
+    this.#hasRecords = true;
     this.#total = parseTokens(own(record, 'thread_token_usage')) ?? this.#total;
     return this.#report(tokens, time, ownString(record, 'response_id'));
   }
 
   /** Older versions repeat the totals, with each answer and at other times. Undefined: no news. */
   readTotals(info: unknown, time: number): StepParts | undefined {
+    if (this.#hasRecords) return undefined;
     const before = this.#total;
     const total = parseTokens(own(info, 'total_token_usage'));
     if (total === undefined || (total.input === before?.input && total.output === before.output)) {

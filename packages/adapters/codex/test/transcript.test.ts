@@ -214,3 +214,51 @@ it.each([
   ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'AddedPrompt', 'It ate.', ...end]);
   expect(reader.turn).toEqual({ isOpen: false, since: 5 });
 });
+
+/** Returns the steps of a session that has started its first turn, and then has these lines. */
+function readAfterPrompt(...lines: readonly (readonly [string, object])[]): TranscriptStep[] {
+  const reader = transcript.createReader();
+  return [
+    ['session_meta', { id: 's' }],
+    ['event_msg', { type: 'task_started', turn_id: 't1' }],
+    ['event_msg', { type: 'user_message', message: 'Deploy' }],
+    ...lines,
+  ]
+    .flatMap(
+      ([type, payload], at) =>
+        reader.read(JSON.stringify({ type, payload, timestamp: new Date(at) })) ?? [],
+    )
+    .slice(2);
+}
+
+it('after a crash, the next prompt starts a turn, and its answer counts once', () => {
+  const record = (response_id: string, input_tokens: number): object => ({
+    response_id,
+    usage: { input_tokens: 10 },
+    thread_token_usage: { input_tokens },
+  });
+  const usage = { input_tokens: 10 };
+  const info = { total_token_usage: usage, last_token_usage: usage };
+  const steps = readAfterPrompt(
+    ['token_usage_record', record('r1', 10)],
+    ['event_msg', { type: 'task_started', turn_id: 't2' }],
+    ['event_msg', { type: 'user_message', message: 'Go on' }],
+    ['token_usage_record', record('r2', 20)],
+    ['event_msg', { type: 'token_count', info }],
+  );
+  expect(steps.map(({ id }) => id)).toEqual(['answer r1', 'prompt t2', 'answer r2']);
+});
+
+it.each([
+  ['failed', 'error'],
+  ['completed', 'success'],
+])('a command that has %s in the background gets the status %s', (ending, status) => {
+  const steps = readAfterPrompt(
+    ['response_item', { type: 'function_call', name: 'exec_command', call_id: 'c' }],
+    ['response_item', { type: 'function_call_output', call_id: 'c', output: 'Process running' }],
+    ['event_msg', { type: 'item_completed', item: { id: 'c', status: ending } }],
+  );
+  expect(steps.at(-1)?.events).toMatchObject([
+    { type: 'x.codex.tool.status', data: { tool: { call_id: 'c' }, status } },
+  ]);
+});
