@@ -162,11 +162,17 @@ export const scenarios = [
   {
     name: 'background-command',
     agents: ['claude'],
-    expects: 'A command in the background does not keep the turn open.',
+    expects: 'A command in the background does not keep the turn open. An invalid edit fails.',
     async run(t) {
       const { name, input } = t.agent.run('sh build.sh');
       const calls = [{ name, input: { ...input, run_in_background: true } }];
-      await t.say('Start the server', [{ calls }, { text: 'It runs.' }]);
+      const change = { file_path: t.path('build.sh'), old_string: 'absent', new_string: 'new' };
+      const edit = { calls: [{ name: 'Edit', input: change }] };
+      const hold = gate();
+      await t.say('Start the server', [{ calls }, edit, { hold, text: 'It runs.' }]);
+      await steps.reached(hold);
+      await t.agree('after the edit', { calls: ['completed', 'failed'] });
+      hold.open();
       await t.idle('It runs.');
       await t.agree('while the command runs', { ...FINISHED, answer: 'It runs.' });
     },

@@ -4,6 +4,7 @@ import {
   branchEvent,
   firstString,
   hasText,
+  type HookEvent,
   messageEvent,
   messageText,
   modelEvent,
@@ -23,6 +24,7 @@ import { BoundedMap, isObject } from '@aepkit/utils';
 import { AGENT } from './adapter.js';
 import {
   findAddedPrompt,
+  findInputError,
   findSubagentId,
   isRefusal,
   parseUserLine,
@@ -446,27 +448,30 @@ export class TranscriptSession {
     const name = typeof id === 'string' ? this.#calls.get(id) : undefined;
     if (typeof id !== 'string' || name === undefined) return [];
     this.#calls.delete(id);
-    const step = (hook: string, members: object): TranscriptStep[] => [
+    const step = (hook: string, members: object, event?: HookEvent): TranscriptStep[] => [
       this.#step(hook, {
         id: `result ${id}`,
         time,
+        event,
         members: { ...members, agent_id: findSubagentId(line) },
       }),
     ];
     if (isRefusal(line)) {
-      const event = permissionAnswer({ name, call: id, input: null }, 'deny');
-      const members = { agent_id: findSubagentId(line) };
-      return [this.#step('PermissionReply', { id: `result ${id}`, time, members, event })];
+      return step('PermissionReply', {}, permissionAnswer({ name, call: id, input: null }, 'deny'));
     }
     // Esc during a call gives the same result as a denial. Hooks only report that it has ended.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
       return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     }
     const call = { tool_name: name, tool_use_id: id };
-    if (is_error === true) {
-      return step('PostToolUseFailure', { ...call, error: messageText(content) });
+    if (is_error !== true) {
+      return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
     }
-    return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
+    const error = messageText(content);
+    const message = findInputError(error);
+    if (message === undefined) return step('PostToolUseFailure', { ...call, error });
+    const tool = { name, call: id, input: null };
+    return step('InvalidCall', call, { type: 'tool.failed', tool, data: { error: { message } } });
   }
 
   /**

@@ -64,7 +64,7 @@ export const transcript: TranscriptFormat = {
   folders: ['projects', '~/.config/claude/projects'],
   // `{project}/{session}.jsonl`, and the files below `{project}/{session}/subagents/`.
   files: /^[^/]+\/(?:[^/]+\/subagents\/(?:.+\/)?)?[^/]+\.jsonl$/,
-  missedHooks: ['Interrupt', 'PermissionReply', 'UnannouncedPrompt'],
+  missedHooks: ['Interrupt', 'InvalidCall', 'PermissionReply', 'UnannouncedPrompt'],
   showsQueue: true,
   createReader: () => new Reader(),
 };

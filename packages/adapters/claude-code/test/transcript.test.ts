@@ -162,3 +162,20 @@ it.each([
     .map(({ event }) => ownString(event.data, 'prompt') ?? event.type);
   expect(runs).toEqual(expected);
 });
+
+it('a call with an invalid input fails, in a step that stands for a missed hook call', () => {
+  const content = '<tool_use_error>String not found.</tool_use_error>';
+  const result = { type: 'tool_result', tool_use_id: 'c', is_error: true, content };
+  const reader = transcript.createReader();
+  const steps = [
+    user('A'),
+    { ...ANSWER, message: { content: [{ type: 'tool_use', id: 'c', name: 'Edit' }] } },
+    { type: 'user', message: { content: [result] } },
+  ]
+    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
+    .flatMap((line) => reader.read(JSON.stringify(line)) ?? []);
+  expect(transcript.missedHooks).toContain(steps.at(-1)?.payload.hook_event_name);
+  expect(steps.at(-1)?.events).toMatchObject([
+    { type: 'tool.failed', data: { error: { message: 'String not found.' } } },
+  ]);
+});

@@ -463,3 +463,18 @@ it('tokens and errors of Gemini CLI go to their own turn, also if the agent writ
       .toMatchObject([{ outcome: 'finished' }, FAILED]);
   }, GEMINI);
 });
+
+it('an import adds no second call for a failure that was reported without its start', async () => {
+  await withMachine(async ({ runImport, hook, history }) => {
+    const calls = recordedCalls();
+    const failure = calls.find(({ payload }) => payload.hook_event_name === 'PostToolUseFailure');
+    const id = failure?.payload.tool_use_id;
+    for (const { payload, time } of calls) {
+      const isItsStart = payload.hook_event_name === 'PreToolUse' && payload.tool_use_id === id;
+      if (!isItsStart) await hook(payload, time);
+    }
+    await runImport();
+    const rows = await history.rows('calls', { sessionId: 1 });
+    expect(rows.filter(({ callId }) => callId === id)).toMatchObject([{ outcome: 'failed' }]);
+  });
+});

@@ -194,6 +194,10 @@ export class StoredSession {
     const { id, type, run, time, cause, subject = '' } = event;
     const meaning = toMeaning(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
+    // A failure without a start counts as a call, so a later start would be a second one.
+    if (type === 'tool.failed' && cause === undefined) {
+      this.#reported.set(`call ${ownString(event.data?.tool, 'call_id')}`, id);
+    }
     if (run === undefined) return;
     // A call without an id counts at its start. It also counts at an end without a cause: the start
     // was missed, or the input changed after the start.
