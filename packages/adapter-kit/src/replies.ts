@@ -9,6 +9,8 @@ export interface Replies {
   readonly plugin?: true;
   /** Returns a command of the agent that gives a running session a prompt. It gets no shell. */
   readonly command?: (session: string, text: string) => readonly [string, ...string[]];
+  /** Whether the agent ignores `command` while its latest turn is one that was stopped. */
+  readonly stallsAfterStop?: true;
   /** How to type into the agent in tmux. This needs an `observe` that knows when it is idle. */
   readonly terminal?: TerminalInput;
   /** How to wake the agent with a note, which its model does not take for words of the person. */

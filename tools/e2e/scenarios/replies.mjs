@@ -78,6 +78,13 @@ export const scenarios = [
       });
       const asJson = JSON.stringify(AWKWARD).slice(1, -1);
       t.expectNow('the model has the text as it was written', t.model.hasRead(asJson), true);
+
+      // Codex would keep this reply, and run it after some later prompt.
+      if (t.agent.aepName !== 'codex') return;
+      await t.idle('The route stays.');
+      await startTurn(t, 'Think it over', 'Too late.');
+      await t.escape();
+      await expectState(t, 'after Esc', { way: null, obstacle: { code: 'interrupted' } });
     },
   },
   {

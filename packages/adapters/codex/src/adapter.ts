@@ -17,6 +17,7 @@ import {
   questionFields,
   type Replies,
   stopEvent,
+  type ToolCall,
   type ToolView,
 } from '@aepkit/adapter-kit';
 
@@ -77,6 +78,8 @@ export const hookSettings: HookSettings = {
 export const replies: Replies = {
   // With `=`, a reply that starts with a dash is not a flag.
   command: (session, text) => ['codex', 'queue', '--thread', session, `--message=${text}`],
+  // After Esc, Codex leaves its queue alone until another turn has ended.
+  stallsAfterStop: true,
 };
 
 /** Returns the settings because of which Codex runs none of our hooks. */
@@ -170,10 +173,10 @@ export const adapter: AdapterDefinition = defineAdapter({
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
     Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PreToolUse: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, ...ask(call)],
+    PreToolUse: (call) => [{ type: 'tool.requested', tool: readTool(call) }, ...ask(call)],
     PostToolUse: (call) => ({
       type: 'tool.completed',
-      tool: commonTool(call),
+      tool: readTool(call),
       data: { result: call.value('tool_response'), status: readStatus(call) },
     }),
     PermissionRequest: permission,
@@ -200,6 +203,13 @@ function subagent(call: HookCall): string | undefined {
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
     ? undefined
     : call.identifier('agent_id');
+}
+
+/** Returns the tool of a call. A patch loses the blanks around it, as in its permission prompt. */
+function readTool(call: HookCall): ToolCall {
+  const tool = commonTool(call);
+  const patch = tool.name === 'apply_patch' ? firstString(tool.input, 'command') : undefined;
+  return patch === undefined ? tool : { ...tool, input: { command: patch.trim() } };
 }
 
 /** No hook reports the questions of this tool. The terminal shows them until the call ends. */

@@ -438,3 +438,15 @@ describe('subagents, compaction and the rest', () => {
     );
   });
 });
+
+it('a permission prompt finds its patch, although Codex has trimmed that', () => {
+  const hook = feeder();
+  const command = '*** Begin Patch\n*** Delete File: a\n*** End Patch';
+  const patch = { ...turn, tool_name: 'apply_patch', tool_input: { command } };
+  const [call] = hook('PreToolUse', {
+    ...patch,
+    tool_use_id: 'call_1',
+    tool_input: { command: `${command}\n` },
+  });
+  expect(hook('PermissionRequest', patch)).toMatchObject([{ cause: call?.id }]);
+});

@@ -18,6 +18,7 @@ const REPLY_OBSTACLE = Type.Object({
     'no-way',
     'draft',
     'no-input',
+    'interrupted',
     'turn-ended',
     'overtaken',
     'restarted',

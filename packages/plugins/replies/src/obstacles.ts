@@ -13,6 +13,7 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
   'no-way': (title) => `aepkit has no way into this session of ${title}.`,
   draft: () => 'Its terminal has a draft. Send or delete that first.',
   'no-input': () => 'Its terminal does not show the input line.',
+  interrupted: (title) => `After a stopped turn, ${title} takes a prompt only in its terminal.`,
   'turn-ended': () => 'The turn has failed, or was stopped.',
   overtaken: () => 'Another turn has started first.',
   restarted: () => 'aepkit has restarted, and your capture level does not let it store this text.',

@@ -49,6 +49,7 @@ export async function readSession(
     recentTurns: activity.recentTurns,
     // A long call makes a session quiet, but its turn is still open.
     isWorking: state === 'working' || (state === 'quiet' && inferred),
+    isInterrupted: activity.recentTurns.at(-1)?.outcome === 'cancelled',
     wasStopped: activity.phase?.name === 'cancelling' && activity.phase.turn === activity.turns,
     obstacle: findObstacle(),
   };

@@ -33,6 +33,8 @@ export interface Recipient {
   readonly replies: Replies;
   /** Whether a turn is open. The reply then waits, so the input line does not matter yet. */
   readonly isWorking: boolean;
+  /** Whether its latest turn was cancelled. */
+  readonly isInterrupted: boolean;
 }
 
 /** Parts of {@link findWay}. */
@@ -69,6 +71,7 @@ async function findPromptWay(parts: WayParts, recipient: Recipient): Promise<Way
     return { kind: 'prompt', send: (text) => parts.plugins.send(name, { type: 'prompt', text }) };
   }
   if (command !== undefined && PLAIN_ID.test(name.session)) {
+    if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
     const send: Way['send'] = (text) => runCommand(command(name.session, text), parts.log);
     return { kind: 'prompt', isSlow: true, send };
   }

@@ -36,6 +36,7 @@ function createStage() {
             turn: world.turns.length,
             recentTurns: world.turns,
             isWorking: world.turns.at(-1)?.outcome === 'working',
+            isInterrupted: world.turns.at(-1)?.outcome === 'cancelled',
             wasStopped: world.wasStopped,
             obstacle: world.obstacle,
           }),
