@@ -27,7 +27,7 @@ export function sessionLines(found: readonly Session[], now: number): string[] {
   const senders = found.map(({ sender }) => (sender === UNKNOWN ? OWNER : sender));
   const hasSenders = new Set(senders).size > 1;
   const columns = [
-    found.map(({ since }) => formatDuration(now - since)),
+    found.map((session) => formatDuration(now - findStart(session))),
     ...(hasSenders ? [found.map(({ sender }) => sender)] : []),
     ...(hasMachines ? [machines] : []),
     found.map(({ name }) => name),
@@ -77,4 +77,9 @@ function describeWork({ turn, turns, calls }: Session): string {
   const failedCalls = turn?.failedCalls ?? 0;
   const subject = turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
   return failedCalls === 0 ? subject : `(${formatCount(failedCalls, 'call')} failed) ${subject}`;
+}
+
+/** Returns since when a session has the state that its line names, such as "Paused". */
+function findStart({ state, since, phase }: Session): number {
+  return state === 'working' && phase !== undefined ? phase.since : since;
 }

@@ -65,7 +65,7 @@ export function Now() {
   const shown = inState(filter.value).slice(0, hasPainted.value ? Infinity : FIRST_STRIPS);
   const emptyText =
     filter.value === undefined
-      ? 'No agent was active in the last hour.'
+      ? 'No agent is active now.'
       : `No session is "${STATE_NAMES[filter.value]}" now.`;
   useHour();
   useLimits();

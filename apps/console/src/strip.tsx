@@ -147,7 +147,8 @@ function describeDoing({ agent, state, asks, doing, turn, inferred }: Session): 
 function describeTurn(turn: NonNullable<Session['turn']>, state: Session['state']): string {
   const result = state === 'failed' ? turn.error : turn.answer;
   if (result !== null) return toPlainLine(result);
-  if (turn.calls === 0) return 'No call yet';
+  if (turn.outcome === 'cancelled') return 'This turn was stopped.';
+  if (turn.calls === 0) return state === 'working' ? 'No call yet' : 'No calls';
   // Without a prompt, the first line has the number of calls.
   return turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : callCount(turn);
 }
