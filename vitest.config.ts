@@ -22,7 +22,7 @@ interface Manifest {
 /** Differences from the usual settings, by project. */
 const SPECIAL: Record<string, TestProjectInlineConfiguration['test']> = {
   // The package manager needs its store in the real home folder.
-  packaging: { globalSetup: ['src/global-setup.ts'], setupFiles: [] },
+  packaging: { globalSetup: [join(ROOT, 'tools/packaging/src/global-setup.ts')], setupFiles: [] },
 };
 
 /** Returns the folders of the workspace that contain this file or folder. */
@@ -49,14 +49,17 @@ function sourceAliases(folder: string): { find: RegExp; replacement: string }[] 
 
 const alias = foldersWith('package.json').flatMap(sourceAliases);
 
-function project(root: string): TestProjectInlineConfiguration {
-  const hasManifest = existsSync(join(root, 'package.json'));
-  const name = basename(hasManifest ? readManifest(root).name : root);
+/**
+ * All projects share one Vite server, so each source is compiled once. A project with `root` or with
+ * an option of Vite would get its own server.
+ */
+function project(dir: string): TestProjectInlineConfiguration {
+  const hasManifest = existsSync(join(dir, 'package.json'));
+  const name = basename(hasManifest ? readManifest(dir).name : dir);
   return {
-    resolve: { alias },
     test: {
       name,
-      root,
+      dir,
       include: TEST_FOLDERS.map((folder) => `${folder}/**/*.test.{ts,mjs}`),
       isolate: false,
       setupFiles: [SEED, EMPTY_HOME],
@@ -78,4 +81,4 @@ for (const name of AGENT_VARIABLES) Reflect.deleteProperty(process.env, name);
 
 const projects = new Set(TEST_FOLDERS.flatMap(foldersWith));
 
-export default defineConfig({ test: { projects: [...projects].map(project) } });
+export default defineConfig({ resolve: { alias }, test: { projects: [...projects].map(project) } });
