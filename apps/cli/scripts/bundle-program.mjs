@@ -1,7 +1,7 @@
 // Bundles the commands into `dist/program`. Node needs about a millisecond for each module, and a
 // collector has 500. Each command still runs only its own parts. The files are not minified, for
 // readable stack traces.
-import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -73,8 +73,20 @@ const ownAddresses = {
   },
 };
 
+/**
+ * With a single character outside ASCII, Node needs twice as long to read a bundle and to find it in
+ * the compile cache. esbuild escapes them in strings, but not in comments and regular expressions.
+ */
+function toAscii(code) {
+  // The first alternative keeps the second backslash of a pair from counting as an escape.
+  return code.replaceAll(/\\\\|\\?([\u0080-\uffff])/g, (match, character) => {
+    if (character === undefined) return match;
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  });
+}
+
 await rm(OUTPUT, { recursive: true, force: true });
-const { metafile } = await build({
+const { metafile, outputFiles } = await build({
   absWorkingDir: CLI,
   entryPoints: {
     main: 'dist/main.js',
@@ -86,7 +98,8 @@ const { metafile } = await build({
   // parts that Node loads lazily.
   format: 'cjs',
   target: 'node22',
-  supported: { 'dynamic-import': false },
+  // Templates become strings, because `toAscii` would change the text of `String.raw`.
+  supported: { 'dynamic-import': false, 'template-literal': false },
   platform: 'node',
   mainFields: ['module', 'main'],
   // These are large, and rarely loaded. weida has a native addon.
@@ -99,7 +112,10 @@ const { metafile } = await build({
   },
   plugins: [ownAddresses],
   metafile: true,
+  write: false,
 });
+await mkdir(OUTPUT);
+for (const { path, text } of outputFiles) await writeFile(path, toAscii(text));
 await writeFile(new URL('licenses.txt', OUTPUT), licences(CLI, Object.keys(metafile.inputs)));
 // Without this file, Node would read the bundle as ES modules, like the rest of this package.
 await writeFile(new URL('package.json', OUTPUT), JSON.stringify({ type: 'commonjs' }));
