@@ -9,7 +9,7 @@ import { ROOT } from '../src/workspace.js';
 
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 const FLAGS =
-  '--strict --noEmit --skipLibCheck --module nodenext --types node --typeRoots types/node_modules/@types';
+  '--singleThreaded --strict --noEmit --skipLibCheck --module nodenext --types node --typeRoots types/node_modules/@types';
 
 it.each(HONO_VERSIONS)('the bindings compile and work in an app with Hono %s', async (version) => {
   const program = honoProgram(version);

@@ -6,6 +6,8 @@ import { command } from '../src/command.js';
 import { typeScriptConfigs } from '../src/typescript.js';
 import { ROOT } from '../src/workspace.js';
 
+const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
+
 const lab = inject('lab');
 const configs = typeScriptConfigs(inject('packages'), lab);
 
@@ -16,7 +18,8 @@ describe('declarations, entries and README programs', () => {
       expect(files.length).toBeGreaterThan(0);
       const { stdout, stderr } = await command(
         process.execPath,
-        [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', name, '--pretty', 'false'],
+        // Each further thread would work out the same types again.
+        [TSC, '-p', name, '--singleThreaded', '--pretty', 'false'],
         { cwd: lab },
       );
       expect(stdout + stderr).toBe('');
