@@ -22,18 +22,21 @@ one of the others (codex/clear). Without a name, the usual cases run.
   --all         without a name: also run the cases that only the weekly workflow runs
   --list        list the cases, and run none
   --latest      use the newest agents in place of the pinned ones
-  --jobs N      run N cases together (default: JOBS, or the number of cores)
+  --jobs N      run N cases together (default: JOBS, or one more than the cores)
   --logs DIR    write the steps and the last screen of each case into this folder
   --trace       add hooks, transcript lines, status file and processes to the logs
 
 For the verdicts and more variables, see tools/e2e/README.md.`;
+
+/** A case spends much of its time waiting, so one for each core leaves the machine partly idle. */
+const JOBS = process.env.JOBS ?? String(availableParallelism() + 1);
 
 const OPTIONS = {
   help: { type: 'boolean' },
   all: { type: 'boolean' },
   list: { type: 'boolean' },
   latest: { type: 'boolean' },
-  jobs: { type: 'string', default: process.env.JOBS ?? String(availableParallelism()) },
+  jobs: { type: 'string', default: JOBS },
   logs: { type: 'string' },
   trace: { type: 'boolean' },
 };
@@ -69,14 +72,13 @@ async function main() {
 /** Returns the PATH for each package that the cases need. */
 async function installAgents(cases, { latest }) {
   const pinned = new Map(cases.map(({ agent }) => [agent.package, agent]));
-  const paths = new Map();
-  for (const [name, agent] of pinned) {
+  const paths = [...pinned].map(async ([name, agent]) => {
     const version = latest ? await findLatest(name) : agent.version;
     const folder = await install(name, version, agent.programFolder);
     console.log(`${name} ${version}`);
-    paths.set(name, [dirname(process.execPath), folder, AEP_FOLDER, process.env.PATH].join(':'));
-  }
-  return paths;
+    return [name, [dirname(process.execPath), folder, AEP_FOLDER, process.env.PATH].join(':')];
+  });
+  return new Map(await Promise.all(paths));
 }
 
 async function playAll(cases, paths, flags) {
