@@ -50,8 +50,8 @@ function sourceAliases(folder: string): { find: RegExp; replacement: string }[] 
 const alias = foldersWith('package.json').flatMap(sourceAliases);
 
 /**
- * All projects share one Vite server, so each source is compiled once. A project with `root` or with
- * an option of Vite would get its own server.
+ * All projects share one Vite server, so each source is compiled once. A project with `root` or
+ * with an option of Vite would get its own server.
  */
 function project(dir: string): TestProjectInlineConfiguration {
   const hasManifest = existsSync(join(dir, 'package.json'));

@@ -74,8 +74,8 @@ const ownAddresses = {
 };
 
 /**
- * With a single character outside ASCII, Node needs twice as long to read a bundle and to find it in
- * the compile cache. esbuild escapes them in strings, but not in comments and regular expressions.
+ * Escapes all characters outside ASCII. With a single one, Node needs twice as long to read a
+ * bundle and to find it in the compile cache. esbuild leaves them in comments and patterns.
  */
 function toAscii(code) {
   // The first alternative keeps the second backslash of a pair from counting as an escape.

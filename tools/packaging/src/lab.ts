@@ -49,8 +49,8 @@ async function pack(packages: readonly Published[], lab: string): Promise<void> 
 
 /**
  * Makes the lab a workspace without hoisting, so a package can only import its own dependencies.
- * Our packages come from their tarballs. The projects share one copy of each dependency: a copy for
- * each project makes 300,000 files.
+ * Our packages come from their tarballs. The projects share one copy of each dependency: a copy
+ * for each project makes 300,000 files.
  */
 function writeWorkspace(packages: readonly Published[], lab: string): void {
   const settings = {
