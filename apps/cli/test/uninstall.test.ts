@@ -65,6 +65,9 @@ it(
     await using home = await tempDir();
     await writeFiles(home, {
       'disk/history.sqlite': '',
+      'disk/follow/0123456789abcdef.json': '',
+      'disk/hook/closed-gates': '',
+      'disk/weida-key.pem': '',
       'disk/thesis.txt': 'mine',
       [`${DATA}/../other`]: '',
     });
@@ -76,9 +79,11 @@ it(
   },
 );
 
-it('uninstall keeps the files of a person in folders named hook and tokens', async () => {
+it('uninstall keeps the files of a person in folders named follow, hook and tokens', async () => {
   await using home = await tempDir();
   await writeFiles(home, {
+    'work/follow/people.json': 'mine',
+    'work/follow/0123456789abcdef.json': '',
     'work/hook/deploy.mjs': 'mine',
     'work/tokens/colours.css': 'mine',
     'work/hook/pi.mjs': '',
@@ -89,7 +94,10 @@ it('uninstall keeps the files of a person in folders named hook and tokens', asy
       env: { AEP_DATA: home.file('work') },
     }),
   ).toMatchObject({ code: 0 });
-  expect((await readdir(home.file('work'), { recursive: true })).sort()).toEqual([
+  const left = await readdir(home.file('work'), { recursive: true });
+  expect(left.map((path) => path.replaceAll('\\', '/')).sort()).toEqual([
+    'follow',
+    'follow/people.json',
     'hook',
     'hook/deploy.mjs',
     'tokens',

@@ -29,7 +29,7 @@ export function tokenFile(folder: string): string {
 export function isDataFile(name: string): boolean {
   // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in
   // the history now.
-  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json|audit(?:-rejected)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|tokens|hook|hook-keys)$/.test(
+  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json|audit(?:-rejected)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|tokens|follow|hook|hook-keys)$/.test(
     name,
   );
 }

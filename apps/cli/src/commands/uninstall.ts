@@ -41,7 +41,11 @@ const HOOK_PROGRAMS = [
   'node',
   ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`),
 ];
-const HOOK_DATA = ['agent-key', 'key', 'socket', 'spool', 'started', 'settings.json', 'lost.json'];
+/** Names that aepkit uses in the folders of a data folder that a person may have, too. */
+const SUBFOLDERS = new Map([
+  ['hook', /^(?:agent-key|closed-gates|key|socket|spool|started|(?:settings|lost)\.json)$/],
+  ['follow', /^[\da-f]{16}\.json$/],
+]);
 
 /** `aep uninstall`. */
 export const uninstallCommand = new Command('uninstall')
@@ -219,7 +223,9 @@ async function deletePlace(place: string, data: string): Promise<void> {
   if (isShared) {
     for (const path of await ownFiles(place)) await rm(path, { recursive: true, force: true });
     // `rmdir` removes only empty folders.
-    for (const folder of [join(place, 'hook'), place]) await rmdir(folder).catch(() => undefined);
+    for (const name of [...SUBFOLDERS.keys(), '']) {
+      await rmdir(join(place, name)).catch(() => undefined);
+    }
     return;
   }
   await rm(place, { recursive: true, force: true });
@@ -240,10 +246,16 @@ async function ownFiles(folder: string): Promise<readonly string[]> {
   const names = entries
     .filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory()))
     .map(({ name }) => name);
-  const paths = names.flatMap((name) =>
-    name === 'hook' ? HOOK_DATA.map((file) => join(folder, name, file)) : [join(folder, name)],
-  );
-  return paths.filter((path) => existsSync(path));
+  const paths = await Promise.all(names.map((name) => ownPaths(folder, name)));
+  return paths.flat();
+}
+
+async function ownPaths(folder: string, name: string): Promise<readonly string[]> {
+  const path = join(folder, name);
+  const pattern = SUBFOLDERS.get(name);
+  if (pattern === undefined) return [path];
+  const inside = await readdir(path).catch(() => []);
+  return inside.filter((file) => pattern.test(file)).map((file) => join(path, file));
 }
 
 /** Removes the lasting copy and its command. Returns what went wrong, for people. */
