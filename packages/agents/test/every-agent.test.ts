@@ -12,6 +12,7 @@ import { agents, emptyHome } from './recorded.js';
 
 const program = import.meta.filename;
 const withPlugin = agents.filter(({ hookSettings }) => hookSettings.emptyPlugin !== undefined);
+const withHookCommands = agents.filter((agent) => !withPlugin.includes(agent));
 
 it.for(agents)(
   '$name is found by its folder, and uninstall leaves no file there or in a project',
@@ -38,6 +39,31 @@ it.for(agents)(
       await uninstallHooks(name, { project });
       expect(await readdir(folder)).toEqual([]);
     }
+  },
+);
+
+it.for(withHookCommands)(
+  'uninstall gives the settings of $name back to the byte',
+  async ({ name }) => {
+    await emptyHome();
+    const { file } = await hookStatus(name);
+    const mine = file.endsWith('.toml') ? '\ufeffname="Zoë"\r\n\r\n' : '{\r\n\t"name" :"Zoë"\r\n}';
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, mine);
+    await installHooks(name, { program });
+    expect(await readFile(file, 'utf8')).toContain(name);
+    await uninstallHooks(name);
+    expect(await readFile(file, 'utf8')).toBe(mine);
+  },
+);
+
+it.for(['copilot-cli', 'vscode'])(
+  'each project hook of %s has a line that both agents run on Windows',
+  async (name) => {
+    const project = (await emptyHome()).path;
+    const { after = '' } = await installHooks(name, { program, project });
+    const { hooks } = await hookStatus(name, { project });
+    expect(after.match(/"powershell": "if \(Test-Path /g)).toHaveLength(hooks.length);
   },
 );
 

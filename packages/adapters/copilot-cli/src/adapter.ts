@@ -37,6 +37,7 @@ export const hookSettings: HookSettings = {
   folderVariable: 'COPILOT_HOME',
   file: '.copilot/hooks/aepkit.json',
   projectFile: '.github/hooks/aepkit.json',
+  onWindows: { powerShellMember: 'powershell' },
   // Copilot CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project }) => {
