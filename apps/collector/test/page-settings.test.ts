@@ -18,6 +18,7 @@ describe.skipIf(!hasChromium)('the view Settings', { timeout: 120_000 }, () => {
     test = await PageTest.start();
     vi.stubEnv('CODEX_HOME', undefined);
     await mkdir(test.dir.file('.codex'));
+    await mkdir(test.dir.file('.cursor'));
     ({ page } = await test.open('/settings'));
   }, 120_000);
 
@@ -50,6 +51,11 @@ describe.skipIf(!hasChromium)('the view Settings', { timeout: 120_000 }, () => {
     expect(await read('config.toml')).toBe('keep-days = 90\n');
   });
 
+  it('only an agent that we could not run is marked as untried', async () => {
+    const marked = page.locator('.agent b', { hasText: 'untried' });
+    await expect.poll(() => marked.allInnerTexts()).toEqual(['Cursor (untried)']);
+  });
+
   it('a person turns answers for Codex on and off', async () => {
     await button('Connect Codex').click();
     await button('Add them').click();
@@ -61,6 +67,16 @@ describe.skipIf(!hasChromium)('the view Settings', { timeout: 120_000 }, () => {
     await button('Change them').click();
     await button('Turn on answers for Codex').waitFor();
     expect(await read('.codex/hooks.json')).not.toContain('--hold');
+  });
+
+  it('the session of an untried agent says so', async () => {
+    await test.tell('untried', 'run.started', {}, 0, { agent: 'vscode' });
+    await test.visit(`/s/${await test.keyOf('untried')}`);
+    await button('More').click();
+    await button('Untried agent').click();
+    const dialog = page.getByRole('dialog', { name: 'Limits with VS Code' });
+    await dialog.getByText('We have not tried it yet').waitFor();
+    await test.visit('/settings');
   });
 
   it('Safari on an iPhone leaves the code to the app on the Home Screen, which takes the pasted address', async () => {
