@@ -81,7 +81,12 @@ export default {
     }),
     'tools/bench': workspace({ entry: ['*.mjs', 'lib/{bare-server,sse-reader}.mjs'] }),
     'tools/e2e': {
-      entry: ['run.mjs', 'scenarios/*.mjs', 'lib/reaper.mjs', 'lib/agents/opencode-recorder.mjs'],
+      entry: [
+        '{run,cost}.mjs',
+        'scenarios/*.mjs',
+        'lib/reaper.mjs',
+        'lib/agents/opencode-recorder.mjs',
+      ],
       project: ['**/*.mjs'],
     },
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },

@@ -1,7 +1,7 @@
 // Runs real agents against a scripted model, and checks that aepkit agrees with their terminal.
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { loadCases, selectCases } from './lib/cases.mjs';
@@ -10,9 +10,6 @@ import { findLatest, install } from './lib/install.mjs';
 import { closeBrowser } from './lib/page.mjs';
 import { play } from './lib/play.mjs';
 import { interruption } from './lib/wait.mjs';
-
-/** Has the command `aep`, which agents can run as on the machine of a user. */
-const AEP_FOLDER = join(import.meta.dirname, 'node_modules/.bin');
 
 const USAGE = `Usage: npm run test:agents -- [OPTION…] [NAME…]
 
@@ -74,9 +71,9 @@ async function installAgents(cases, { latest }) {
   const pinned = new Map(cases.map(({ agent }) => [agent.package, agent]));
   const paths = [...pinned].map(async ([name, agent]) => {
     const version = latest ? await findLatest(name) : agent.version;
-    const folder = await install(name, version, agent.programFolder);
+    const path = await install(agent, version);
     console.log(`${name} ${version}`);
-    return [name, [dirname(process.execPath), folder, AEP_FOLDER, process.env.PATH].join(':')];
+    return [name, path];
   });
   return new Map(await Promise.all(paths));
 }

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 import { writeJson } from './files.mjs';
@@ -10,6 +10,8 @@ import { writeJson } from './files.mjs';
 const { AEPKIT_AGENTS, XDG_CACHE_HOME = join(homedir(), '.cache') } = process.env;
 const CACHE = resolve(AEPKIT_AGENTS ?? join(XDG_CACHE_HOME, 'aepkit-e2e'));
 const NPM_MS = 600_000;
+/** Has the command `aep`, which agents can run as on the machine of a user. */
+const AEP_FOLDER = join(import.meta.dirname, '../node_modules/.bin');
 
 async function npm(words, cwd) {
   const { stdout } = await promisify(execFile)('npm', words, { cwd, timeout: NPM_MS });
@@ -19,15 +21,16 @@ async function npm(words, cwd) {
 /** Returns the newest version of a package. */
 export const findLatest = (name) => npm(['view', name, 'version']);
 
-/** Installs a version of a package unless the cache has it. Returns the folder for PATH. */
-export async function install(name, version, programFolder) {
+/** Installs a version of an agent unless the cache has it. Returns the PATH to run it with. */
+export async function install({ package: name, programFolder }, version) {
   const folder = join(CACHE, `${name.replace('@', '').replace('/', '-')}-${version}`);
   if (!existsSync(folder)) await installInto(folder, `${name}@${version}`);
-  return join(
+  const programs = join(
     folder,
     'node_modules',
     programFolder === undefined ? '.bin' : join(name, programFolder),
   );
+  return [dirname(process.execPath), programs, AEP_FOLDER, process.env.PATH].join(':');
 }
 
 /** The folder appears only when it is complete, so that several runs can share the cache. */

@@ -107,7 +107,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       if (!scenario.withoutHooks) await installHooks();
       trace.start(agent);
       await scenario.prepare?.(t);
-      await t.startAgent({ mode: scenario.mode, isTrusted });
+      if (!scenario.withoutTerminal) await t.startAgent({ mode: scenario.mode, isTrusted });
     },
 
     async close() {

@@ -1,0 +1,104 @@
+// Measures how much longer real agents take with our hooks.
+//
+//   node tools/e2e/cost.mjs AGENT… [--rounds N]
+import { readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+
+import { median, openBench } from '../bench/lib/bench.mjs';
+import { AGENTS } from './lib/agents/index.mjs';
+import { install } from './lib/install.mjs';
+import { findProcesses } from './lib/processes.mjs';
+import { createStage } from './lib/stage.mjs';
+
+const CALLS = 5;
+const MAX_RATIO = 1.4;
+/** Linux states processor time in ticks of this length. */
+const TICK_MS = 10;
+
+const { values: flags, positionals: names } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' } },
+  allowPositionals: true,
+});
+const known = AGENTS.filter(({ oneShot }) => oneShot !== undefined);
+const chosen = names.map((wanted) => known.find(({ name }) => name === wanted));
+if (chosen.length === 0 || chosen.includes(undefined) || !/^[1-9]\d*$/.test(flags.rounds)) {
+  console.error('Usage: node tools/e2e/cost.mjs AGENT… [--rounds N]');
+  console.error(`The agents are ${known.map(({ name }) => name).join(', ')}.`);
+  process.exit(2);
+}
+
+const bench = openBench('cost');
+for (const agent of chosen) await measure(agent, Number(flags.rounds));
+
+/** Runs an agent alternately in two home folders, of which only one has hooks. */
+async function measure(agent, rounds) {
+  const path = await install(agent, agent.version);
+  const [plain, hooked] = [true, false].map((withoutHooks) =>
+    createStage({ agent, path, scenario: { withoutHooks, withoutTerminal: true } }),
+  );
+  const pairs = [];
+  try {
+    await plain.open();
+    await plain.aep.stop();
+    await hooked.open();
+    for (let round = 0; round <= rounds; round++) {
+      pairs.push([await timeRun(plain), await timeRun(hooked)]);
+    }
+    await checkStored(hooked, pairs.length * CALLS);
+  } finally {
+    await plain.close();
+    await hooked.close();
+  }
+
+  // The first round is a warm-up.
+  const medians = (name) =>
+    [0, 1].map((side) => median(pairs.slice(1).flatMap((pair) => pair[side][name])));
+  report(`${agent.name}, a run with ${CALLS} calls`, medians('runMs'), { atMost: MAX_RATIO });
+  report(`${agent.name}, its processor time`, medians('processorMs'));
+  report(`${agent.name}, one call`, medians('callsMs'));
+}
+
+/** Runs one prompt. `callsMs` has the times between the requests for two calls in a row. */
+async function timeRun(t) {
+  const times = [];
+  const steps = Array.from({ length: CALLS }, (_, index) => {
+    const call = t.agent.run(`echo ${index}`);
+    const input = () => {
+      times[index] = performance.now();
+      return call.input;
+    };
+    return { calls: [{ ...call, input }] };
+  });
+  const running = await findProcesses(t.home);
+  const usedBefore = readProcessorMs(running);
+  const start = performance.now();
+  await t.runOnce('Run them all', [...steps, { text: 'Done.' }]);
+  return {
+    runMs: performance.now() - start,
+    processorMs: readProcessorMs(running) - usedBefore,
+    callsMs: times.slice(1).map((time, index) => time - times[index]),
+  };
+}
+
+/** Returns the processor time of our ended children, and of running processes: the collector. */
+function readProcessorMs(running) {
+  const ticks = running.reduce((sum, { pid }) => sum + readTicks(pid).own, 0);
+  return (ticks + readTicks('self').children) * TICK_MS;
+}
+
+function readTicks(pid) {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1).split(' ');
+  const [user, system, childUser, childSystem] = fields.slice(11, 15).map(Number);
+  return { own: user + system, children: childUser + childSystem };
+}
+
+/** Hooks that do not run would cost nothing. */
+async function checkStored(t, expected) {
+  const count = async () => (await t.aep.sessions()).reduce((sum, { calls }) => sum + calls, 0);
+  if (!(await t.expect('stored calls', count, expected))) throw new Error(t.faults.join('\n'));
+}
+
+function report(title, [withoutMs, withMs], target) {
+  const note = `${Math.round(withMs)} ms against ${Math.round(withoutMs)} ms`;
+  bench.row(title, withMs / withoutMs, { ...target, note });
+}
