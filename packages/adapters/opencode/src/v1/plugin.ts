@@ -142,9 +142,11 @@ class Project {
   startTool(call: unknown, input: JsonValue | undefined): void {
     const session = ownString(call, 'sessionID');
     const tool = ownString(call, 'tool');
+    // Before `find` takes the time of the call. A later time could put a text after its call.
+    const now = this.#host.now();
     const found = this.#sessions.find(session);
     found?.calls.startCall(ownString(call, 'callID'), tool, input);
-    if (found !== undefined) found.state.calledAt ??= this.#host.now();
+    if (found !== undefined) found.state.calledAt ??= now;
     // With `task_id`, the agent continues a subagent. Another process may have started that
     // subagent, so it can be unknown here.
     if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), session);
