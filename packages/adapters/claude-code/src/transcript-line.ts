@@ -89,8 +89,8 @@ export function findAddedPrompt({ attachment, isSidechain }: JsonObject): string
 }
 
 /**
- * Returns why Claude Code has rejected the input of a call, such as an edit of lines that are not in
- * the file. No hook reports such a call. Undefined for other errors.
+ * Returns why Claude Code has rejected the input of a call, such as an edit of lines that are not
+ * in the file. No hook reports such a call. Undefined for other errors.
  */
 export function findInputError(error = ''): string | undefined {
   return /^<tool_use_error>([^]*)<\/tool_use_error>$/.exec(error)?.[1];

@@ -194,10 +194,7 @@ export class StoredSession {
     const { id, type, run, time, cause, subject = '' } = event;
     const meaning = toMeaning(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
-    // A failure without a start counts as a call, so a later start would be a second one.
-    if (type === 'tool.failed' && cause === undefined) {
-      this.#reported.set(`call ${ownString(event.data?.tool, 'call_id')}`, id);
-    }
+    this.#noteFailureWithoutStart(event);
     if (run === undefined) return;
     // A call without an id counts at its start. It also counts at an end without a cause: the start
     // was missed, or the input changed after the start.
@@ -218,6 +215,13 @@ export class StoredSession {
       // with a ULID.
       if (isIdempotencyKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
+  }
+
+  /** Such a failure counts as a call, so a later start would be a second one. */
+  #noteFailureWithoutStart({ id, type, cause, data }: AepEvent): void {
+    const call = ownString(data?.tool, 'call_id');
+    if (type !== 'tool.failed' || cause !== undefined || call === undefined) return;
+    this.#reported.set(`call ${call}`, id);
   }
 
   #withStoredLinks(event: AepEvent): AepEvent {
