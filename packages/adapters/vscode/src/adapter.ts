@@ -56,7 +56,8 @@ export const hookSettings: HookSettings = {
   file: '.copilot/hooks/aepkit-vscode.json',
   projectFile: '.github/hooks/aepkit-vscode.json',
   foundIn: USER_FOLDERS.map((folder) => `${folder}/globalStorage/github.copilot-chat`),
-  // VS Code also has `windows` for this, but Copilot CLI runs the same file and knows only this name.
+  // VS Code also has `windows` for this, but Copilot CLI runs the same file and knows only this
+  // name.
   onWindows: { powerShellMember: 'powershell' },
   isFlat: true,
   isLenient: true,
