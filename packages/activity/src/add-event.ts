@@ -218,9 +218,11 @@ function startRun(step: Step): void {
   resume(step);
   step.activity.busyAt = 0;
   // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after
-  // this turn: an import can add a turn from the past.
+  // this turn: an import can add a turn from the past. Keep those of subagents too, which can work
+  // on in the background. Otherwise their ends would count as further calls.
   step.activity.openCalls = step.activity.openCalls.filter(
-    ({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time,
+    ({ outcome, startedAt, subagent }) =>
+      outcome === 'running' || startedAt > step.time || subagent !== null,
   );
   // An agent has one turn at a time. If an earlier turn does continue, its next call opens it
   // again.

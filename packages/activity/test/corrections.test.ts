@@ -42,6 +42,20 @@ it('a turn gets a late prompt, and a call a late denial', () => {
   });
 });
 
+it('the call of a subagent counts once if it ends after the next prompt', () => {
+  const event = writer();
+  const data = { tool: { name: 'Bash', call_id: 'c' }, subagent: 'helper' };
+  const activity = buildActivity(SOURCE, 's', [
+    event('run.started', { run: 'r1' }),
+    event('tool.requested', { run: 'r1', at: 1, data }),
+    event('x.a.tool.unfinished', { run: 'r1', data }),
+    event('run.finished', { run: 'r1' }),
+    event('run.started', { run: 'r2' }),
+    event('tool.completed', { run: 'r1', at: 9, data }),
+  ]);
+  expect(activity).toMatchObject({ calls: 1, toolMs: 8000, openCalls: [] });
+});
+
 it('the overview shows the latest model, and the prompt of the person instead of a notice', () => {
   const event = writer();
   const notice = { trigger: 'agent', prompt: 'Notice' };
