@@ -8,6 +8,7 @@ import {
   describeQuestions,
   type HookCall,
   type HookSettings,
+  modelEvent,
   objects,
   own,
   ownString,
@@ -91,6 +92,7 @@ export function createAdapter(agent: string): AdapterDefinition {
     namedRuns: true,
     hooks: {
       ...common.hooks,
+      Model: (call) => modelEvent(agent, call.required('model')),
       Retry: (call) => retryEvent(call.count('attempt'), call.text('message')),
       TaskPlanned: (call) => taskEvent('planned', call.token('task_id'), call.text('title')),
       TaskCompleted: (call) => taskEvent('completed', call.token('task_id'), call.text('title')),

@@ -3,7 +3,7 @@ import { own, ownCount, type ResponseTokens, type SessionCalls } from '@aepkit/a
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
 const ABORTED =
-  /User aborted the command\n<\/\w+_metadata>$|^Tool execution (?:aborted|interrupted)$/;
+  /User aborted the command\n<\/\w+_metadata>$|^Tool execution (?:aborted|interrupted)\b/;
 /** OpenCode calls a session so until the model or a person has named it. */
 const DEFAULT_TITLE = /^(?:New|Child) session - \d{4}-/;
 

@@ -41,6 +41,8 @@ export class Sessions<State> {
   readonly #createState: (calls: SessionCalls, subagent: string | undefined) => State;
   readonly #sessions = new BoundedMap<Session<State>>(MAX_ITEMS);
   readonly #requests = new BoundedMap<Request & { readonly session: string }>(MAX_ITEMS);
+  /** The latest model that was reported, by id of the session. */
+  readonly #models = new BoundedMap<string>(MAX_ITEMS);
   readonly #unknownTypes = new BoundedMap<true>(MAX_ITEMS);
 
   constructor(
@@ -72,7 +74,15 @@ export class Sessions<State> {
     if (known !== undefined) return known;
     const calls = this.#host.session(id).at(this.#host.now());
     calls.report('SessionStart', { cwd: this.#folder, model });
+    if (model !== undefined) this.#models.set(id, model);
     return this.#add(id, { calls, root: id });
+  }
+
+  /** Reports the model of a session if it has changed. That of a subagent does not count. */
+  reportModel({ id, calls, subagent }: Session<State>, model: string | undefined): void {
+    if (subagent !== undefined || model === undefined || model === this.#models.get(id)) return;
+    this.#models.set(id, model);
+    calls.report('Model', { model }, model);
   }
 
   /** Notes that a session is a subagent of another one, unless it is known or the parent is not. */

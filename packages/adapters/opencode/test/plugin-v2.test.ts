@@ -141,6 +141,38 @@ it('a notice between turns starts a turn that is not a prompt of the person', as
   });
 });
 
+it('a change of the model is reported once, and the model of a subagent is not', async () => {
+  const step = (id: string, sessionID = 's') =>
+    event('session.step.started', { sessionID, model: { id } });
+  const { host } = await play([
+    event('session.created', { model: { id: 'old' } }),
+    step('old'),
+    event('session.created', { sessionID: 'child', parentID: 's' }),
+    step('small', 'child'),
+    step('new'),
+    step('new'),
+  ]);
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'metadata' });
+  const events = host.sent.flatMap(({ payload }) => hooks.handle(payload));
+  expect(events.filter(({ event }) => event.type === 'x.opencode.session.model')).toMatchObject([
+    { event: { data: { model: 'new' } } },
+  ]);
+});
+
+it.each([
+  ['Tool execution interrupted (sessionID: child)', 'PreToolUse'],
+  ['Tool execution interrupted: shell', 'PreToolUse'],
+  ['Tool execution failed', 'PostToolUseFailure'],
+])('a call that ends with "%s" has %s as its last hook', async (message, hook) => {
+  const { names } = await play([
+    event('session.step.started'),
+    event('session.tool.input.started', { id: 'c', name: 'subagent' }),
+    event('session.tool.called', { id: 'c' }),
+    event('session.tool.failed', { id: 'c', error: { message } }),
+  ]);
+  expect(names().at(-1)).toBe(hook);
+});
+
 it('the sessions of OpenCode 2 end with the plugin', async () => {
   const { names, stop } = await play(until('session.tool.called'));
   await stop?.();

@@ -176,3 +176,17 @@ it.each<JsonObject>([{ finish: 'length' }, { error: { name: 'MessageOutputLength
     ).toMatchObject([{ type: 'run.finished', data: { reason: 'length' } }]);
   },
 );
+
+it('a prompt for another model reports that model', async () => {
+  const promptFor = (modelID: string, id: string): RecordedLine => ({
+    hook: 'chat.message',
+    payload: { output: { message: { id, sessionID: 's', model: { modelID } }, parts: [] } },
+  });
+  const { host } = await play([
+    promptFor('old', 'a'),
+    promptFor('old', 'b'),
+    promptFor('new', 'c'),
+  ]);
+  const reports = host.sent.filter(({ hook }) => hook === 'Model');
+  expect(reports).toMatchObject([{ payload: { model: 'new' } }]);
+});

@@ -120,7 +120,9 @@ class Project {
     const name = ownString(message, 'sessionID');
     if (id === undefined || name === undefined) return;
     const model = ownString(own(message, 'model'), 'modelID');
-    const { calls, subagent } = this.#sessions.findOrStart(name, model);
+    const session = this.#sessions.findOrStart(name, model);
+    const { calls, subagent } = session;
+    this.#sessions.reportModel(session, model);
     this.#choices.set(name, readChoices(message));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });

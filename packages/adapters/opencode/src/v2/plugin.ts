@@ -102,7 +102,10 @@ class Project {
   readonly #handlers: Readonly<Record<string, Handler>> = {
     'session.inbox.enqueued': (session, data) => this.#enqueue(session, data),
     'session.inbox.delivered': (session, data) => this.#deliver(session, data),
-    'session.step.started': startStep,
+    'session.step.started': (session, data) => {
+      startStep(session, data);
+      this.#sessions.reportModel(session, session.state.model);
+    },
     'session.text.ended': ({ state }, data) => {
       state.text = ownString(data, 'text');
       state.turns.endText('text', state.text);
