@@ -33,7 +33,8 @@ export const coverage: Coverage = {
   partly: {
     turns:
       'A session appears with its first prompt. ' +
-      'Codex keeps it open for about a minute after /new or /fork, and with its shared server after /quit.',
+      'Codex keeps it open for about a minute after /new, and with its shared server after /quit. ' +
+      'After /fork, it stays open until you quit.',
     outcomes: 'Only the transcript shows that a command has failed.',
     answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
   },
