@@ -54,8 +54,8 @@ const VERSION_6_TO_7 = `
 `;
 
 /**
- * Adds the tier of a price, and gives the index of words a quarter of the default page size. FTS5
- * merges its parts in bursts of a fixed number of pages, and commits wait for each burst.
+ * Adds the tier of a price, and sets the pages of the index of words to a quarter of their size.
+ * FTS5 merges its parts in bursts of a fixed number of pages, and commits wait for each burst.
  */
 const VERSION_7_TO_8 = `
   ALTER TABLE usages ADD COLUMN tier TEXT;
