@@ -5,7 +5,7 @@ import type { RowBoxProps } from '../row-action.js';
 import { PauseButton } from './buttons.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 
-/** The box of a row that asks whether to stop a turn. The focus starts on Cancel. */
+/** The box of a row that asks whether to stop or resume a turn. The focus starts on Cancel. */
 export function RowBox({ session, onClose }: RowBoxProps) {
   const steering = useSteering(session);
   const { abilities, openTurn, hindrance, send, alert } = steering;
@@ -14,17 +14,20 @@ export function RowBox({ session, onClose }: RowBoxProps) {
   const isOpen = turn !== undefined && turn === openTurn;
   const canStop = isOpen && abilities !== undefined && abilities.stop !== null;
 
+  const isPaused = session.phase?.name === 'paused';
+  const question = `${isPaused ? 'Resume or stop' : 'Stop'} this turn of ${visible(session.name)}?`;
+
   let explanation = abilities?.stop === null ? 'Only its terminal can stop this session.' : '';
   if (canStop) explanation = describeStop(session, abilities);
   if (!isOpen) explanation = 'This turn has ended.';
   return (
     <div class="stack">
       <p>
-        <b>Stop this turn of {visible(session.name)}?</b> {explanation}
+        <b>{question}</b> {explanation}
       </p>
       <div class="wrap">
         <button
-          class="btn primary"
+          class={isPaused ? 'btn' : 'btn primary'}
           disabled={!canStop || hindrance !== undefined}
           title={hindrance}
           onClick={() => canStop && send('stop', turn, onClose)}
@@ -32,7 +35,12 @@ export function RowBox({ session, onClose }: RowBoxProps) {
           {canStop && waitsForCall(session, abilities) ? 'Stop after this call' : 'Stop'}
         </button>
         {isOpen && (
-          <PauseButton session={session} steering={steering} look="btn" onSent={onClose} />
+          <PauseButton
+            session={session}
+            steering={steering}
+            look={isPaused ? 'btn primary' : 'btn'}
+            onSent={onClose}
+          />
         )}
         <button class="btn" ref={focus} onClick={onClose}>
           Cancel
