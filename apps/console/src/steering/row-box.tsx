@@ -5,6 +5,10 @@ import type { RowBoxProps } from '../row-action.js';
 import { PauseButton } from './buttons.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 
+/** The question, and the classes of the buttons. The primary one is the one that opened the box. */
+const WHILE_WORKING = { verb: 'Stop', stopLook: 'btn primary', pauseLook: 'btn' };
+const WHILE_PAUSED = { verb: 'Resume or stop', stopLook: 'btn', pauseLook: 'btn primary' };
+
 /** The box of a row that asks whether to stop or resume a turn. The focus starts on Cancel. */
 export function RowBox({ session, onClose }: RowBoxProps) {
   const steering = useSteering(session);
@@ -15,7 +19,8 @@ export function RowBox({ session, onClose }: RowBoxProps) {
   const canStop = isOpen && abilities !== undefined && abilities.stop !== null;
 
   const isPaused = session.phase?.name === 'paused';
-  const question = `${isPaused ? 'Resume or stop' : 'Stop'} this turn of ${visible(session.name)}?`;
+  const { verb, stopLook, pauseLook } = isPaused ? WHILE_PAUSED : WHILE_WORKING;
+  const question = `${verb} this turn of ${visible(session.name)}?`;
 
   let explanation = abilities?.stop === null ? 'Only its terminal can stop this session.' : '';
   if (canStop) explanation = describeStop(session, abilities);
@@ -27,7 +32,7 @@ export function RowBox({ session, onClose }: RowBoxProps) {
       </p>
       <div class="wrap">
         <button
-          class={isPaused ? 'btn' : 'btn primary'}
+          class={stopLook}
           disabled={!canStop || hindrance !== undefined}
           title={hindrance}
           onClick={() => canStop && send('stop', turn, onClose)}
@@ -35,12 +40,7 @@ export function RowBox({ session, onClose }: RowBoxProps) {
           {canStop && waitsForCall(session, abilities) ? 'Stop after this call' : 'Stop'}
         </button>
         {isOpen && (
-          <PauseButton
-            session={session}
-            steering={steering}
-            look={isPaused ? 'btn primary' : 'btn'}
-            onSent={onClose}
-          />
+          <PauseButton session={session} steering={steering} look={pauseLook} onSent={onClose} />
         )}
         <button class="btn" ref={focus} onClick={onClose}>
           Cancel
