@@ -53,7 +53,7 @@ import type { ReadTasks } from './transcripts/read-tasks.js';
 
 /**
  * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
- * Without the limit for the young generation, its garbage would double the memory of a collector.
+ * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
  */
 const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
 
