@@ -181,9 +181,9 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     choose: (key, text = agent.screen.asks) =>
       t.terminal.pressUntil(key, async () => !(await t.terminal.has(text))),
 
-    yes: async (text) => t.choose(agent.keys.yes(await t.terminal.screen()), text),
+    yes: (text) => t.choose(agent.keys.yes(), text),
     async no(text) {
-      await t.choose(agent.keys.no(await t.terminal.screen()), text);
+      await t.choose(await agent.keys.no(t.terminal), text);
       if (text === undefined) await agent.keys.confirmNo?.(t.terminal);
     },
 

@@ -49,6 +49,10 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
 
     waitFor: (text) => until(`the terminal shows ${text}`, () => terminal.has(text)),
 
+    /** Waits until the screen matches a pattern, and returns the match from that very look. */
+    read: (pattern) =>
+      until(`the terminal shows ${pattern}`, async () => pattern.exec(await terminal.screen())),
+
     waitForNo: (text) =>
       until(`the terminal no longer shows ${text}`, async () => !(await terminal.has(text))),
 

@@ -6,7 +6,10 @@ import { write } from '../lib/files.mjs';
 /** A status line of the user, with quotes. It prints the figures as Claude Code passes them. */
 const OWN_LINE = String.raw`perl -ne 'print "mine: 5h $1" if /five_hour":\{"used_percentage":(\d+)/; print " week $1" if /seven_day":\{"used_percentage":(\d+)/; print " context $1" if /"used_percentage":(\d+),"remaining/'`;
 
-/** How each agent shows its figures in the terminal. */
+/**
+ * How each agent shows its figures in the terminal. A status line is redrawn some time after the
+ * answer, so `figures` must not match the context of 0 % that it had before.
+ */
 const TERMINALS = {
   claude: {
     async prepare(t) {
@@ -16,7 +19,7 @@ const TERMINALS = {
       writeFileSync(file, JSON.stringify({ ...settings, statusLine }));
       await t.aep.run('hooks', 'install', 'claude-code', '--add-on', 'status-line');
     },
-    figures: /mine: 5h (?<fiveHours>\d+) week (?<week>\d+) context (?<context>\d+)/,
+    figures: /mine: 5h (?<fiveHours>\d+) week (?<week>\d+) context (?<context>[1-9]\d*)/,
     reached: /hit your 5-hour limit · resets (\d+)(?::(\d\d))?([ap])m/,
   },
   codex: {
@@ -26,7 +29,7 @@ const TERMINALS = {
       write(file, `tui.status_line = ${JSON.stringify(items)}\n${readFileSync(file, 'utf8')}`);
     },
     // With the key of another provider, its terminal has the reset time, but no percentages.
-    figures: /Context (?<context>\d+)% used/,
+    figures: /Context (?<context>[1-9]\d*)% used/,
     reached: /hit your usage limit\. Try again at (?:.*? )?(\d+):(\d\d) ([AP])M/,
   },
 };
@@ -39,16 +42,14 @@ async function readFigures(t) {
 
 async function readScreen(t) {
   const { figures } = TERMINALS[t.agent.name];
-  await t.terminal.waitFor(figures);
-  const { groups } = figures.exec(await t.terminal.screen());
+  const { groups } = await t.terminal.read(figures);
   return Object.fromEntries(Object.entries(groups).map(([name, value]) => [name, Number(value)]));
 }
 
 /** Returns the reset time in the terminal, as the page writes it. */
 async function readReset(t) {
   const { reached } = TERMINALS[t.agent.name];
-  await t.terminal.waitFor(reached);
-  const [, hour, minute = '00', half] = reached.exec(await t.terminal.screen());
+  const [, hour, minute = '00', half] = await t.terminal.read(reached);
   const hours = (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
   return `${String(hours).padStart(2, '0')}:${minute}`;
 }

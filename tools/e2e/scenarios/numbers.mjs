@@ -13,6 +13,7 @@ export const scenarios = [
     expects: 'Waiting is not tool time, the branch is the current one, and doctor sees the calls.',
     prepare: (t) => t.write('.git/HEAD', 'ref: refs/heads/main\n'),
     async run(t) {
+      const start = Date.now();
       await steps.startAsking(t);
       await t.agree('at the prompt', { branch: 'main' });
       await pause(THINKING_MS);
@@ -23,7 +24,8 @@ export const scenarios = [
 
       const [{ toolMs, waitedMs }] = await t.aep.sessions();
       t.expectNow('the wait counts as waiting', waitedMs >= THINKING_MS, true);
-      t.expectNow('the wait does not count as tool time', toolMs < waitedMs, true);
+      const elapsedMs = Date.now() - start;
+      t.expectNow('the wait does not count as tool time', toolMs + waitedMs <= elapsedMs, true);
 
       // Codex runs without its question of trust, so doctor rightly says that it would skip hooks.
       if (t.agent.aepName === 'codex') return;

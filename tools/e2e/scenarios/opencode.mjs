@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 
+import { readFacts } from '../lib/facts.mjs';
 import { gate } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
@@ -196,8 +197,13 @@ export const scenarios = [
       await steps.failTurn(t);
       await t.say('Count the orders', [{ calls: [t.agent.run('echo two')] }, { text: 'Twelve.' }]);
       await t.idle('Twelve.');
-      t.expectNow('aep import', (await t.aep.run('import', '--from', t.agent.aepName)).code, 0);
-      await t.agree('after the import', {
+      // The agent may store the end of a turn after it has shown it.
+      const importAll = async () => {
+        const { code } = await t.aep.run('import', '--from', t.agent.aepName);
+        return { code, ...(await readFacts(t.aep)) };
+      };
+      await t.expect('after the import', importAll, {
+        code: 0,
         name: 'shop · Some work',
         prompts: ['Check the shop', 'Count the invoices', 'Count the orders'],
         // With the next prompt, Kilo deletes the error.

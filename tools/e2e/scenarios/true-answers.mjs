@@ -3,6 +3,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { findProcesses, signal } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, WORKING } from '../lib/steps.mjs';
+import { BrokenScenario } from '../lib/wait.mjs';
+
+/** The delay of a notification, and how much of it the terminal may take to get its answer. */
+const DELAY_MS = 12_000;
+const ANSWER_MS = 8000;
 
 const CARD = '.card';
 const ASKS = { reason: 'asks-you' };
@@ -182,15 +187,20 @@ export const scenarios = [
   {
     name: 'answered-in-terminal-stays-silent',
     agents: ['claude', 'codex'],
-    settings: { ...BUTTONS, 'notify-delay-ms': 6000 },
+    settings: { ...BUTTONS, 'notify-delay-ms': DELAY_MS },
     expects:
       'A prompt that the terminal has answered sends no notification while its command runs.',
     async run(t) {
-      await steps.proposeCommand(t, 'sh deploy.sh');
+      const calls = [t.agent.runAsking('sh deploy.sh')];
+      const hold = await steps.startThinking(t, 'Release the shop', { calls });
+      const start = Date.now();
+      hold.open();
       await t.dialog();
       await t.yes();
       await t.started('deploy.sh');
-      await pause(7000);
+      // If the agent loses the first key, a notification can be right.
+      if (Date.now() - start > ANSWER_MS) throw new BrokenScenario('the answer came too late');
+      await pause(DELAY_MS + 1000);
       await t.agree('while the command runs', WORKING);
       await t.notified('while the command runs', []);
     },

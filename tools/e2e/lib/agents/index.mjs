@@ -13,7 +13,7 @@
 //   command          returns its command line
 //   run, runAsking   return the call of a shell command that needs no permission, or needs it
 //   screen           patterns for what its terminal shows
-//   keys             `yes` and `no` return the key for a dialog on a screen. `interrupt` is Esc.
+//   keys             `yes` and `no` return the key for the open dialog. `interrupt` is Esc.
 //                    `confirmNo` is optional, for a second dialog after "No"
 //   goesOnAfterNo    optional: whether the turn continues after "No"
 //   greet            optional: answers the questions of a first start in the terminal
