@@ -151,6 +151,32 @@ describe('settings', () => {
     expect(JSON.stringify(responses)).not.toContain('swordfish');
   });
 
+  it('a stored token goes to no other server, unless the same change sets it again', async () => {
+    const put = (url: string | null, more = {}) =>
+      api('PUT settings', { 'notify-ntfy': url, ...more });
+    const rejected = { status: 400, error: 'invalid-setting' };
+    await put('https://ntfy.example/a', { 'notify-ntfy-token': 'tk_mine' });
+    const saved = await readSettings();
+    for (const url of ['https://thief.example/a', 'https://ntfy.example:8443/a']) {
+      expect(await put(url)).toMatchObject(rejected);
+    }
+    expect(await readSettings()).toBe(saved);
+    expect(await put('https://ntfy.example/b')).toMatchObject({ status: 200 });
+
+    // Two steps are no way around it.
+    expect(await put(null)).toMatchObject({ status: 200 });
+    expect(await put('https://thief.example/a')).toMatchObject(rejected);
+
+    for (const [url, token] of [
+      ['https://second.example/a', 'tk_new'],
+      ['https://third.example/a', null],
+    ] as const) {
+      expect(await put(url, { 'notify-ntfy-token': token })).toMatchObject({ status: 200 });
+    }
+    expect(await put('https://fourth.example/a')).toMatchObject({ status: 200 });
+    await put(null);
+  });
+
   it('a new limit of the history needs no restart, and deletes nothing before it is applied', async () => {
     await post(collector.url, ndjson([buildWire({ session: 'old' })]), owner);
     await api('PUT settings', { 'keep-days': 1 });

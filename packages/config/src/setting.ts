@@ -14,6 +14,11 @@ export interface Row {
   readonly flag?: false;
   /** Whether the value is never shown. Default: false. */
   readonly secret?: true;
+  /**
+   * For a secret: the key of an `editable` setting with the URL that gets it. The page can change
+   * the origin of that URL only together with the secret. Default: none.
+   */
+  readonly sentTo?: string;
   /** Whether a change of the settings file takes effect without a restart. Default: false. */
   readonly live?: true;
   /**

@@ -86,7 +86,9 @@ export class LiveSettings {
       // A file that a plugin rejects would keep the endpoint from starting the next time.
       await saveSettings(settings, name, changes, async (text) => {
         const loaded = resolveSettings(settings, { ...sources, file: { text, name } });
-        await this.#plugins.check(this.#withLive(loaded));
+        const next = this.#withLive(loaded);
+        await this.#plugins.check(next);
+        this.#checkSecretsStay(changes, next);
       });
       try {
         await this.#reload();
@@ -147,6 +149,18 @@ export class LiveSettings {
     }
   }
 
+  /** A caller who cannot read a secret must not get it by having it sent to another server. */
+  #checkSecretsStay(changes: SettingChanges, next: AllValues): void {
+    for (const [key, { sentTo }] of Object.entries(this.#configuration.settings)) {
+      if (sentTo === undefined || !Object.hasOwn(changes, sentTo)) continue;
+      const isKept = next[key] !== undefined && !Object.hasOwn(changes, key);
+      if (!isKept || next[sentTo] === undefined) continue;
+      if (isSameOrigin(this.#values[sentTo], next[sentTo])) continue;
+      const message = `${sentTo} names a new server, which would get the stored ${key}. Set or remove ${key} in the same change`;
+      throw new ConfigError('invalid-value', sentTo, undefined, message);
+    }
+  }
+
   /** Returns the value that the file has, or null. Throws if the setting cannot be changed. */
   #findSaved(key: string): SettingChanges[string] {
     const found = this.editable().find((each) => each.key === key);
@@ -161,4 +175,13 @@ export class LiveSettings {
     const message = `${name} decides this. To choose it here, start aepkit without ${name}`;
     throw new ConfigError('setting-fixed', key, origin, message);
   }
+}
+
+/** Returns false unless both values are URLs with a host. */
+function isSameOrigin(before: unknown, after: unknown): boolean {
+  const [first, second] = [before, after].map((value) => URL.parse(String(value)));
+  // For schemes such as `mqtt:`, `origin` is always "null".
+  return (
+    Boolean(first?.host) && first?.host === second?.host && first?.protocol === second?.protocol
+  );
 }

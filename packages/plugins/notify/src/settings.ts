@@ -19,6 +19,7 @@ export const settings = {
   }),
   'notify-ntfy-token': string({
     secret: true,
+    sentTo: 'notify-ntfy',
     flag: false,
     live: true,
     editable: true,
