@@ -3,7 +3,7 @@ import { TLSSocket } from 'node:tls';
 
 import { connectionInfo, type RequestInfo } from '@aepkit/access';
 import type { FairBudget } from '@aepkit/access/fair-budget';
-import { isTextWithheld } from '@aepkit/access/principal';
+import { isTextWithheld, type Principal } from '@aepkit/access/principal';
 import type { EndpointValues } from '@aepkit/config';
 import { type Connection, HubError } from '@aepkit/hub';
 import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
@@ -24,6 +24,8 @@ import {
 const CONNECT_MS = 10_000;
 /** Room for the headers of a packet, and for the rest of the read in which it ends, in bytes. */
 const SLACK_BYTES = 196_608;
+/** Memory that a waiting message needs besides its topic and payload, in bytes. An estimate. */
+const OVERHEAD_BYTES = 2048;
 /** Return codes of CONNACK. */
 const SERVER_UNAVAILABLE = 3;
 const NOT_AUTHORIZED = 5;
@@ -34,6 +36,8 @@ export interface Shared {
   readonly values: EndpointValues;
   /** Divides the connections among the callers. */
   readonly callers: FairBudget;
+  /** Divides the bytes of the messages that are being read or stored. */
+  readonly pendingBytes: FairBudget;
 }
 
 /**
@@ -76,25 +80,35 @@ class MqttConnection {
   readonly #inOrder = serial();
   /** Token and address of the caller. Each packet is checked with them, like a request. */
   #caller: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
+  /** Undefined until the caller is known. */
+  #principal: Principal | undefined;
   #stream: { readonly topic: string; readonly connection: Connection } | undefined;
   /** Maximum size of a message in bytes. It is 0 until the caller is known. */
   #maxBytes = 0;
   #packetBytes = 0;
+  /** The part of `#packetBytes` that came after CONNECT, and so counts towards the budget. */
+  #takenBytes = 0;
   #hasFailed = false;
 
   constructor(socket: Socket, outbox: Outbox, shared: Shared) {
     this.#socket = socket;
     this.#outbox = outbox;
     this.#shared = shared;
-    socket.on('close', () => this.#stream?.connection.close());
+    socket.on('close', () => {
+      this.#stream?.connection.close();
+      this.packetEnded();
+    });
     // The parser of the broker would buffer a packet of up to 256 MiB, even before CONNECT.
     socket.on('data', ({ length }: Buffer) => {
       this.#packetBytes += length;
       if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) socket.destroy();
+      if (!socket.destroyed && this.#take(length)) this.#takenBytes += length;
     });
   }
 
   packetEnded(): void {
+    this.#release(this.#takenBytes);
+    this.#takenBytes = 0;
     this.#packetBytes = 0;
   }
 
@@ -108,6 +122,7 @@ class MqttConnection {
       const principal = host.access.authenticate(caller);
       if (socket.destroyed || !callers.take(principal)) return SERVER_UNAVAILABLE;
       socket.on('close', () => callers.release(principal));
+      this.#principal = principal;
     } catch (error) {
       return this.#reject(error).status === 429 ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
     }
@@ -117,12 +132,15 @@ class MqttConnection {
   }
 
   /** Resolves when the Events of a message are stored. After one rejection, it rejects all. */
-  publish(packet: PublishPacket): Promise<void> {
+  async publish(packet: PublishPacket): Promise<void> {
     this.packetEnded();
+    // The broker continues to read while earlier messages wait for the hub.
+    const bytes = packet.topic.length + packet.payload.length + OVERHEAD_BYTES;
+    if (!this.#take(bytes)) throw new Error('too many messages wait');
     const message = Buffer.from(packet.payload);
     // The broker would keep the message, or pass it on.
     Object.assign(packet, { payload: '', retain: false });
-    return this.#inOrder(async () => {
+    await this.#inOrder(async () => {
       // The client sends the rejected message again. Later ones must not overtake it.
       if (this.#hasFailed) throw new Error('an earlier message was rejected');
       await this.#ingest(packet.topic, message).catch(async (error: unknown) => {
@@ -130,7 +148,7 @@ class MqttConnection {
         await this.#outbox.sendError(this.#reject(error));
         throw error;
       });
-    });
+    }).finally(() => this.#release(bytes));
   }
 
   /** Returns whether the subscription is granted. Never rejects. */
@@ -151,6 +169,24 @@ class MqttConnection {
     if (this.#stream === undefined || !topics.includes(this.#stream.topic)) return;
     this.#stream.connection.close();
     this.#stream = undefined;
+  }
+
+  /**
+   * Takes bytes from the budget of the caller. Without room, it closes the connection immediately:
+   * until a client had read the reason, it could send more.
+   */
+  #take(bytes: number): boolean {
+    const { host, pendingBytes } = this.#shared;
+    if (this.#principal === undefined) return false;
+    if (pendingBytes.take(this.#principal, bytes)) return true;
+    if (!this.#hasFailed) host.countRejection(503);
+    this.#hasFailed = true;
+    this.#socket.destroy();
+    return false;
+  }
+
+  #release(bytes: number): void {
+    if (this.#principal !== undefined) this.#shared.pendingBytes.release(this.#principal, bytes);
   }
 
   async #ingest(topic: string, message: Buffer): Promise<void> {

@@ -14,6 +14,8 @@ import { serve } from './connection.js';
 const HANDSHAKE_MS = 10_000;
 /** Open sockets for each of `max-connections`: for the owner, for others, and for new callers. */
 const SOCKETS_PER_CONNECTION = 3;
+/** Size of all messages that are being read or stored, in bytes: 256 MiB, as over HTTP. */
+const MAX_PENDING_BYTES = 268_435_456;
 
 /** Accepts and delivers Events over MQTT 3.1.1. */
 const mqttPlugin = definePlugin({
@@ -27,12 +29,13 @@ const mqttPlugin = definePlugin({
   },
   setup(host, values) {
     const callers = new FairBudget(values['max-connections']);
+    const pendingBytes = new FairBudget(MAX_PENDING_BYTES);
     const sockets = new Set<Socket>();
     let server: Server | undefined;
 
     function accept(socket: Socket): void {
       socket.on('error', () => socket.destroy());
-      serve(socket, { host, values, callers }).catch((error: unknown) => {
+      serve(socket, { host, values, callers, pendingBytes }).catch((error: unknown) => {
         host.log.error({ err: error }, 'an MQTT connection failed');
         socket.destroy();
       });
