@@ -167,8 +167,12 @@ export async function findPauseMs(agent: string): Promise<number> {
   const { hookSettings } = await loadAgent(agent);
   const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');
   if (isCi || hookSettings.isAttended?.(process.env) === false) return 0;
-  const args = readArguments((await findAgentProcess(describeParent())) ?? '');
-  return hookSettings.isScript?.(args) === true ? 0 : 1000 * MAX_PAUSE_S;
+  // Without `isScript`, the arguments are not read. On macOS, that would start `ps`.
+  return hookSettings.isScript?.(await readAgentArguments()) === true ? 0 : 1000 * MAX_PAUSE_S;
+}
+
+async function readAgentArguments(): Promise<readonly string[]> {
+  return readArguments((await findAgentProcess(describeParent())) ?? '');
 }
 
 /** Body of the response to a pending approval. `held` says how the wait has ended. */
