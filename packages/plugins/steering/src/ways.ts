@@ -7,6 +7,7 @@ import { formatTicket } from '@aepkit/hook-client/protocol';
 import {
   type AgentPlugins,
   type GatePlace,
+  type LiveSessionInfo,
   type LiveSessions,
   type SessionName,
   toSessionKey,
@@ -45,7 +46,8 @@ export interface WaysParts {
 /** The ways to stop and pause the live sessions. */
 export class Ways {
   readonly #parts: WaysParts;
-  readonly #unattended = new BoundedMap<true>(MAX_UNATTENDED);
+  /** By session: the process that no person attends. A person can resume it in another one. */
+  readonly #unattended = new BoundedMap<Pick<LiveSessionInfo, 'process'>>(MAX_UNATTENDED);
 
   constructor(parts: WaysParts) {
     this.#parts = parts;
@@ -61,14 +63,17 @@ export class Ways {
   /** Returns whether the agent would wait before its next call. */
   canPause(name: SessionName): boolean {
     const { agents, live } = this.#parts;
-    if (live.find(name) === undefined || this.#unattended.has(this.#toKey(name))) return false;
+    const session = live.find(name);
+    if (session === undefined) return false;
+    const unattended = this.#unattended.get(toSessionKey(name));
+    if (unattended !== undefined && unattended.process === session.process) return false;
     const gates = Object.values(agents.get(name.agent)?.steering?.gates ?? {});
     return this.#hasPlugin(name) || gates.some(({ pauses }) => pauses === true);
   }
 
   /** Notes that no person attends a session. Only its hook can tell, at a closed gate. */
   markAsUnattended(name: SessionName): void {
-    this.#unattended.set(this.#toKey(name), true);
+    this.#unattended.set(toSessionKey(name), { process: this.#parts.live.find(name)?.process });
   }
 
   /** Tells a plugin to wait at its gate. A hook learns that from the response to its call. */
@@ -117,11 +122,6 @@ export class Ways {
   #hasPlugin(name: SessionName): boolean {
     const { agents, plugins } = this.#parts;
     return agents.get(name.agent)?.steering?.plugin === true && plugins.isListening(name);
-  }
-
-  /** A person can resume the session of a script, in another process. */
-  #toKey(name: SessionName): string {
-    return `${this.#parts.live.find(name)?.process} ${toSessionKey(name)}`;
   }
 }
 
