@@ -6,7 +6,7 @@ import {
   type Rejection,
 } from '@aepkit/otlp';
 import type { Log } from '@aepkit/plugin';
-import { systemTimers, withDeadline } from '@aepkit/utils';
+import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
 import { parseRetryAfter } from '@aepkit/utils/http';
 
 import type { ExportSettings } from './settings.js';
@@ -26,7 +26,7 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 /** The receiver has taken nothing, so the batch is tried again. */
-class ReceiverError extends Error {
+class ReceiverError extends CodedError<'batch-rejected'> {
   override readonly name = 'ReceiverError';
   /** Delay that the receiver asks for, in milliseconds. */
   readonly retryAfterMs: number;
@@ -35,7 +35,10 @@ class ReceiverError extends Error {
     const isRedirect = status >= 300 && status < 400;
     const advice = isRedirect ? 'Set otlp-export to the new address' : ADVICE[status];
     const reason = message === '' ? '' : ` (${message})`;
-    super(`it answered ${status}${reason}. ${advice ?? 'The export tries again'}`);
+    super(
+      'batch-rejected',
+      `it answered ${status}${reason}. ${advice ?? 'The export tries again'}`,
+    );
     this.retryAfterMs = retryAfterMs;
   }
 }
