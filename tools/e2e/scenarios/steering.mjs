@@ -121,6 +121,14 @@ export const scenarios = [
       });
       await t.shows('at the call', STATE, ['Paused']);
       await takePictures(page, 'paused');
+      await page.goBack();
+      await click('Resume: shop');
+      await t.shows('the box of a paused row', '.from-row b', [
+        'Resume or stop this turn of shop?',
+      ]);
+      await t.shows('the first choice in that box', '.from-row .primary', ['Resume']);
+      await page.keyboard.press('Escape');
+      await page.locator('.strip').click();
       await page.locator('.talk').getByRole('button', { name: 'Resume' }).click();
       await t.started('build.sh');
 
