@@ -16,12 +16,12 @@ const USAGE = `Usage: npm run test:agents -- [OPTION…] [NAME…]
 A NAME is a scenario (rename), a file in scenarios (commands), an agent (codex), or an agent with
 one of the others (codex/clear). Without a name, the usual cases run.
 
-  --all         without a name: also run the cases that only the weekly workflow runs
-  --list        list the cases, and run none
-  --latest      use the newest agents in place of the pinned ones
-  --jobs N      run N cases together (default: JOBS, or one more than the cores)
-  --logs DIR    write the steps and the last screen of each case into this folder
-  --trace       add hooks, transcript lines, status file and processes to the logs
+  --all         Without a name: also run the cases that only the weekly workflow runs.
+  --list        List the cases, and run none.
+  --latest      Use the newest agents in place of the pinned ones.
+  --jobs N      Run N cases together (default: JOBS, or one more than the cores).
+  --logs DIR    Write the steps and the last screen of each case into this folder.
+  --trace       Add hooks, transcript lines, status file and processes to the logs.
 
 For the verdicts and more variables, see tools/e2e/README.md.`;
 

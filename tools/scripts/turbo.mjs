@@ -5,7 +5,7 @@ import { join } from 'node:path';
 // On Windows, `turbo` is a `.cmd` file, which only a shell runs.
 const TURBO = join(import.meta.dirname, '../../node_modules/turbo/bin/turbo');
 
-/** tsc is written in Go. If it collects garbage less often, it needs a quarter less time. */
+/** If the runtime of tsc collects garbage less often, tsc needs a quarter less time. */
 const GOGC = '400';
 
 const { status } = spawnSync(process.execPath, [TURBO, ...process.argv.slice(2)], {
