@@ -1,7 +1,8 @@
 // Measures how much longer real agents take with our hooks.
 //
 //   node tools/e2e/cost.mjs AGENT… [--rounds N]
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { median, openBench } from '../bench/lib/bench.mjs';
@@ -30,32 +31,47 @@ if (chosen.length === 0 || chosen.includes(undefined) || !/^[1-9]\d*$/.test(flag
 const bench = openBench('cost');
 for (const agent of chosen) await measure(agent, Number(flags.rounds));
 
-/** Runs an agent alternately in two home folders, of which only one has hooks. */
+/** Runs an agent in turn without hooks, with ours, and with hooks that only read their input. */
 async function measure(agent, rounds) {
   const path = await install(agent, agent.version);
-  const [plain, hooked] = [true, false].map((withoutHooks) =>
-    createStage({ agent, path, scenario: { withoutHooks, withoutTerminal: true } }),
-  );
-  const pairs = [];
+  const create = (withoutHooks) =>
+    createStage({ agent, path, scenario: { withoutHooks, withoutTerminal: true } });
+  const plain = create(true);
+  const hooked = create(false);
+  const empty = agent.loadsPlugin ? undefined : create(false);
+  const runs = new Map([plain, hooked, empty].filter(Boolean).map((t) => [t, []]));
   try {
-    await plain.open();
+    for (const t of runs.keys()) await t.open();
     await plain.aep.stop();
-    await hooked.open();
+    if (empty) await emptyHooks(empty);
     for (let round = 0; round <= rounds; round++) {
-      pairs.push([await timeRun(plain), await timeRun(hooked)]);
+      for (const [t, times] of runs) times.push(await timeRun(t));
     }
-    await checkStored(hooked, pairs.length * CALLS);
+    await checkStored(hooked, (rounds + 1) * CALLS);
   } finally {
-    await plain.close();
-    await hooked.close();
+    for (const t of runs.keys()) await t.close();
   }
 
   // The first round is a warm-up.
-  const medians = (name) =>
-    [0, 1].map((side) => median(pairs.slice(1).flatMap((pair) => pair[side][name])));
+  const medians = (name, other = hooked) =>
+    [plain, other].map((t) =>
+      median(
+        runs
+          .get(t)
+          .slice(1)
+          .flatMap((run) => run[name]),
+      ),
+    );
   report(`${agent.name}, a run with ${CALLS} calls`, medians('runMs'), { atMost: MAX_RATIO });
   report(`${agent.name}, its processor time`, medians('processorMs'));
   report(`${agent.name}, one call`, medians('callsMs'));
+  if (empty) report(`${agent.name}, one call with empty hooks`, medians('callsMs', empty));
+}
+
+/** If the launcher is empty, the command line of a hook runs `cat >/dev/null` in its place. */
+async function emptyHooks(t) {
+  await t.aep.stop();
+  writeFileSync(join(t.home, '.local/share/aepkit/hook/launch'), '');
 }
 
 /** Runs one prompt. `callsMs` has the times between the requests for two calls in a row. */

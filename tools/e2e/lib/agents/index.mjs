@@ -8,6 +8,7 @@
 //   everyRun         optional: the only scenarios that run without `--all`
 //   program          matches the file of its process
 //   hooksFile        where the hooks of the user are, below HOME
+//   loadsPlugin      optional: whether aepkit is a plugin in it, so that no hook starts a process
 //   flagsForAnswers  flags of `aep hooks install` that let aepkit answer its prompts
 //   configure        writes settings that answer the questions of a first start. Returns variables
 //   command          returns its command line

@@ -71,6 +71,7 @@ export const opencode = {
     'stop-and-pause',
     'subagent-and-title-of-opencode',
   ],
+  loadsPlugin: true,
   flagsForAnswers: [],
   program: /opencode(\.exe)?$/,
 
