@@ -17,7 +17,7 @@ it('the plugin turns what Kilo gave it into the recorded hook calls', async () =
   await expect(text).toMatchFileSnapshot('../recordings/sessions.jsonl');
 });
 
-it('a message stays before its call if the clock moves while the plugin works', async () => {
+it('a text part stays before its call if the clock moves while the plugin works', async () => {
   let time = 1000;
   const host = { ...testHost(SessionCalls), now: () => (time += 5) };
   const client = { _client: { post: () => undefined } };

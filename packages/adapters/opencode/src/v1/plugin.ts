@@ -81,7 +81,7 @@ class Project {
   readonly #todos: Todos;
   /** Prompts that were typed while the agent worked, by id of their message. */
   readonly #queued = new BoundedMap<string>(MAX_ITEMS);
-  /** Ids of the responses of the model, and of their messages, that have been reported. */
+  /** Ids of the responses of the model, and of their text parts, that have been reported. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
   /** Mode and model of the latest prompt, by id of the session. */
   readonly #choices = new BoundedMap<object>(MAX_ITEMS);
@@ -144,7 +144,7 @@ class Project {
   startTool(call: unknown, input: JsonValue | undefined): void {
     const session = ownString(call, 'sessionID');
     const tool = ownString(call, 'tool');
-    // Before `find` takes the time of the call. A later time could put a message after its call.
+    // Before `find` takes the time of the call. A later time could put a text part after its call.
     const now = this.#host.now();
     const found = this.#sessions.find(session);
     found?.calls.startCall(ownString(call, 'callID'), tool, input);
@@ -214,7 +214,7 @@ class Project {
     const isSummary = ownString(part, 'messageID') === state.summary;
     if (!isFinishedText(part) || isSummary || this.#reported.has(id)) return;
     this.#reported.set(id, true);
-    // The end of a message can come after the start of the next call, so its start counts. If a
+    // The end of a text part can come after the start of the next call, so its start counts. If a
     // response arrives in one piece, even that is later than the call.
     const beforeCall = (state.calledAt ?? Infinity) - 1;
     const time = Math.min(ownCount(own(part, 'time'), 'start'), beforeCall);
