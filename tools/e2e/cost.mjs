@@ -1,6 +1,6 @@
 // Measures how much longer real agents take with our hooks.
 //
-//   node tools/e2e/cost.mjs AGENT… [--rounds N]
+//   node tools/e2e/cost.mjs AGENT… [--rounds N] [--calls N]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -11,25 +11,31 @@ import { install } from './lib/install.mjs';
 import { findProcesses } from './lib/processes.mjs';
 import { createStage } from './lib/stage.mjs';
 
-const CALLS = 5;
 const MAX_RATIO = 1.4;
 /** Linux states processor time in ticks of this length. */
 const TICK_MS = 10;
 
 const { values: flags, positionals: names } = parseArgs({
-  options: { rounds: { type: 'string', default: '5' } },
+  options: { rounds: { type: 'string', default: '5' }, calls: { type: 'string', default: '5' } },
   allowPositionals: true,
 });
 const known = AGENTS.filter(({ oneShot }) => oneShot !== undefined);
 const chosen = names.map((wanted) => known.find(({ name }) => name === wanted));
-if (chosen.length === 0 || chosen.includes(undefined) || !/^[1-9]\d*$/.test(flags.rounds)) {
-  console.error('Usage: node tools/e2e/cost.mjs AGENT… [--rounds N]');
+const roundCount = Number(flags.rounds);
+const callCount = Number(flags.calls);
+const hasCounts = isCount(roundCount, 1) && isCount(callCount, 2);
+if (chosen.length === 0 || chosen.includes(undefined) || !hasCounts) {
+  console.error('Usage: node tools/e2e/cost.mjs AGENT… [--rounds N] [--calls N]');
   console.error(`The agents are ${known.map(({ name }) => name).join(', ')}.`);
   process.exit(2);
 }
 
 const bench = openBench('cost');
-for (const agent of chosen) await measure(agent, Number(flags.rounds));
+for (const agent of chosen) await measure(agent, roundCount);
+
+function isCount(value, min) {
+  return Number.isInteger(value) && value >= min;
+}
 
 /** Runs an agent in turn without hooks, with ours, and with hooks that only read their input. */
 async function measure(agent, rounds) {
@@ -47,25 +53,23 @@ async function measure(agent, rounds) {
     for (let round = 0; round <= rounds; round++) {
       for (const [t, times] of runs) times.push(await timeRun(t));
     }
-    await checkStored(hooked, (rounds + 1) * CALLS);
+    await checkStored(hooked, (rounds + 1) * callCount);
   } finally {
     for (const t of runs.keys()) await t.close();
   }
 
-  // The first round is a warm-up.
-  const medians = (name, other = hooked) =>
-    [plain, other].map((t) =>
-      median(
-        runs
-          .get(t)
-          .slice(1)
-          .flatMap((run) => run[name]),
-      ),
-    );
-  report(`${agent.name}, a run with ${CALLS} calls`, medians('runMs'), { atMost: MAX_RATIO });
-  report(`${agent.name}, its processor time`, medians('processorMs'));
-  report(`${agent.name}, one call`, medians('callsMs'));
-  if (empty) report(`${agent.name}, one call with empty hooks`, medians('callsMs', empty));
+  const findMedian = (t, name) => {
+    // The first round is a warm-up.
+    const counted = runs.get(t).slice(1);
+    return median(counted.flatMap((run) => run[name]));
+  };
+  const compare = (t, name) => [findMedian(plain, name), findMedian(t, name)];
+  report(`${agent.name}, a run with ${callCount} calls`, compare(hooked, 'runMs'), {
+    atMost: MAX_RATIO,
+  });
+  report(`${agent.name}, its processor time`, compare(hooked, 'processorMs'));
+  report(`${agent.name}, one call`, compare(hooked, 'callsMs'));
+  if (empty) report(`${agent.name}, one call with empty hooks`, compare(empty, 'callsMs'));
 }
 
 /** If the launcher is empty, the command line of a hook runs `cat >/dev/null` in its place. */
@@ -77,7 +81,7 @@ async function emptyHooks(t) {
 /** Runs one prompt. `callsMs` has the times between the requests for two calls in a row. */
 async function timeRun(t) {
   const times = [];
-  const steps = Array.from({ length: CALLS }, (_, index) => {
+  const steps = Array.from({ length: callCount }, (_, index) => {
     const call = t.agent.run(`echo ${index}`);
     const input = () => {
       times[index] = performance.now();
