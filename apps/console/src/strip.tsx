@@ -28,7 +28,7 @@ import {
   visible,
 } from './format.js';
 import { Remark } from './limits/remark.js';
-import { agentName, isNameShared, now, sessions, withAgentName } from './live.js';
+import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import { RowAction } from './row-action.js';
 import { team } from './senders.js';
@@ -132,10 +132,10 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 }
 
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
-function describeDoing({ agent, state, asks, doing, turn, inferred }: Session): VNode | string {
+function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode | string {
   if (state === 'asks-you' && asks !== null) {
     return asks.tool === null || asks.tool === BRAKE
-      ? toPlainLine(withAgentName(asks.text ?? '', agent))
+      ? toPlainLine(asks.text ?? '')
       : callLine(asks.tool, asks.text);
   }
   if (state === 'working' && doing !== null) return <RunningCall {...doing} />;

@@ -21,7 +21,7 @@ export {
   visibleText,
 } from './words.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
-export { readPermission } from './requests.js';
+export { readPermission, readRequestText } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
 export { BRAKE, BRAKE_OPTIONS, describeBrakeReason, readBrakeReason } from './brake.js';
 export { findTitle } from './title.js';

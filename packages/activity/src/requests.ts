@@ -1,6 +1,6 @@
 // Keeps track of the questions of an agent to a person. A `Step` has the Event that is being added,
 // and the `activity` that it changes: the state of its session.
-import { timeMs } from '@aepkit/envelope';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
@@ -15,12 +15,17 @@ import { addToTotal, findTurn } from './turns.js';
  */
 const MAX_OPEN_REQUESTS = 50;
 
+/**
+ * A prompt without content, after the id of its agent and without its subject (AEP-0002 §5.3 and
+ * Annex A.1).
+ */
+const GENERAL_PROMPT = /^(?:asks (?:a|\d+) questions?|requests [a-z]+(?: \(\d+ fields?\))?)$/;
+
 /** Handles `attention.requested`. */
 export function startRequest(step: Step): void {
   const { activity, event, data, time } = step;
   activity.requests += 1;
   const expires = stringAt(data, 'expires_at');
-  const prompt = stringAt(data, 'prompt');
   const request: Request = {
     number: activity.requests,
     turn: findTurn(step)?.number ?? null,
@@ -29,7 +34,7 @@ export function startRequest(step: Step): void {
     event: event.id,
     kind: stringAt(data, 'kind') ?? 'other',
     tool: event.subject ?? null,
-    text: prompt === null ? null : readPermission(prompt).what,
+    text: readRequestText(event),
     respondVia: elementsOf(data.respond_via).includes('control') ? 'control' : 'terminal',
     askedAt: time,
     // An invalid time counts as none.
@@ -47,6 +52,27 @@ export function startRequest(step: Step): void {
   if (activity.openRequests.length > MAX_OPEN_REQUESTS && oldest !== undefined) {
     settleRequest(step, oldest, 'dismissed');
   }
+}
+
+/**
+ * Returns the beginning of the command or the question of `attention.requested`. If the prompt only
+ * says that the agent asks, the first question of its form stands in. Returns null if the subject
+ * of the Event says as much.
+ */
+export function readRequestText({ agent, subject, data }: AepEvent): string | null {
+  const prompt = stringAt(data, 'prompt');
+  if (prompt === null) return null;
+  const words = prompt.slice(agent.length + 1).replace(`: ${subject ?? ''}`, '');
+  const isGeneral = prompt.startsWith(`${agent} `) && GENERAL_PROMPT.test(words);
+  if (!isGeneral) return readPermission(prompt).what;
+
+  const [first, ...others] = elementsOf(data?.fields);
+  const label = stringAt(first, 'label');
+  // Below the capture level `redacted`, the label is the id.
+  if (label !== null && label !== stringAt(first, 'id')) {
+    return others.length === 0 ? label : `${label} (and ${others.length} more)`;
+  }
+  return subject === undefined ? `The agent ${words}` : null;
 }
 
 /**

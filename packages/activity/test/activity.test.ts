@@ -387,6 +387,22 @@ it.each([
   },
 );
 
+const COLOUR = { id: '1', label: 'Which colour?' };
+
+it.each([
+  ['asks 1 question', 'Ask', [COLOUR], 'Which colour?'],
+  ['asks 2 questions', 'Ask', [COLOUR, { id: '2', label: 'Size?' }], 'Which colour? (and 1 more)'],
+  ['asks a question', 'Ask', [{ id: '1', label: '1' }], null],
+  ['requests permission: Bash', 'Bash', [], null],
+  ['requests input (2 fields)', undefined, [], 'The agent requests input (2 fields)'],
+  ['requests permission: rm -r build', 'Bash', [], 'bot requests permission: rm -r build'],
+  ['asks which shop to close', 'Ask', [COLOUR], 'bot asks which shop to close'],
+])('a request with the prompt "bot %s" has a text for people', (words, subject, fields, text) => {
+  const request = writer()('attention.requested', { data: { prompt: `bot ${words}`, fields } });
+  const event = { ...request, agent: 'bot', ...(subject === undefined ? {} : { subject }) };
+  expect(read([event]).requests).toMatchObject([{ text }]);
+});
+
 it('calls have the exit code that the agents report', () => {
   const event = writer();
   const { calls } = read([

@@ -4,6 +4,7 @@ import {
   formatDuration,
   readBrakeReason,
   readPermission,
+  readRequestText,
   toOverview,
   visibleText,
 } from '@aepkit/activity';
@@ -149,7 +150,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   const { kind, tool, event, respondVia } = trigger.request;
   // `trigger.request` has only the beginning of the prompt, so read the whole Event.
   const stored = await history.event(trigger.activity.source, event);
-  const { prompt, options } = stored?.event.data ?? {};
+  const { options } = stored?.event.data ?? {};
   const isPermission = kind === 'permission';
   const brake = kind === 'other' ? readBrakeReason(stored?.event.data) : undefined;
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
@@ -168,10 +169,17 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   return {
     titleEnd: ' asks you',
     action: isPermission ? `wants to use ${shortenName(tool ?? 'a tool')}` : 'has a question',
-    content: typeof prompt === 'string' ? readPermission(prompt).what : '',
+    content: stored === undefined ? '' : readContent(stored.event),
     options: ['allow', 'deny'].filter((option) => offered.includes(option)),
     ...(isPermission && describeCall(stored?.event)),
   };
+}
+
+/** A command must be whole, so that the caller can tell whether a notification shows all of it. */
+function readContent(request: AepEvent): string {
+  const { kind, prompt } = request.data ?? {};
+  if (kind === 'form') return readRequestText(request) ?? '';
+  return typeof prompt === 'string' ? readPermission(prompt).what : '';
 }
 
 /** Returns what the stored prompt of a permission does not say about its call. */
