@@ -270,11 +270,12 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     });
   });
 
-  it('free text that equals the id of a choice is not sent as that choice', async () => {
+  it('an empty answer is not sent, and free text that equals the id of a choice is not sent as that choice', async () => {
     const fields = [
       {
         id: 'count',
         type: 'select',
+        required: true,
         other: true,
         choices: [
           { id: '1', label: 'Ten' },
@@ -289,6 +290,8 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       0,
       { id: 'free' },
     );
+    await button('Answer').click();
+    await page.getByText('Choose an answer, or write your own.').waitFor();
     await page.getByPlaceholder('Something else').fill('2');
     await button('Answer').click();
     await expect.poll(() => sent).toEqual([{ decision: { values: { count: '2 ' } } }]);

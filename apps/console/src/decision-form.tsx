@@ -147,10 +147,18 @@ function Form({
   fields: readonly Item[];
   onSubmit: (values: Payload) => void;
 }) {
-  const submit = (form: FormData): void =>
+  const [missing, setMissing] = useState<readonly string[]>([]);
+  // The browser cannot require one of several checkboxes, or either a choice or a text.
+  const submit = (form: FormData): void => {
+    const empty = fields.filter(
+      (field) => field.required === true && readField(field, form) === undefined,
+    );
+    setMissing(empty.map(({ id }) => id));
+    if (empty.length > 0) return;
     onSubmit(Object.fromEntries(fields.map((field) => [field.id, readField(field, form)])));
+  };
   return (
-    <form class="stack" onSubmit={withValues(submit)}>
+    <form class="stack" onSubmit={withValues(submit)} onInput={() => setMissing([])}>
       {fields.map((field) => (
         <fieldset key={field.id} class="list" aria-label={field.label}>
           <p class="choice">
@@ -158,6 +166,11 @@ function Form({
             <Description blocks={blocks} name={field.id} />
           </p>
           <Inputs field={field} blocks={blocks} />
+          {missing.includes(field.id) && (
+            <p class="note fail" role="alert">
+              {field.other === true ? 'Choose an answer, or write your own.' : 'Choose an answer.'}
+            </p>
+          )}
         </fieldset>
       ))}
       <div class="wrap">
