@@ -125,14 +125,15 @@ ${agents.map(signals).join('\n')}
 
 We have used Claude Code, Codex and OpenCode 2 beside the page. These differences remain, besides those in the section of each agent:
 
-- **Resumed sessions** of Codex and OpenCode show as ended until their first prompt.
+- **Resumed sessions** of Codex and OpenCode show as ended until their first prompt. Before that, Codex calls no hook and writes no line, and OpenCode tells its plugins nothing.
 - **Another model** shows with the next answer in Claude Code and OpenCode, not when you choose it.
 - **Commands in the background** of Codex say "no end reported" while they run. Those of Claude Code and OpenCode 2 count as done once they are in the background.
 - **Subagents in the background** keep the session at "Working". If you send a prompt meanwhile, their running call says "no end reported" until it ends. OpenCode 2 then shows its latest answer only when they have finished.
 - **A prompt that you type during a turn** appears when the model reads it. In OpenCode, it counts as a new turn.
 - **Undone turns** stay in the history with their changes, after \`/rewind\` in Claude Code or \`/undo\` in OpenCode 2.
 - **Costs** of OpenCode are estimated from its tokens. If aepkit does not know the model, it shows no cost until you [set a price](search-and-usage.md#set-your-own-prices).
-- **In OpenCode 2**, a command that you run with \`!\` does not appear, and a fork has no name until you rename it. A session stays open after you close its tab, and after \`opencode run\` has exited.
+- **\`opencode stats\`** of OpenCode 2 shows fewer tokens. It leaves out compactions, undone turns and deleted sessions, which you have paid for, too.
+- **In OpenCode 2**, a command that you run with \`!\` appears when it has ended, and not if the agent has worked meanwhile. A fork has no name until you rename it. A session stays open after you close its tab, and after \`opencode run\` has exited.
 
 ${agents.map(section).join('\n')}`;
   await expect(await formatMarkdown(page)).toMatchFileSnapshot('../../../docs/agents.md');

@@ -30,7 +30,7 @@ export const coverage: Coverage = {
   recordedVersion: '1.18.33 and 2.2.5',
   partly: {
     tokens:
-      'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
+      'The tokens for the title of a session are missing, and those of a request that you interrupt.',
     answers:
       'In OpenCode 2, you can answer permission prompts in aepkit, but questions only in the terminal.',
     turns:

@@ -39,9 +39,13 @@ async function play(lines: readonly RecordedLine[], directory = FOLDER) {
 }
 
 /** Returns the hook calls that an import makes of the recorded database. */
-function importedCalls(): JsonObject[] {
+function importedCalls(messages: readonly JsonObject[] = []): JsonObject[] {
   using database = new DatabaseSync(':memory:');
   database.exec(readFileSync(new URL('../recordings/database-v2.sql', import.meta.url), 'utf8'));
+  const insert = database.prepare(`INSERT INTO session_message
+    SELECT ?1 ->> 'type', id, ?1 ->> 'type', 0, ?1 ->> '$.time.created', 0, ?1
+    FROM session_v2 WHERE parent_id IS NULL`);
+  for (const message of messages) insert.run(JSON.stringify(message));
   const { sessions, lines } = transcript.database![1]!;
   const [session, ...others] = database.prepare(sessions).all();
   expect(others).toEqual([]);
@@ -139,6 +143,48 @@ it('a notice between turns starts a turn that is not a prompt of the person', as
     type: 'run.started',
     data: { trigger: 'agent', prompt: 'Notice from a background task: npm test' },
   });
+});
+
+/** Later than the recording. */
+const LATER = 1_900_000_000_000;
+const SHELL = { command: 'sh test.sh', status: 'exited', exit: 1 };
+const SHELL_OUTPUT = { output: '1 failed' };
+const SHELL_ENDED = event('session.shell.ended', {
+  shell: { ...SHELL, id: 'sh_1', time: { started: LATER, completed: LATER + 900 } },
+  output: SHELL_OUTPUT,
+});
+const SHELL_MESSAGE = {
+  ...SHELL,
+  type: 'shell',
+  shellID: 'sh_1',
+  time: { created: LATER, completed: LATER + 900 },
+  output: SHELL_OUTPUT,
+};
+const ofShell = (calls: readonly JsonObject[]) =>
+  calls.filter((call) => call.turn_id === 'sh_1').map((call) => [tell(call), call.time]);
+
+it('a command after ! becomes a turn when it has ended, in the plugin and in an import', async () => {
+  const started = event('session.shell.started');
+  expect((await play([started])).names()).toEqual(['SessionStart']);
+  const turn = [
+    ['UserPromptSubmit "! sh test.sh"', LATER],
+    ['PreToolUse "shell"', LATER],
+    ['PostToolUseFailure "shell" "Exit code 1\\n1 failed"', LATER + 900],
+    ['Stop', LATER + 900],
+  ];
+  const { host } = await play([started, SHELL_ENDED]);
+  expect(ofShell(host.sent.map(({ payload }) => payload))).toEqual(turn);
+  expect(ofShell(importedCalls([SHELL_MESSAGE]))).toEqual(turn);
+});
+
+it('a command after ! neither ends a turn nor follows one that has started later', async () => {
+  const step = (started: number) => event('session.step.started', { started });
+  const during = await play([step(LATER - 1), SHELL_ENDED]);
+  expect(during.names().at(-1)).toBe('BackgroundNotice');
+  const after = await play([step(LATER + 1), event('session.execution.succeeded'), SHELL_ENDED]);
+  expect(after.names()).not.toContain('UserPromptSubmit');
+  const answer = { type: 'assistant', time: { created: LATER + 1 } };
+  expect(ofShell(importedCalls([SHELL_MESSAGE, answer]))).toEqual([]);
 });
 
 it('a change of the model is reported once, and the model of a subagent is not', async () => {

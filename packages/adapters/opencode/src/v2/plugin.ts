@@ -2,6 +2,7 @@
 import {
   objects,
   own,
+  ownCount,
   ownString,
   type PluginHost,
   type PluginMessage,
@@ -17,9 +18,9 @@ import { Turns } from './turns.js';
 
 /** Types of events that are not reported as unknown, because they are details of known ones. */
 const IGNORED =
-  /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|status|synthetic|viewed)$)/;
+  /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|shell\.started|status|synthetic|viewed)$)/;
 /** Events that show work in a session. */
-const STARTS = new Set(['session.inbox.enqueued', 'session.step.started']);
+const STARTS = new Set(['session.inbox.enqueued', 'session.shell.started', 'session.step.started']);
 
 /** Object that OpenCode 2 passes to a plugin. */
 export interface PluginContext {
@@ -82,6 +83,8 @@ interface State {
   compaction?: string | undefined;
   /** Id of the latest tool call. */
   call?: string | undefined;
+  /** When the model has last started a step, in milliseconds since 1970. */
+  stepAt?: number;
 }
 
 type Handler = (session: Session<State>, data: unknown) => void;
@@ -128,6 +131,7 @@ class Project {
     'form.created': (session, data) => this.#askQuestions(session, own(data, 'form')),
     'form.replied': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: true }),
     'form.cancelled': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: false }),
+    'session.shell.ended': endShell,
     'session.compaction.started': startCompaction,
     'session.compaction.ended': endCompaction,
     'session.compaction.failed': endCompaction,
@@ -289,11 +293,19 @@ class Project {
 function startStep({ state }: Session<State>, data: unknown): void {
   state.model = modelIn(data);
   state.text = undefined;
+  state.stepAt = ownCount(data, 'started');
   state.turns.startStep(ownString(data, 'assistantMessageID') ?? '');
 }
 
 function endStep({ state: { turns, model, text } }: Session<State>, data: unknown): void {
   turns.endStep({ id: ownString(data, 'assistantMessageID'), model, text, end: data });
+}
+
+function endShell({ state, subagent }: Session<State>, data: unknown): void {
+  const shell = own(data, 'shell');
+  const hasWorked = (state.stepAt ?? 0) >= ownCount(own(shell, 'time'), 'started');
+  if (subagent !== undefined || hasWorked) return;
+  state.turns.endShell(ownString(shell, 'id') ?? '', shell, own(data, 'output'));
 }
 
 function startCompaction({ state }: Session<State>, data: unknown): void {

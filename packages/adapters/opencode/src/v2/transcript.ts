@@ -22,7 +22,8 @@ const SESSIONS = `
 
 /**
  * A line for each message of a session and its subagents. A forked session starts with copied
- * messages. They are older than the session, and are left out.
+ * messages. They are older than the session, and are left out. For a command after `!`,
+ * `hasWorked` is 1 if the model has started a step while it ran.
  */
 const LINES = `
   WITH RECURSIVE
@@ -31,6 +32,10 @@ const LINES = `
   SELECT json_object(
     'session', root.id, 'cwd', root.directory, 'title', root.title, 'version', root.version,
     'model', root.model ->> 'id', 'time', message.time_created, 'subagent', nullif(message.session_id, root.id),
+    'hasWorked', CASE message.type WHEN 'shell' THEN EXISTS (
+      SELECT 1 FROM session_message AS step WHERE step.session_id = message.session_id AND step.type = 'assistant'
+      AND step.time_created BETWEEN message.time_created AND message.data ->> '$.time.completed'
+    ) END,
     'message', json_set(message.data, '$.id', message.id, '$.type', message.type)
   ) AS line
   FROM root, session_message AS message
@@ -54,6 +59,9 @@ export function createLineReaderV2(): LineReader {
     const subagent = ownString(line, 'subagent');
     const at: SetTime = (item, name) => calls.at(ownCount(own(item, 'time'), name), subagent);
     at(message, 'created');
+    if (subagent === undefined && own(line, 'hasWorked') === 0) {
+      known.own.endShell(ownString(message, 'shellID') ?? '', message, own(message, 'output'));
+    }
     readMessage(subagent === undefined ? known.own : known.subagents, message, at);
     return true;
   };

@@ -1,5 +1,12 @@
 // Makes turns of the messages of OpenCode 2, both for the plugin and for transcripts.
-import { hasText, messageText, own, ownString, type SessionCalls } from '@aepkit/adapter-kit';
+import {
+  hasText,
+  messageText,
+  own,
+  ownCount,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
 import { COMPACT_PROMPT, endCall, readTokens } from '../results.js';
@@ -92,6 +99,33 @@ export class Turns {
     if (error !== undefined) this.#noteError(error);
     else if (finish === 'tool-calls') this.#calls.unfinished();
     else this.#calls.answered(text, finish === 'length' ? finish : undefined);
+  }
+
+  /**
+   * A command that the person has run with `!` has ended. It becomes a turn only now, because
+   * OpenCode runs it in the background and takes prompts meanwhile. The caller leaves it out if the
+   * model has worked since its start.
+   *
+   * @param shell the message or the event with its `command`, `status`, `exit` and `time`
+   */
+  endShell(id: string, shell: unknown, output: unknown): void {
+    const calls = this.#calls;
+    const command = ownString(shell, 'command');
+    const time = own(shell, 'time');
+    const endedAt = ownCount(time, 'completed');
+    if (calls.isWorking || command === undefined || endedAt === 0) return;
+    calls.at(ownCount(time, 'started') || ownCount(time, 'created'));
+    calls.startTurn(id, `! ${command}`);
+    calls.startCall(id, 'shell', { command });
+    calls.at(endedAt);
+    if (ownString(shell, 'status') === 'exited') {
+      const text = ownString(output, 'output') ?? '';
+      endCall(calls, id, { isError: false, text, metadata: shell });
+      calls.answered();
+    } else {
+      calls.endCall(id, 'unfinished');
+    }
+    calls.endTurn();
   }
 
   /** A compaction starts. It is a turn if a person has asked for it. */
