@@ -147,6 +147,33 @@ export const scenarios = [
     },
   },
   {
+    name: 'shell-and-queue-of-opencode',
+    agents,
+    expects: 'A command after ! is a turn. So is each of two prompts that are typed during a turn.',
+    async run(t) {
+      await t.terminal.pressUntil('!', () => t.terminal.has(/shell/i));
+      await t.say('sh deploy.sh');
+      await t.started('deploy.sh');
+      // Version 2 runs the command in the background.
+      if (t.agent.name !== 'opencode2') await t.agree('during the command', WORKING);
+      t.finish('deploy.sh');
+      await t.agree('after the command', { ...FINISHED, prompts: ['! sh deploy.sh'] });
+      if (t.agent.name === 'opencode2') return;
+
+      await t.terminal.waitForNo(t.agent.screen.busy);
+      await t.say('Build the shop', [{ calls: [t.agent.run('sh build.sh')] }]);
+      await t.started('build.sh');
+      await t.say('Count the orders');
+      await t.terminal.waitFor(/QUEUED/);
+      await t.say('Feed the zebra', [{ text: 'It is fed.' }]);
+      await t.terminal.waitFor(/zebra[^]*QUEUED/);
+      t.finish('build.sh');
+      await t.idle('It is fed.');
+      const prompts = ['! sh deploy.sh', 'Build the shop', 'Count the orders', 'Feed the zebra'];
+      await t.agree('at the end', { ...IDLE, prompts, answer: 'It is fed.' });
+    },
+  },
+  {
     name: 'background-subagent-of-opencode',
     agents: ['opencode2'],
     expects: 'The turn lasts until the agent has read the notice of its subagent.',

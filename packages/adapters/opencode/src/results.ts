@@ -3,7 +3,7 @@ import { own, ownCount, type ResponseTokens, type SessionCalls } from '@aepkit/a
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
 const ABORTED =
-  /User aborted the command\n<\/\w+_metadata>$|^Tool execution (?:aborted|interrupted)\b/;
+  /User aborted the command\n<\/\w*metadata>$|^Tool execution (?:aborted|interrupted)\b/;
 /** OpenCode calls a session so until the model or a person has named it. */
 const DEFAULT_TITLE = /^(?:New|Child) session - \d{4}-/;
 
@@ -28,11 +28,16 @@ export function endCall(calls: SessionCalls, id: string | undefined, result: Too
     calls.endCall(id, 'completed', text);
   } else if (typeof exit === 'number') {
     calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
-  } else if (ABORTED.test(text)) {
+  } else if (isAborted(text)) {
     calls.endCall(id, 'unfinished');
   } else {
     calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
   }
+}
+
+/** Returns whether the output of a call says that a person has interrupted it. */
+export function isAborted(text: string): boolean {
+  return ABORTED.test(text);
 }
 
 /** OpenCode counts input without the cache, and output without reasoning. Ours include them. */

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
 import { createPlugin } from '../src/plugin.js';
+import { transcript } from '../src/transcript.js';
 
 const recorded = readRecording(new URL('../recordings/plugin.jsonl', import.meta.url));
 
@@ -83,6 +84,65 @@ it('a prompt that is typed during a turn starts the next one when the model read
     event('message.updated', { info: { role: 'assistant', parentID: 'b' } }),
   ]);
   expect(names.slice(2)).toEqual(['Stop', 'UserPromptSubmit']);
+});
+
+const answerTo = (parentID: string): RecordedLine =>
+  event('message.updated', { info: { role: 'assistant', parentID } });
+
+it.each([
+  ['typed during one turn', [prompt('c'), answerTo('c')]],
+  ['left in the queue by Esc', [event('session.idle'), prompt('c')]],
+])('prompts that were %s all become turns, in their order', async (_, rest) => {
+  const { host } = await play([prompt('a'), prompt('b'), ...rest]);
+  const starts = host.sent.filter(({ hook }) => hook === 'UserPromptSubmit');
+  expect(starts.map(({ payload }) => payload.turn_id)).toEqual(['a', 'b', 'c']);
+});
+
+it('a turn that is interrupted while it waits for a retry is cancelled', async () => {
+  const info = { id: 'r', role: 'assistant', parentID: 'a', time: { completed: 1 } };
+  const ended = [event('message.updated', { info }), event('session.idle')];
+  expect((await play([prompt('a'), ...ended])).names.at(-1)).toBe('Interrupt');
+});
+
+const NOTICE = {
+  type: 'text',
+  text: 'The following tool was executed by the user',
+  synthetic: true,
+};
+const shellPart = (status: string, output = ''): JsonObject => ({
+  type: 'tool',
+  tool: 'bash',
+  callID: 'c',
+  state: { status, input: { command: 'make' }, output },
+});
+const part = (members: JsonObject): RecordedLine =>
+  event('message.part.updated', { part: { sessionID: 's', messageID: 'm', ...members } });
+
+it.each([
+  ['done', 'Stop'],
+  ['<metadata>\nUser aborted the command\n</metadata>', 'Interrupt'],
+])('a command after ! with the output %j is a turn that ends with %s', async (output, end) => {
+  const ended = shellPart('completed', output);
+  const turn = [
+    { hook_event_name: 'SessionStart' },
+    { hook_event_name: 'UserPromptSubmit', turn_id: 'm', prompt: '! make' },
+    { hook_event_name: end },
+  ];
+  const parts = [NOTICE, shellPart('running'), ended].map(part);
+  const { host } = await play([...parts, event('session.idle')]);
+  expect(host.sent.map(({ payload }) => payload)).toMatchObject(turn);
+
+  const reader = transcript.createReader();
+  const steps = [
+    { info: { id: 'm', role: 'user' }, parts: [NOTICE] },
+    { info: { id: 'r', role: 'assistant', parentID: 'm' }, parts: [ended] },
+  ].flatMap((line) => reader.read(JSON.stringify({ session: 's', time: 1, ...line }))!);
+  expect([...steps, ...reader.end()].map(({ payload }) => payload)).toMatchObject(turn);
+});
+
+it('the copy of a command after ! in a fork starts nothing', async () => {
+  const { names } = await play([NOTICE, shellPart('completed'), shellPart('running')].map(part));
+  expect(names).toEqual([]);
 });
 
 it('the plugin reports each title of a session once, and no placeholder', async () => {

@@ -9,7 +9,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { endCall, readTokens } from '../results.js';
+import { endCall, isAborted, readTokens } from '../results.js';
 
 /**
  * Returns the choices of a person in a message. A prompt without them would leave the plan mode.
@@ -28,6 +28,29 @@ export function textIn(parts: unknown): string | undefined {
 /** Returns whether a part of a message says that a person has asked for a compaction. */
 export function isCompactCommand(part: unknown): boolean {
   return ownString(part, 'type') === 'compaction' && own(part, 'auto') === false;
+}
+
+/** Returns whether a part of a message says that the next call is a person's command after `!`. */
+export function isShellNotice(part: unknown): boolean {
+  const isSynthetic = own(part, 'synthetic') === true;
+  return isSynthetic && ownString(part, 'text') === 'The following tool was executed by the user';
+}
+
+/**
+ * Starts the turn of a command after `!`. It has no call, because OpenCode does not say whether the
+ * command has failed.
+ */
+export function startShell(calls: SessionCalls, id: string, part: unknown): void {
+  const command = ownString(own(own(part, 'state'), 'input'), 'command');
+  calls.startTurn(id, `! ${command ?? ''}`);
+}
+
+/** Notes how the turn of a command after `!` ends, unless the command still runs. */
+export function endShell(calls: SessionCalls, part: unknown): void {
+  const state = own(part, 'state');
+  if (ownString(state, 'status') !== 'completed') return;
+  if (isAborted(ownString(state, 'output') ?? '')) calls.unfinished();
+  else calls.answered();
 }
 
 /**
@@ -64,6 +87,10 @@ export interface TurnState {
   text?: string | undefined;
   /** Id of the latest message in which a person has asked for a compaction. */
   compactCommand?: string | undefined;
+  /** Id of the latest message in which a person has run a command after `!`. */
+  shellCommand?: string | undefined;
+  /** Id of the call of the latest such command. */
+  shellCall?: string | undefined;
   /** Id of the latest message with the summary of a compaction. It is not for the person. */
   summary?: string | undefined;
   /** Start of the first call of the open response, in milliseconds since 1970. */
@@ -78,11 +105,19 @@ export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState)
   const isAtLimit = ownString(info, 'finish') === 'length' || isLengthError(error);
   if (isAtLimit && own(info, 'summary') !== true) calls.answered(turn.text, 'length');
   else if (error !== undefined) noteError(calls, error);
-  else if (ownString(info, 'finish') === 'tool-calls') calls.unfinished();
+  else if (ownString(info, 'finish') === 'tool-calls' || isEmpty(info, turn)) calls.unfinished();
   // `summary` marks the message that OpenCode writes when it compacts a session. That message is
   // not an answer to the user.
   else if (own(info, 'summary') !== true) calls.answered(turn.text);
   else if (ownString(info, 'parentID') === turn.compactCommand) calls.answered();
+}
+
+/**
+ * If a person interrupts the wait for a retry, OpenCode completes the response without an error.
+ */
+function isEmpty(info: unknown, { text }: TurnState): boolean {
+  const hasOutput = text !== undefined || ownCount(own(info, 'tokens'), 'output') > 0;
+  return !hasOutput && own(info, 'finish') === undefined && own(info, 'summary') !== true;
 }
 
 /** Notes an error of OpenCode. An interruption is one of them. */

@@ -8,13 +8,16 @@ import { MAX_ITEMS, type Session, Sessions, toRule } from '../sessions.js';
 import { waitBeforeCall } from '../steering.js';
 import {
   endResponse,
+  endShell,
   endTool,
   isCompactCommand,
   isFinishedText,
+  isShellNotice,
   noteError,
   readChoices,
   readText,
   reportRetry,
+  startShell,
   textIn,
   type TurnState,
 } from './messages.js';
@@ -71,6 +74,12 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   };
 }
 
+interface QueuedPrompt {
+  readonly id: string;
+  readonly session: string;
+  readonly text: string | undefined;
+}
+
 type Handler = (session: Session<TurnState>, data: unknown) => void;
 
 /** Turns the events of one folder into hook calls. */
@@ -79,8 +88,10 @@ class Project {
   readonly #client: PluginInput['client'];
   readonly #sessions: Sessions<TurnState>;
   readonly #todos: Todos;
-  /** Prompts that were typed while the agent worked, by id of their message. */
-  readonly #queued = new BoundedMap<string>(MAX_ITEMS);
+  /** Prompts that the model has not read yet, by id of their message. */
+  readonly #queued = new BoundedMap<QueuedPrompt>(MAX_ITEMS);
+  /** Id of the message that has announced a command after `!`, by id of the session. */
+  readonly #shellCommands = new BoundedMap<string>(MAX_ITEMS);
   /** Ids of the responses of the model, and of their text parts, that have been reported. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
   /** Mode and model of the latest prompt, by id of the session. */
@@ -126,11 +137,10 @@ class Project {
     this.#choices.set(name, readChoices(message));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
-    } else if (calls.isWorking) {
-      this.#queued.set(id, textIn(parts) ?? '');
-    } else {
-      calls.startTurn(id, textIn(parts));
+      return;
     }
+    this.#queued.set(id, { id, session: name, text: textIn(parts) });
+    if (!calls.isWorking) this.#startQueued(session, id);
   }
 
   /** Sends a prompt that a person has written in aepkit to a session of this folder. */
@@ -161,6 +171,7 @@ class Project {
     if (type === 'session.created') {
       this.#sessions.addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
     }
+    if (type === 'message.part.updated') this.#followShell(item);
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
 
@@ -195,10 +206,40 @@ class Project {
     this.#sessions.endAll();
   }
 
+  /**
+   * Starts the turn of a prompt that the model reads now. With it, the model reads the prompts that
+   * were typed before, also those that an Esc has left in the queue.
+   */
+  #startQueued({ id: session, calls }: Session<TurnState>, last: string): void {
+    if (!this.#queued.has(last)) return;
+    for (const prompt of [...this.#queued.values()]) {
+      if (prompt.session !== session) continue;
+      this.#queued.delete(prompt.id);
+      calls.steer(prompt.id, prompt.text);
+      if (prompt.id === last) return;
+    }
+  }
+
+  /** No hook announces a command after `!`, and it can be the first work of its session. */
+  #followShell(part: unknown): void {
+    const name = ownString(part, 'sessionID') ?? '';
+    if (isShellNotice(part)) this.#shellCommands.set(name, ownString(part, 'messageID') ?? '');
+    const message = this.#shellCommands.get(name);
+    if (message === undefined || ownString(part, 'type') !== 'tool') return;
+    this.#shellCommands.delete(name);
+    // A fork repeats the parts of commands that have ended.
+    if (ownString(own(part, 'state'), 'status') !== 'running') return;
+    const { calls, state } = this.#sessions.findOrStart(name);
+    if (calls.isWorking) return;
+    state.shellCall = ownString(part, 'callID');
+    startShell(calls, message, part);
+  }
+
   #readPart(session: Session<TurnState>, part: unknown): void {
     const { calls, state } = session;
     if (ownString(part, 'type') === 'tool') {
-      endTool(calls, part);
+      if (ownString(part, 'callID') === state.shellCall) endShell(calls, part);
+      else endTool(calls, part);
     } else if (isCompactCommand(part) && !calls.isWorking) {
       state.compactCommand = ownString(part, 'messageID') ?? '';
       calls.startTurn(state.compactCommand, COMPACT_PROMPT);
@@ -221,14 +262,10 @@ class Project {
     readText(calls.at(time, subagent), part);
   }
 
-  #readMessage({ calls, state }: Session<TurnState>, info: unknown): void {
+  #readMessage(session: Session<TurnState>, info: unknown): void {
+    const { calls, state } = session;
     if (ownString(info, 'role') !== 'assistant') return;
-    const turn = ownString(info, 'parentID') ?? '';
-    // The model now answers a queued prompt, so the turn of that prompt starts.
-    if (this.#queued.has(turn)) {
-      calls.steer(turn, this.#queued.get(turn));
-      this.#queued.delete(turn);
-    }
+    this.#startQueued(session, ownString(info, 'parentID') ?? '');
 
     const id = ownString(info, 'id') ?? '';
     if (own(info, 'summary') === true) state.summary = id;

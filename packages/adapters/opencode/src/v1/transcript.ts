@@ -8,15 +8,18 @@ import {
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 import { COMPACT_PROMPT } from '../results.js';
 import {
   endResponse,
+  endShell,
   endTool,
   isCompactCommand,
   isFinishedText,
+  isShellNotice,
   readText,
+  startShell,
   textIn,
   type TurnState,
 } from './messages.js';
@@ -70,10 +73,26 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
     calls.at(ownCount(own(item, 'time'), name), ownString(line, 'subagent'));
   if (ownString(info, 'role') === 'user') {
     if (parts.some(isCompactCommand)) turn.compactCommand = id;
+    if (parts.some(isShellNotice)) turn.shellCommand = id;
     const prompt = turn.compactCommand === id ? COMPACT_PROMPT : text;
     if (prompt !== undefined) at(info, 'created').startTurn(id, prompt);
     return true;
   }
+  if (turn.shellCommand !== undefined && ownString(info, 'parentID') === turn.shellCommand) {
+    startShell(at(info, 'created'), turn.shellCommand, parts[0]);
+    endShell(at(info, 'completed'), parts[0]);
+  } else {
+    readResponse(info, parts, at, turn);
+  }
+  return true;
+}
+
+function readResponse(
+  info: unknown,
+  parts: readonly JsonObject[],
+  at: (item: unknown, name: string) => SessionCalls,
+  turn: TurnState,
+): void {
   for (const part of parts) {
     if (isFinishedText(part) && own(info, 'summary') !== true) readText(at(part, 'start'), part);
     if (part.type !== 'tool') continue;
@@ -86,5 +105,4 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
   }
   turn.text = textIn(parts.filter(({ type }) => type === 'text').slice(-1));
   if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(at(info, 'completed'), info, turn);
-  return true;
 }
