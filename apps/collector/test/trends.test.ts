@@ -233,7 +233,7 @@ it.each([
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
 
-it('the waits since a person looked count a question only until it expires', async () => {
+it('the waits since a person looked count questions only until they expire, and shared time once', async () => {
   const start = Date.now() - HOUR;
   await fetch(`${collector.url}/api/seen`, {
     method: 'PUT',
@@ -241,10 +241,11 @@ it('the waits since a person looked count a question only until it expires', asy
     headers: { authorization: `Bearer ${token}` },
   });
   const question = { kind: 'permission', expires_at: new Date(start + 61_000).toISOString() };
-  await post(
-    collector.url,
-    ndjson(session('killed', 'codex', start, [['attention.requested', 'r9', question]])),
-  );
+  const events = session('killed', 'codex', start, [
+    ['attention.requested', 'r9', question],
+    ['attention.requested', 'r9', question],
+  ]);
+  await post(collector.url, ndjson(events));
   expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });
 

@@ -75,7 +75,7 @@ export interface SessionActivity extends Tokens {
   hasText: boolean;
   /** Time in tools. Calls that run at the same time count separately. */
   toolMs: number;
-  /** Time that the agent waited for an answer of a person. */
+  /** Time that the agent waited for an answer of a person. Waits at the same time count once. */
   waitedMs: number;
   /** Latest turns by their start, oldest first. */
   recentTurns: Turn[];

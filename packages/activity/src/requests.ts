@@ -155,5 +155,10 @@ function endWait(step: Step, request: Request): void {
   request.settledAt = step.time;
   skipWait(step, request);
   step.changed({ kind: 'request', row: request });
-  addToTotal(step, request.turn, 'waitedMs', Math.max(0, step.time - request.askedAt));
+  // Waits at the same time count once: the request that ends last adds the time that they share.
+  const others = step.activity.openRequests.filter(
+    ({ turn, settledAt }) => turn === request.turn && settledAt === null,
+  );
+  const aloneUntil = Math.min(step.time, ...others.map(({ askedAt }) => askedAt));
+  addToTotal(step, request.turn, 'waitedMs', Math.max(0, aloneUntil - request.askedAt));
 }

@@ -269,6 +269,20 @@ describe('requests', () => {
   });
 
   it.each([
+    ['e0', 'e1'],
+    ['e1', 'e0'],
+  ])('that wait at the same time count that time once, if %s ends before %s', (first, second) => {
+    const event = writer();
+    const { activity } = read([
+      event('attention.requested', ask),
+      event('attention.requested', { ...ask, at: 10 }),
+      event('attention.answered', { at: 60, subject: first }),
+      event('attention.answered', { at: 90, subject: second }),
+    ]);
+    expect(activity.waitedMs).toBe(90_000);
+  });
+
+  it.each([
     ['attention.timeout', {}, 'expired'],
     ['attention.resolved', { resolution: 'auto' }, 'auto'],
     ['attention.resolved', { resolution: 'dismissed' }, 'dismissed'],

@@ -6,8 +6,8 @@ import type { History, HistoryReader } from '@aepkit/history';
 import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
-import { lengthOfWait } from './trend-routes.js';
 import { findSummary, unknownSession } from './views.js';
+import { totalWaitMs } from './waits.js';
 
 /** Only this many of the latest turns and questions are counted. */
 const MAX_ROWS = 5000;
@@ -40,10 +40,9 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
       since: seenAt,
       order: 'descending',
       limit: MAX_ROWS,
-      columns: ['askedAt', 'settledAt', 'expiresAt'],
+      columns: ['sessionId', 'askedAt', 'settledAt', 'expiresAt'],
     });
-    const now = Date.now();
-    const waitedMs = requests.reduce((sum, request) => sum + lengthOfWait(request, now), 0);
+    const waitedMs = totalWaitMs(requests, Date.now());
     return { seenAt, finished: ended.length, failed: failed.length, waitedMs };
   });
 }

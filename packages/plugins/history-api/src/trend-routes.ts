@@ -16,6 +16,7 @@ import { expandFolders } from './parameters.js';
 import type { Prices } from './prices.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { findSummary, requireContentRight, viewSessions } from './views.js';
+import { lengthOfWait, totalWaitMs } from './waits.js';
 
 /** Today and the days before it, if the request names no period. */
 const DEFAULT_DAYS = 7;
@@ -175,18 +176,6 @@ async function viewGroup(
   return { ...row, turn: number, startedAt: turn?.startedAt, prompt: turn?.prompt ?? null };
 }
 
-/**
- * Returns the length of a wait. An open one ends at its deadline, because an agent that was killed
- * never reports the end.
- */
-export function lengthOfWait(
-  { askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>,
-  now: number,
-): number {
-  const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
-  return Math.max(0, endedAt - askedAt);
-}
-
 function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
   const answeredMs = waits
     .filter(({ outcome }) => outcome === 'answered')
@@ -194,7 +183,7 @@ function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
     .sort((a, b) => a - b);
   return {
     requests: waits.length,
-    waitedMs: waits.reduce((sum, wait) => sum + lengthOfWait(wait, now), 0),
+    waitedMs: totalWaitMs(waits, now),
     answered: answeredMs.length,
     medianMs: answeredMs[Math.floor((answeredMs.length - 1) / 2)] ?? null,
   };
