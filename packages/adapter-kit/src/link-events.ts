@@ -188,9 +188,12 @@ export class Linker {
   }
 
   #isOldPrompt({ subject }: RecordedEvent, run: string): boolean {
-    if (this.#options.namedRuns) return this.#session.hasEnded(run);
     // The transcript of a live session is read more than once, and also has its past.
     const isPast = this.#record.time < this.#session.boundaryAt;
+    const { namedRuns, unannouncedRuns } = this.#options;
+    // An agent with `unannouncedRuns` has named runs only in an import, which wants the past.
+    const isNamed = namedRuns && (unannouncedRuns || subject !== UNANNOUNCED);
+    if (isNamed) return this.#session.hasEnded(run);
     return subject === UNANNOUNCED && (isPast || !this.#session.isNewRun(run));
   }
 

@@ -56,12 +56,23 @@ export const scenarios = [
   {
     name: 'commands-of-codex',
     agents: ['codex'],
-    expects: 'The state follows a rewind, /review, a command after !, and a question of /plan.',
+    expects:
+      'The state follows /goal, a rewind, /review, a command after !, and a question of /plan.',
     async run(t) {
       await steps.firstTurn(t);
+      const inGoal = gate();
+      t.model.script('toward the active thread goal', [{ hold: inGoal }]);
+      await t.say('/goal Sell more');
+      await steps.reached(inGoal);
+      await t.agree('at work on a goal', { ...WORKING, title: 'Goal: Sell more' });
+      await t.terminal.waitFor(t.agent.screen.busy);
+      await t.escape();
+      await t.terminal.waitFor(/Goal paused/);
+      await t.agree('after Esc in the goal', { ...IDLE, turns: ['finished', 'cancelled'] });
+
       await t.say('Count the returns', [{ text: 'There are three.' }]);
       await t.idle('There are three.');
-      const turns = ['finished', 'finished'];
+      const turns = ['finished', 'cancelled', 'finished'];
       await t.agree('before the rewind', { ...IDLE, turns });
       await t.terminal.pressUntil('Escape', () => t.terminal.has(/esc again/i));
       await t.terminal.pressUntil('Escape', () => t.terminal.has(/rewind/i));

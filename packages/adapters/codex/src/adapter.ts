@@ -40,7 +40,8 @@ export const coverage: Coverage = {
   },
   missing: {},
   signals: {
-    transcript: 'tokens, errors, the model, the real end of a turn, commands that you run with !',
+    transcript:
+      'tokens, errors, the model, the real end of a turn, turns for a goal, commands that you run with !',
     commands: 'that you have allowed or denied a command in the terminal',
   },
 };

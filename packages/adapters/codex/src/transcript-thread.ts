@@ -18,6 +18,7 @@ import {
   type TranscriptStep,
   transcriptStep,
   type TranscriptTurn,
+  unannouncedPromptEvent,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
@@ -37,6 +38,9 @@ const MAX_SUBAGENTS = 1000;
  * sessions have the same names then.
  */
 const MIGRATED_TURN = /^rollout-\d+$/;
+
+/** Beginning of the message with which Codex tells its model to work on the goal. */
+const GOAL_CONTEXT = '<codex_internal_context source="goal">';
 
 /** Kinds of lines that are known, and say nothing about turns, calls or tokens. */
 const IGNORED = new Set([
@@ -79,6 +83,8 @@ export class Thread implements Caller {
   /** Whether Codex has started a turn that has had no prompt so far. */
   #lacksPrompt = false;
   #prompts = 0;
+  /** Objective of the latest `/goal`. */
+  #goal: string | undefined;
   /** Number of the latest message in its turn. Older versions give messages no ids. */
   #messages = { run: '', count: 0 };
   /** The latest text of the agent, while it may still become the answer of the turn. */
@@ -102,6 +108,7 @@ export class Thread implements Caller {
         return this.#changeModel(ownString(payload, 'model'), time);
       case 'response_item':
         return [
+          ...this.#pursueGoal(payload, time),
           ...this.#reportMessage({ kind: 'reasoning', text: parseReasoning(payload) }, time),
           ...this.#readToolItem(payload, time),
         ];
@@ -159,6 +166,9 @@ export class Thread implements Caller {
       case 'turn_started':
         this.turn = { isOpen: true, since: time };
         return this.#startTurn(event);
+      case 'thread_goal_updated':
+        this.#goal = ownString(own(event, 'goal'), 'objective');
+        return [];
       case 'user_message':
         return this.#readPrompt(ownString(event, 'message'), time);
       case 'agent_message':
@@ -257,7 +267,24 @@ export class Thread implements Caller {
     return steps;
   }
 
-  #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
+  /**
+   * No hook reports the start of a turn for a goal. `task_started` can be older than the hook
+   * `SessionStart` and would count as the past, so the turn starts with this later item.
+   */
+  #pursueGoal(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    if (!this.#lacksPrompt || ownString(item, 'role') !== 'user') return [];
+    const text = ownString(objects(own(item, 'content'))[0], 'text');
+    if (text?.startsWith(GOAL_CONTEXT) !== true) return [];
+    const prompt = this.#goal === undefined ? 'Goal' : `Goal: ${this.#goal}`;
+    return this.#readPrompt(prompt, time, unannouncedPromptEvent(prompt));
+  }
+
+  /** @param event start of the turn, if no hook reports it */
+  #readPrompt(
+    prompt: string | undefined,
+    time: number,
+    event?: HookEvent,
+  ): readonly TranscriptStep[] {
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
     if (this.subagent !== undefined) return [];
     if (this.#isTurnOpen && this.#isNamed) {
@@ -269,7 +296,8 @@ export class Thread implements Caller {
     this.#isTurnOpen = true;
     this.#lacksPrompt = false;
     const id = `prompt ${String(this.run)}`;
-    const start = this.step('UserPromptSubmit', { id, time, members: { prompt } });
+    const hook = event === undefined ? 'UserPromptSubmit' : 'UnannouncedPrompt';
+    const start = this.step(hook, { id, time, event, members: { prompt } });
     return this.#prompts === 1 ? [...ended, ...this.#startSession(start)] : [...ended, start];
   }
 

@@ -36,8 +36,8 @@ export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
   // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
-  // No hook reports that a call was denied either.
-  missedHooks: ['Stop', 'Interrupt', 'PermissionReply'],
+  // No hook reports that a call was denied either, or that a turn for a goal starts.
+  missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'UnannouncedPrompt'],
   rewoundFiles: (session) => ({ folder: '../../..', ids: [`${session}_`] }),
   createReader: (path = '') => new Reader(THREAD_OF_FILE.exec(path)?.[1]),
 };

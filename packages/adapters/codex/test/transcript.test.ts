@@ -262,3 +262,27 @@ it.each([
     { type: 'x.codex.tool.status', data: { tool: { call_id: 'c' }, status } },
   ]);
 });
+
+it.each([
+  ['starts with its objective', 1000, [{ run: 't1', data: { prompt: 'Goal: Keep it green' } }]],
+  ['is left out if it is older than the live session', 3000, []],
+])('a turn for a goal %s', (_, sessionAt, starts) => {
+  const reader = transcript.createReader();
+  const steps = [
+    ['session_meta', { id: 's' }],
+    ['event_msg', { type: 'thread_goal_updated', goal: { objective: 'Keep it green' } }],
+    ['event_msg', { type: 'task_started', turn_id: 't1' }],
+    [
+      'response_item',
+      { role: 'user', content: [{ text: '<codex_internal_context source="goal">' }] },
+    ],
+  ].flatMap(([type, payload]) =>
+    reader.read(JSON.stringify({ timestamp: new Date(2000), type, payload }))!,
+  );
+  const live = adapter.create({ host: 'laptop', ceiling: 'redacted' });
+  live.handle({ session_id: 's', hook_event_name: 'SessionStart' }, { time: sessionAt });
+  const missed = steps
+    .filter(({ payload }) => transcript.missedHooks?.includes(payload.hook_event_name as string))
+    .flatMap(({ payload, time, events }) => live.handle(payload, { time, events }));
+  expect(missed.map(({ event }) => event)).toMatchObject(starts);
+});
