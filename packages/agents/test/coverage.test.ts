@@ -123,7 +123,7 @@ ${agents.map(signals).join('\n')}
 
 ## Where the page differs from the terminal
 
-We have used Claude Code, Codex and OpenCode 2 beside the page. These differences remain, besides those in the section of each agent:
+We have used Claude Code, Codex and both versions of OpenCode beside the page. These differences remain, besides those in the section of each agent:
 
 - **Resumed sessions** of Codex and OpenCode show as ended until their first prompt. Before that, Codex calls no hook and writes no line, and OpenCode tells its plugins nothing.
 - **Another model** shows with the next answer in Claude Code and OpenCode, not when you choose it.
@@ -132,7 +132,9 @@ We have used Claude Code, Codex and OpenCode 2 beside the page. These difference
 - **A prompt that you type during a turn** appears when the model reads it. In OpenCode, it counts as a new turn.
 - **Undone turns** stay in the history with their changes, after \`/rewind\` in Claude Code or \`/undo\` in OpenCode 2.
 - **Costs** of OpenCode are estimated from its tokens. If aepkit does not know the model, it shows no cost until you [set a price](search-and-usage.md#set-your-own-prices).
+- **\`/status\`** of Codex shows fewer tokens. It leaves out the input that came from the cache.
 - **\`opencode stats\`** of OpenCode 2 shows fewer tokens. It leaves out compactions, undone turns and deleted sessions, which you have paid for, too.
+- **A side conversation** of Codex, after \`/side\`, is a session of its own.
 - **In OpenCode 2**, a command that you run with \`!\` appears when it has ended, and not if the agent has worked meanwhile. A fork has no name until you rename it. A session stays open after you close its tab, and after \`opencode run\` has exited.
 
 ${agents.map(section).join('\n')}`;
