@@ -75,6 +75,12 @@ export interface ReadOptions {
   readonly hooksOf?: string | undefined;
   /** Events of this call, in place of those that the adapter maps its hook to. */
   readonly events?: readonly HookEvent[] | undefined;
+  /**
+   * Whether the Events of this call are stored already, and the record only has to bring its
+   * session to the state after them. That is several times faster. Do not store its Events for
+   * which `isTurnDetail` is true: they lack their payload. Default false.
+   */
+  readonly isStored?: boolean | undefined;
 }
 
 /** How the Events of a call are made. */

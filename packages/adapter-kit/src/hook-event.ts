@@ -144,6 +144,11 @@ export interface LowerOptions {
 /** End of the type `x.{agent}.message.replied`: see `messages.ts`. */
 export const REPLIED = 'message.replied';
 
+/** Returns whether Events of a type are about a tool call, a message or the tokens of an answer. */
+export function isTurnDetail(type: string): boolean {
+  return /(?:^|\.)(?:tool\.\w+|message\.\w+|run\.usage)$/.test(type);
+}
+
 /** Severity of Events that need attention. Others have none. */
 export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
   'attention.requested': 'notice',
@@ -196,6 +201,35 @@ export function recordEvent(
     isRepeated: onlyTrue(event.isRepeated),
     isImplied: onlyTrue(event.isImplied),
     outsideRun: onlyTrue(event.outsideRun),
+  });
+}
+
+/**
+ * Like {@link recordEvent}, for `ReadOptions.isStored`. Of the details of a turn, it keeps only
+ * what a session remembers. So their content need not be searched for secrets.
+ */
+export function recordStoredEvent(
+  event: HookEvent,
+  context: CallContext,
+  options: LowerOptions,
+): RecordedEvent {
+  const { type = context.defaultType, tool, outsideRun } = event;
+  // A call without an id is found by the digest of its input. At `none`, no call has an id.
+  const hasId = tool?.call !== undefined && ceilingOf(options.ceilings, type) !== 'none';
+  const needsPayload = tool === undefined ? type.startsWith('tool.') : !hasId;
+  if (needsPayload || !isTurnDetail(type)) return recordEvent(event, context, options);
+
+  const data = defined({
+    tool: tool && defined({ name: tool.name, call_id: tool.call }),
+    subagent: ownString(event.data, 'subagent') ?? context.subagent,
+  });
+  return defined({
+    type,
+    subject: event.subject ?? tool?.name,
+    capture: 'metadata' as const,
+    data,
+    tool: tool && defined({ name: tool.name, call: tool.call }),
+    outsideRun,
   });
 }
 

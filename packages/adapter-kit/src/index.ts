@@ -24,7 +24,7 @@ export {
   questionReplies,
   schemaFields,
 } from './forms.js';
-export { REPLIED } from './hook-event.js';
+export { isTurnDetail, REPLIED } from './hook-event.js';
 export { hasText, messageEvent, thinkingText } from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';

@@ -14,7 +14,13 @@ import { AdapterError } from './errors.js';
 import { createIdBudget } from './forms.js';
 import type { ReadOptions, TerminalPrompt } from './hook-adapter.js';
 import { type HookCall, isRunId, parseHookCall } from './hook-call.js';
-import { type EndedCalls, type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
+import {
+  type EndedCalls,
+  type HookEvent,
+  type LowerOptions,
+  recordEvent,
+  recordStoredEvent,
+} from './hook-event.js';
 import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
 import { isIdempotencyKey } from './idempotency-key.js';
 import type { Proposal } from './preview/proposal.js';
@@ -56,7 +62,8 @@ export function readCall(
   };
   const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
   const limited = { ...lowering, ceilings };
-  const recorded = kept.map((event) => recordEvent(event, context, limited));
+  const record = options.isStored === true ? recordStoredEvent : recordEvent;
+  const recorded = kept.map((event) => record(event, context, limited));
   const waiting = { proposal: findProposal(kept), cwd: call.text('cwd') };
 
   return defined({

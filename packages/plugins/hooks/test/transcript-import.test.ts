@@ -23,6 +23,7 @@ import { needs } from '@aepkit/testkit/system';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { Imports } from '../src/transcripts/import-job.js';
+import { isKeptUp } from '../src/transcripts/new-files.js';
 import { readBatches } from '../src/transcripts/read-file.js';
 import { CLAUDE, CODEX, findRecordings, GEMINI, said, withMachine } from './transcript-support.js';
 
@@ -246,6 +247,93 @@ it('an import that was stopped in the middle of a file continues with the rest',
     expect(await history.sessions()).toMatchObject([
       { activity: { turns: 100, inputTokens: 1000 } },
     ]);
+  });
+});
+
+/** Returns a turn of Claude Code with one call: its prompt, call, result and answer. */
+function claudeCallLines(id: string): string[] {
+  const call = { type: 'tool_use', id: `call${id}`, name: 'Bash', input: { command: 'ls' } };
+  const result = { type: 'tool_result', tool_use_id: call.id, content: 'README.md' };
+  const [prompt = '', answer = ''] = claudeTurn(id).split(/(?<=\n)/);
+  const content = [{ type: 'text', text: 'Let me look.' }, call];
+  return [
+    prompt,
+    claudeLine('assistant', `c${id}`, { id: `c${id}`, content, usage: { input_tokens: 1 } }),
+    claudeLine('user', `r${id}`, { content: [result] }, { toolUseResult: { stdout: 'README.md' } }),
+    answer,
+  ];
+}
+
+const claudeCalls = (...ids: string[]): string => ids.flatMap(claudeCallLines).join('');
+
+it('an import of a file that has grown compares only its new calls, also after a restart', async () => {
+  await withMachine(async ({ runImport, parts, history, events, past, data }) => {
+    const lines = ['1', '2', '3'].flatMap(claudeCallLines);
+    // The second call is still open.
+    writeOnly(past, { 'blog/s.jsonl': lines.slice(0, 6).join('') });
+    await runImport(true);
+    const [first] = (await events()).filter(({ type }) => type === 'tool.completed');
+
+    appendFileSync(join(past, 'blog/s.jsonl'), lines.slice(6).join(''));
+    const has = vi.spyOn(history, 'has');
+    const restarted = new Imports(data, parts);
+    restarted.start(ALL);
+    await untilEnd(restarted);
+    const stored = await events();
+    const starts = stored.filter(({ type }) => type === 'tool.requested');
+    const ends = stored.filter(({ type }) => type === 'tool.completed');
+    expect(ends).toMatchObject(starts.map(({ id, run }) => ({ cause: id, run })));
+    expect(ends).toMatchObject(Array(3).fill({ data: { result: { stdout: 'README.md' } } }));
+    expect(has).toHaveBeenCalledWith(undefined, ends[1]!.id);
+    expect(has).not.toHaveBeenCalledWith(undefined, first!.id);
+  });
+});
+
+it.for([
+  ['rewritten', claudeCalls('1', '3', '4'), 2],
+  ['cut', claudeCalls('3'), 1],
+  ['joined to an earlier one', claudeCalls('3', '1', '2'), 1],
+  ['joined to its own copy', claudeCalls('1', '2', '1', '2'), 0],
+] as const)(
+  'an import adds all new calls of a file that was %s, and no others',
+  async ([, text, calls]) => {
+    await withMachine(async ({ runImport, past }) => {
+      writeOnly(past, { 'blog/s.jsonl': claudeCalls('1', '2') });
+      await runImport();
+      writeOnly(past, { 'blog/s.jsonl': text });
+      expect(await runImport()).toMatchObject({ calls, turns: calls, inputTokens: 11 * calls });
+    });
+  },
+);
+
+it('an import of a file that has grown adds its earlier messages if the capture level has risen', async () => {
+  await withMachine(async ({ runImport, parts, events, past }) => {
+    const levels = { ceiling: 'metadata', ceilings: {} } as const;
+    vi.spyOn(parts, 'planCapture').mockReturnValueOnce({ levels, redaction: {} });
+    for (const text of [claudeCalls('1'), claudeCalls('1', '2')]) {
+      writeOnly(past, { 'blog/s.jsonl': text });
+      await runImport();
+    }
+    expect((await events()).filter(({ data }) => data?.text === 'Let me look.')).toHaveLength(2);
+  });
+});
+
+it('keeping up reads a large file again only after a multiple of the time that its reading took', () => {
+  const file = { agent: 'claude-code', path: '/s.jsonl', bytes: 50e6, modifiedAt: 1 };
+  const reading = { state: 'recent', isOutdated: true, capture: undefined, endedAt: 0 } as const;
+  expect(isKeptUp([{ ...reading, ms: 10_000 }], file, 60_000)).toBe(true);
+  expect(isKeptUp([{ ...reading, ms: 1000 }], file, 60_000)).toBe(false);
+  expect(isKeptUp([{ ...reading, ms: 10_000 }], { ...file, bytes: 1000 }, 60_000)).toBe(false);
+});
+
+it('an import counts a line that the adapter rejects with its own version, and stores the rest of the batch', async () => {
+  await withMachine(async ({ runImport, past }) => {
+    const turn = (sessionId: string, version: string): string =>
+      claudeTurn(version, 'Hello', { sessionId, version });
+    writeOnly(past, {
+      'blog/s.jsonl': turn('a', '2.1.1') + turn('b'.repeat(5000), '2.1.2') + turn('c', '2.1.3'),
+    });
+    expect(await runImport()).toMatchObject({ turns: 2, unknownVersions: ['claude-code 2.1.2'] });
   });
 });
 

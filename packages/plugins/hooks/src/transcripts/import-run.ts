@@ -12,8 +12,15 @@ import { Slices } from '@aepkit/utils/slices';
 
 import { isFinal } from '../ingest.js';
 import { FileImport, type StoreParts } from './import-file.js';
-import type { FileState, ImportedFiles, ImportQuery } from './imported-files.js';
-import { IMPORTABLE, isComplete, isKeptUp, isQuiet, sumBytes } from './new-files.js';
+import type { FileResult, ImportedFiles, ImportQuery } from './imported-files.js';
+import {
+  findCheckpoint,
+  IMPORTABLE,
+  isComplete,
+  isKeptUp,
+  isQuiet,
+  sumBytes,
+} from './new-files.js';
 import { OpenFile, type ReadThread, UnreadableError } from './open-file.js';
 import { countFileEnd, countLeftOut, RateMeter } from './progress.js';
 
@@ -140,6 +147,7 @@ export class ImportRun {
     const { query, isAutomatic, imported, progress } = this.#options;
     const { file } = queued;
     const before = progress.bytesDone;
+    const startedAt = performance.now();
     const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
     const target = new FileImport(this.#parts, {
       agent: file.agent,
@@ -154,7 +162,7 @@ export class ImportRun {
 
     // The offsets of a packed file exceed its size.
     const onRead = (offset: number): void => meter.update(before + Math.min(offset, file.bytes));
-    const state = await this.#storeBatches(queued, target, onRead).catch((error: unknown) =>
+    const result = await this.#storeBatches(queued, target, onRead).catch((error: unknown) =>
       this.#skipUnreadable(file, error),
     );
     await queued.opened?.close();
@@ -171,7 +179,7 @@ export class ImportRun {
     }
     for (const session of target.startedSessions) this.#readSessions.add(session);
     this.#releaseOrphans(target.startedSessions);
-    imported.add(file, query, state);
+    imported.add(file, query, result, performance.now() - startedAt);
     this.#hasChanges = true;
     progress.filesDone += 1;
     onRead(file.bytes);
@@ -181,7 +189,7 @@ export class ImportRun {
     queued: Queued,
     target: FileImport,
     onRead: (offset: number) => void,
-  ): Promise<FileState> {
+  ): Promise<FileResult> {
     const { history } = this.#parts;
     const { query, isAutomatic, progress, signal } = this.#options;
     const opened = this.#open(queued);
@@ -202,19 +210,28 @@ export class ImportRun {
 
       const { result } = target;
       // An import of a person may add more to a file that keeping up has left alone.
-      if (result === 'hooked') return isAutomatic ? result : 'done';
-      if (result === 'orphan' && !queued.isRetry) return result;
+      if (result === 'hooked') return { state: isAutomatic ? result : 'done' };
+      if (result === 'orphan' && !queued.isRetry) return { state: result };
       if (end === undefined) continue;
       countFileEnd(progress, queued.file, end);
-      return result === 'done' && !isQuiet(queued.file, this.#foundAt) ? 'recent' : result;
+      if (result !== 'done') return { state: result };
+      const state = isQuiet(queued.file, this.#foundAt) ? 'done' : 'recent';
+      return { state, checkpoint: end.checkpoint };
     }
   }
 
   #open(queued: Queued): OpenFile {
     if (queued.opened !== undefined) return queued.opened;
     const { file } = queued;
-    const { levels, redaction } = this.#parts.planCapture(this.#options.query.capture);
-    const request = { file, isQuiet: isQuiet(file, this.#foundAt), levels, project: this.#project };
+    const { query, imported } = this.#options;
+    const { levels, redaction } = this.#parts.planCapture(query.capture);
+    const request = {
+      file,
+      isQuiet: isQuiet(file, this.#foundAt),
+      levels,
+      project: this.#project,
+      stored: findCheckpoint(imported.findReadings(file, query.project), query),
+    };
     queued.opened = new OpenFile(this.#thread, request, redaction);
     return queued.opened;
   }
@@ -226,7 +243,7 @@ export class ImportRun {
   }
 
   /** Throws errors that the next file would have, too. */
-  #skipUnreadable({ path }: Transcript, error: unknown): FileState {
+  #skipUnreadable({ path }: Transcript, error: unknown): FileResult {
     const { signal, progress } = this.#options;
     signal.throwIfAborted();
     const isUnreadable = error instanceof UnreadableError;
@@ -236,7 +253,7 @@ export class ImportRun {
     const cause = isUnreadable ? error.cause : error;
     const code = errorCode(cause) ?? ownString(cause, 'name');
     this.#parts.log.warn({ path, code }, 'cannot import a transcript');
-    return 'unreadable';
+    return { state: 'unreadable' };
   }
 
   async #save(): Promise<void> {

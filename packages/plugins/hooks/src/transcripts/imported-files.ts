@@ -9,8 +9,8 @@ import { importedFile } from '@aepkit/storage/data-folder';
 import { defined, serial } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
-/** Raise this when readers find more in the same files. All files then count as new. */
-const READER_VERSION = 3;
+import { type Checkpoint, READER_VERSION } from './checkpoint.js';
+
 /** Maximum number of queries that are kept up. The oldest gives way. */
 const MAX_QUERIES = 20;
 const DIGEST_CHARS = 22;
@@ -36,19 +36,28 @@ export interface ImportQuery {
  */
 export type FileState = 'done' | 'recent' | 'open' | 'hooked' | 'orphan' | 'unreadable';
 
-/** The last reading of a file. */
-export interface Reading {
+/** Result of the reading of a file. */
+export interface FileResult {
   readonly state: FileState;
+  /** The lines of which the history has all Events. Default: as after the reading before. */
+  readonly checkpoint?: Checkpoint | undefined;
+}
+
+/** The last reading of a file. */
+export interface Reading extends FileResult {
   /** Whether the file has changed since. */
   readonly isOutdated: boolean;
   /** `capture` of its {@link ImportQuery}. */
   readonly capture: Capture | undefined;
   /** Milliseconds since 1970. 0 if an earlier collector has read the file. */
   readonly endedAt: number;
+  /** How long it took, in milliseconds. 0 if an earlier collector has read the file. */
+  readonly ms: number;
 }
 
-interface Entry {
-  readonly state: FileState;
+type Timing = Pick<Reading, 'endedAt' | 'ms'>;
+
+interface Entry extends FileResult {
   /** Digest of the size and the time of the file. */
   readonly stamp: string;
   readonly capture?: Capture;
@@ -76,7 +85,7 @@ export class ImportedFiles {
   #queries: readonly ImportQuery[] = [];
   #files = new Map<string, Entry>();
   #sessions = new Set<string>();
-  readonly #endedAt = new WeakMap<Entry, number>();
+  readonly #timings = new WeakMap<Entry, Timing>();
 
   constructor(folder: string) {
     this.#path = importedFile(folder);
@@ -137,17 +146,24 @@ export class ImportedFiles {
     const entries = keys.flatMap((key) => this.#files.get(key) ?? []);
     return entries.map((entry) => ({
       state: entry.state,
+      checkpoint: entry.checkpoint,
       capture: entry.capture,
       isOutdated: entry.stamp !== toStamp(file),
-      endedAt: this.#endedAt.get(entry) ?? 0,
+      ...(this.#timings.get(entry) ?? { endedAt: 0, ms: 0 }),
     }));
   }
 
-  /** Notes how the reading of a file has ended. */
-  add(file: Transcript, { project, capture }: ImportQuery, state: FileState): void {
-    const entry = defined({ state, stamp: toStamp(file), capture });
-    this.#files.set(toFileKey(file, project), entry);
-    this.#endedAt.set(entry, Date.now());
+  /**
+   * Notes how the reading of a file has ended.
+   *
+   * @param ms how long it took, in milliseconds
+   */
+  add(file: Transcript, { project, capture }: ImportQuery, result: FileResult, ms: number): void {
+    const key = toFileKey(file, project);
+    const { state, checkpoint = this.#files.get(key)?.checkpoint } = result;
+    const entry = defined({ state, checkpoint, stamp: toStamp(file), capture });
+    this.#files.set(key, entry);
+    this.#timings.set(entry, { endedAt: Date.now(), ms });
   }
 
   /**

@@ -3,6 +3,7 @@ import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/ag
 import type { FoundTranscripts } from '@aepkit/api';
 import { captureRank } from '@aepkit/envelope';
 
+import type { Checkpoint } from './checkpoint.js';
 import type { ImportedFiles, ImportQuery, Reading } from './imported-files.js';
 import { scan } from './read-tasks.js';
 
@@ -18,8 +19,9 @@ const QUIET_MS = 300_000;
 const DATED_FILES = 200;
 /** Part of a transcript in which its first step is looked for. */
 const START_BYTES = 1024 ** 2;
-/** About 25 times as long as a megabyte takes to import. */
-const REST_MS_PER_MB = 5000;
+/** Files from this size on rest after a reading, for this many times as long as it took. */
+const LARGE_BYTES = 1e6;
+const REST_FACTOR = 25;
 /** Time after which keeping up tries an unreadable file again, in milliseconds. */
 const RETRY_MS = 600_000;
 
@@ -35,8 +37,8 @@ export function isComplete(readings: readonly Reading[], query: ImportQuery): bo
 
 /** Returns whether keeping up can skip a file now. */
 export function isKeptUp(readings: readonly Reading[], file: Transcript, now: number): boolean {
-  return readings.some(({ state, isOutdated, endedAt }) => {
-    if (state === 'hooked' || now - endedAt < restMs(file)) return true;
+  return readings.some(({ state, isOutdated, endedAt, ms }) => {
+    if (state === 'hooked' || now - endedAt < restMs(file, ms)) return true;
     // An error can pass, such as that of a busy database.
     if (state === 'unreadable' && now - endedAt > RETRY_MS) return false;
     return !isOutdated && (state !== 'recent' || !isQuiet(file, now));
@@ -44,11 +46,21 @@ export function isKeptUp(readings: readonly Reading[], file: Transcript, now: nu
 }
 
 /**
- * Readers need a file from its first line on. So a file that keeps growing is read less often as it
- * gets larger.
+ * Readers need a file from its first line on, even with a checkpoint. So a file that keeps growing
+ * is read less often as it gets larger.
  */
-function restMs({ bytes }: Transcript): number {
-  return bytes < 1e6 ? -Infinity : (bytes / 1e6) * REST_MS_PER_MB;
+function restMs({ bytes }: Transcript, readingMs: number): number {
+  return bytes < LARGE_BYTES ? -Infinity : REST_FACTOR * readingMs;
+}
+
+/** Returns the lines of a file that an import need not store again, if they are unchanged. */
+export function findCheckpoint(
+  readings: readonly Reading[],
+  { capture }: ImportQuery,
+): Checkpoint | undefined {
+  // Such an import adds text to stored Events.
+  if (capture !== undefined) return undefined;
+  return readings.find(({ checkpoint }) => checkpoint !== undefined)?.checkpoint;
 }
 
 /** Returns what an import would read of one agent. */

@@ -8,6 +8,7 @@ import {
   deriveIdempotencyKey,
   type HookAdapter,
   type HookRecord,
+  isTurnDetail,
   nameEvent,
   type TranscriptReader,
   type TranscriptStep,
@@ -27,6 +28,13 @@ import { EnvelopeError } from '@aepkit/envelope';
 import type { Redactor } from '@aepkit/redaction';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
+import {
+  advanceCheckpoint,
+  type Checkpoint,
+  createCheckpoint,
+  matchesCheckpoint,
+} from './checkpoint.js';
+
 /**
  * A batch ends at this number of steps, or of characters in its lines. Batches are small, because
  * hook calls wait for their commit.
@@ -44,6 +52,11 @@ export interface FileRequest {
   readonly levels: Ceilings;
   /** The names of the folder whose sessions are wanted. Default: all are. */
   readonly project?: readonly string[] | undefined;
+  /**
+   * Lines whose Events are stored. If the file still begins with them, they give no Events for
+   * calls, messages and tokens, which are nearly all of the work. Default: none.
+   */
+  readonly stored?: Checkpoint | undefined;
 }
 
 /** The Events of some lines. */
@@ -63,6 +76,8 @@ export interface FileEnd {
   /** Lines that aepkit does not understand, and the version of the agent that wrote the last. */
   readonly unknownLines: number;
   readonly unknownVersion: string | undefined;
+  /** The lines that were read. */
+  readonly checkpoint: Checkpoint;
 }
 
 /** Reads a transcript in little memory. Rejects with the error of the file system. */
@@ -70,15 +85,16 @@ export async function* readBatches(
   request: FileRequest,
   redactor: Redactor,
 ): AsyncGenerator<Batch, void> {
-  const { file, levels } = request;
+  const { file, levels, stored } = request;
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
   if (format === undefined) throw new RangeError(`${file.agent} has no transcripts`);
+  const hasStoredLines = stored !== undefined && (await matchesCheckpoint(file, levels, stored));
   // An adapter remembers the open turn and calls, and links Events to them. Each file gets a new
   // adapter, so that other files cannot affect the links. In a transcript, a call belongs to the
   // turn that it names, even if another one is open.
   const { adapter } = await loadAgent(file.agent);
   const conversion = new Conversion(
-    request,
+    hasStoredLines ? request : { ...request, stored: undefined },
     format.createReader(file.path, await readCwd(file), file.modifiedAt),
     adapter.create({ host: 'localhost', ...levels, redactor, namedRuns: true }),
   );
@@ -127,9 +143,13 @@ function isJson(text: string): boolean {
 interface ReadLine {
   readonly steps: readonly TranscriptStep[];
   readonly version: string | undefined;
+  readonly isStored: boolean;
 }
 
-/** Turns the lines of one file into Events. */
+/**
+ * Turns the lines of one file into Events. Stored lines pass through the reader and the adapter,
+ * too: later lines get their ids and links from the state of both.
+ */
 class Conversion {
   /**
    * Whether a session in the file is outside of the wanted folder. The rest then does not count.
@@ -140,6 +160,8 @@ class Conversion {
   readonly #adapter: HookAdapter;
   readonly #lines: ReadLine[] = [];
   readonly #leftOut: Partial<Record<LeftOutReason, number>> = {};
+  #checkpoint: Checkpoint;
+  #lineCount = 0;
   #steps = 0;
   #chars = 0;
   #hasSteps = false;
@@ -150,6 +172,7 @@ class Conversion {
     this.#request = request;
     this.#reader = reader;
     this.#adapter = adapter;
+    this.#checkpoint = request.stored ?? createCheckpoint(request.levels);
   }
 
   get isFull(): boolean {
@@ -163,11 +186,17 @@ class Conversion {
   take(): string[] {
     this.#steps = 0;
     this.#chars = 0;
-    const records = this.#lines.splice(0).flatMap((line) => this.#toRecords(line));
-    return records.flatMap((record) => this.#toEvents(record));
+    const lines = this.#lines.splice(0).map((line) => ({ line, records: this.#toRecords(line) }));
+    return lines.flatMap(({ line, records }) =>
+      records.flatMap((record) => this.#toEvents(record, line)),
+    );
   }
 
   async addLine(line: string): Promise<void> {
+    this.#lineCount += 1;
+    const isStored = this.#lineCount <= this.#checkpoint.lines;
+    if (!isStored) this.#checkpoint = advanceCheckpoint(this.#checkpoint, line);
+
     // `readTranscript` gives an empty string in place of a line that is too long.
     if (line === '') {
       this.#leftOut['long-line'] = (this.#leftOut['long-line'] ?? 0) + 1;
@@ -176,28 +205,32 @@ class Conversion {
     this.#chars += line.length;
     const steps = this.#reader.read(line);
     if (steps === undefined) this.#countUnknown(this.#reader.version);
-    else await this.#addSteps(steps);
+    else await this.#addSteps(steps, isStored);
   }
 
   /** Adds what the reader has left open. */
   async finish(isCut: boolean): Promise<void> {
     if (isCut) this.#leftOut.cut = 1;
-    await this.#addSteps(this.#reader.end());
+    await this.#addSteps(this.#reader.end(), false);
     const { copies = 0 } = this.#reader;
     if (copies > 0) this.#leftOut.copies = copies;
     else if (!this.#hasSteps && this.#request.file.bytes > 0) this.#leftOut.empty = 1;
   }
 
   describe(): FileEnd {
-    if (this.isOtherProject) return { leftOut: {}, unknownLines: 0, unknownVersion: undefined };
+    const checkpoint = this.#checkpoint;
+    if (this.isOtherProject) {
+      return { leftOut: {}, unknownLines: 0, unknownVersion: undefined, checkpoint };
+    }
     return {
       leftOut: this.#leftOut,
       unknownLines: this.#unknownLines,
       unknownVersion: this.#unknownVersion,
+      checkpoint,
     };
   }
 
-  async #addSteps(steps: readonly TranscriptStep[]): Promise<void> {
+  async #addSteps(steps: readonly TranscriptStep[], isStored: boolean): Promise<void> {
     const { file, project } = this.#request;
     const start = steps.find(({ payload }) => payload.hook_event_name === 'SessionStart');
     this.#hasSteps ||= steps.length > 0;
@@ -209,16 +242,16 @@ class Conversion {
 
     const name = start === undefined ? [] : await findName(file, start);
     const completed = await completeSteps(file, this.#reader, steps);
-    this.#lines.push({ steps: [...completed, ...name], version: this.#reader.version });
+    this.#lines.push({ steps: [...completed, ...name], version: this.#reader.version, isStored });
     this.#steps += completed.length;
   }
 
-  #toRecords({ steps, version }: ReadLine): HookRecord[] {
+  #toRecords({ steps, version, isStored }: ReadLine): HookRecord[] {
     const records: HookRecord[] = [];
     try {
       for (const { id, time, payload, events } of steps) {
         const idempotencyKey = toStepKey(this.#adapter.agent, id);
-        records.push(this.#adapter.read(payload, { idempotencyKey, time, events }));
+        records.push(this.#adapter.read(payload, { idempotencyKey, time, events, isStored }));
       }
     } catch (error) {
       if (!isRejection(error)) throw error;
@@ -227,12 +260,15 @@ class Conversion {
     return records;
   }
 
-  #toEvents(record: HookRecord): string[] {
+  /** Stored lines still give their sessions and turns, which `StoredSession` has to match. */
+  #toEvents(record: HookRecord, { version, isStored }: ReadLine): string[] {
     try {
-      return this.#adapter.place(record).map(({ json }) => json);
+      const events = this.#adapter.place(record);
+      const wanted = isStored ? events.filter(({ event }) => !isTurnDetail(event.type)) : events;
+      return wanted.map(({ json }) => json);
     } catch (error) {
       if (!isRejection(error)) throw error;
-      this.#countUnknown(this.#reader.version);
+      this.#countUnknown(version);
       return [];
     }
   }

@@ -3,6 +3,7 @@ import {
   CONTINUED,
   deriveIdempotencyKey,
   isIdempotencyKey,
+  isTurnDetail,
   OTHER_ANSWER,
   REPLIED,
 } from '@aepkit/adapter-kit';
@@ -38,9 +39,6 @@ const VENDOR_TYPES = [
   REPLIED,
   CONTINUED,
 ];
-
-/** Types of Events that happen during a turn, and neither start nor end it. */
-const DURING_TURN = /(?:^|\.)(?:tool\.\w+|message\.\w+|run\.usage)$/;
 
 /** Returns whether an Event was made from a line of a transcript. */
 export function isImported({ id }: AepEvent): boolean {
@@ -163,7 +161,7 @@ export class StoredSession {
   #needsTurn({ type, run }: AepEvent): boolean {
     const isKnown =
       run !== undefined && (this.#starts.has(run) || this.#reported.has(`run ${run}`));
-    return !isKnown && DURING_TURN.test(type);
+    return !isKnown && isTurnDetail(type);
   }
 
   /** Returns whether an Event without a known turn is later than the start of every turn. */
