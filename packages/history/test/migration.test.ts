@@ -56,6 +56,22 @@ it('openHistory upgrades a store of schema version 4, which then returns the sam
   await history.close();
 });
 
+it.each(['new', 'upgraded'])(
+  'the index of words of a store that is %s has small pages, so that commits wait for short merges',
+  async (kind) => {
+    await using folder = await tempDir();
+    const path = folder.file('history.db');
+    if (kind === 'upgraded') createStore4(path);
+    const history = await openHistory({ path });
+    const prompt = Array.from({ length: 100 }, (_, index) => hash('sha256', `${index}`)).join(' ');
+    await history.append([at(0, { session: 'long', type: 'run.started', data: { prompt } })]);
+    await history.caughtUp();
+    await history.close();
+    const [pages] = inFile(path, 'SELECT max(length(block)) AS bytes FROM texts_data');
+    expect(pages?.bytes).toSatisfy((bytes: number) => bytes > 500 && bytes < 1500);
+  },
+);
+
 it('after an upgrade, search ignores the accents of old Events', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');
