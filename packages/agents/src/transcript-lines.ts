@@ -87,6 +87,17 @@ const MAX_STRING_BYTES = 300_000;
  */
 const MAX_LINE_BYTES = 8_388_608;
 
+/** Returns a line from elsewhere as {@link readTranscript} would give it. */
+export function shortenLine(text: string): string {
+  if (text.length <= MAX_WHOLE_BYTES) return text;
+  const bytes = Buffer.from(text);
+  const line = new PartialLine();
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
+    line.add(bytes.subarray(at, at + CHUNK_BYTES));
+  }
+  return line.take();
+}
+
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const LETTER_U = 0x75;

@@ -7,7 +7,7 @@ import { errorCode } from '@aepkit/utils/files';
 
 import { findAccounts } from './accounts.js';
 import { REGISTRY } from './list.js';
-import { readTranscript, type TranscriptLines } from './transcript-lines.js';
+import { readTranscript, shortenLine, type TranscriptLines } from './transcript-lines.js';
 
 export { rememberAccount } from './accounts.js';
 export { readTranscript } from './transcript-lines.js';
@@ -106,7 +106,7 @@ export async function* transcriptLines({
   const queries = database?.[schema];
   if (queries !== undefined) {
     for await (const { line } of queryRows(path, queries.lines, session ?? '')) {
-      yield { lines: [String(line)], end: bytes };
+      yield { lines: [shortenLine(String(line))], end: bytes };
     }
   } else if (documentsToLines !== undefined) {
     const documents = await documentsBeside(path).catch((cause: unknown) =>
@@ -306,6 +306,11 @@ async function listFolder(
 
 /** Maximum size of the JSON files of one session in bytes. They are parsed whole. */
 const MAX_DOCUMENT_BYTES = 67_108_864;
+/**
+ * Maximum number of commas and opening brackets in them. Each can stand for a value of 60 bytes in
+ * memory. If `JSON.parse` exceeds the memory limit of a thread, the whole process ends.
+ */
+const MAX_DOCUMENT_VALUES = 4_000_000;
 
 /** Returns the rows of a query. The agent may write to its database meanwhile. */
 async function* queryRows(
@@ -330,6 +335,7 @@ async function documentsBeside(path: string): Promise<readonly unknown[]> {
   const documents: unknown[] = [];
   const names = await readdir(dirname(path));
   let bytes = 0;
+  let values = 0;
   for (const name of names.filter((each) => each.endsWith('.json')).sort()) {
     const file = join(dirname(path), name);
     const stats = await lstat(file);
@@ -337,7 +343,22 @@ async function documentsBeside(path: string): Promise<readonly unknown[]> {
     if (bytes > MAX_DOCUMENT_BYTES) {
       throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
     }
-    if (stats.isFile()) documents.push(JSON.parse(await readFile(file, 'utf8')));
+    if (!stats.isFile()) continue;
+    const content = await readFile(file);
+    values += countValues(content);
+    if (values > MAX_DOCUMENT_VALUES) {
+      throw new RangeError(`the session has more than ${MAX_DOCUMENT_VALUES} values`);
+    }
+    documents.push(JSON.parse(content.toString()));
   }
   return documents;
+}
+
+/** Returns an upper bound for the values inside a JSON text. Characters in strings count, too. */
+function countValues(json: Buffer): number {
+  let count = 0;
+  for (const byte of Buffer.from(',[{')) {
+    for (let at = json.indexOf(byte); at >= 0; at = json.indexOf(byte, at + 1)) count += 1;
+  }
+  return count;
 }

@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { zstdCompressSync } from 'node:zlib';
 
 import { transcript as cline } from '@aepkit/adapter-cline/transcript';
+import { transcript as opencode } from '@aepkit/adapter-opencode/transcript';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import fc from 'fast-check';
@@ -119,6 +120,32 @@ it('a session that is in two schemas of a database is found once, where it chang
     { session: 'copied', schema: 0 },
     { session: 'continued', schema: 1 },
   ]);
+});
+
+it('a session of JSON files with millions of values counts as unreadable, and is not parsed', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('a.json');
+  writeFileSync(path, `[${'{},'.repeat(2_100_000)}{}]`);
+  await expect(
+    transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next(),
+  ).rejects.toMatchObject({ errno: -5, cause: { name: 'RangeError' } });
+});
+
+it('long rows of a database are cut as long lines are', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('a.db');
+  using database = new DatabaseSync(path);
+  const rows = [JSON.stringify(['a'.repeat(9e6), 'end']), `[${'1,'.repeat(4.3e6)}1]`];
+  database.exec('CREATE TABLE rows (session, line)');
+  for (const row of rows) database.prepare("INSERT INTO rows VALUES ('s', ?)").run(row);
+  vi.spyOn(opencode, 'database', 'get').mockReturnValueOnce([
+    { sessions: '', lines: 'SELECT line FROM rows WHERE session = ?' },
+  ]);
+  const file = { agent: 'opencode', path, session: 's', bytes: 2, modifiedAt: 0 };
+  const [cut = '', tooLong] = (await Array.fromAsync(transcriptLines(file))).flatMap(
+    ({ lines }) => lines,
+  );
+  expect([cut.length < 1e6, cut.slice(-9), tooLong]).toEqual([true, 'a","end"]', '']);
 });
 
 it('a bug in an adapter does not count as an unreadable file', async () => {

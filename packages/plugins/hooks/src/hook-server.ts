@@ -53,6 +53,7 @@ import type { ReadTasks } from './transcripts/read-tasks.js';
 
 /**
  * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
+ * But inside `JSON.parse` the limit would end the process, so `transcriptLines` bounds each text.
  * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
  */
 const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };

@@ -111,6 +111,8 @@ function isCurrent({ isOutdated, capture = 'none' }: Reading, query: ImportQuery
  */
 async function readStartTime(file: Transcript): Promise<number> {
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
+  // Documents are parsed whole, and this thread serves hook calls.
+  if (format?.documentsToLines !== undefined && file.bytes > START_BYTES) return file.modifiedAt;
   const reader = format?.createReader(file.path, undefined, file.modifiedAt);
   for await (const { lines, end, reached = end } of transcriptLines(file)) {
     for (const line of lines) {
