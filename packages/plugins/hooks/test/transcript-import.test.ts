@@ -20,11 +20,14 @@ import { HubError } from '@aepkit/hub';
 import { createRedactor } from '@aepkit/redaction';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { needs } from '@aepkit/testkit/system';
+import { Thread } from '@aepkit/utils/threads';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { Imports } from '../src/transcripts/import-job.js';
 import { isKeptUp } from '../src/transcripts/new-files.js';
+import type { ReadThread } from '../src/transcripts/open-file.js';
 import { readBatches } from '../src/transcripts/read-file.js';
+import type { ReadTasks } from '../src/transcripts/read-tasks.js';
 import { CLAUDE, CODEX, findRecordings, GEMINI, said, withMachine } from './transcript-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -283,9 +286,29 @@ it('an import of a file that has grown compares only its new calls, also after a
     const starts = stored.filter(({ type }) => type === 'tool.requested');
     const ends = stored.filter(({ type }) => type === 'tool.completed');
     expect(ends).toMatchObject(starts.map(({ id, run }) => ({ cause: id, run })));
-    expect(ends).toMatchObject(Array(3).fill({ data: { result: { stdout: 'README.md' } } }));
+    expect(ends).toMatchObject(
+      Array(3).fill({ data: { result_redacted: { stdout: 'README.md' } } }),
+    );
     expect(has).toHaveBeenCalledWith(undefined, ends[1]!.id);
     expect(has).not.toHaveBeenCalledWith(undefined, first!.id);
+  });
+});
+
+it('the reader does not search the results of stored calls for secrets again', async () => {
+  await withMachine(async ({ past }) => {
+    writeOnly(past, { 'blog/s.jsonl': claudeCalls('1') });
+    const [file] = await findTranscripts('claude-code');
+    const levels = { ceiling: 'metadata', ceilings: {} } as const;
+    const request = { file: file!, isQuiet: true, levels };
+    const redactor = createRedactor();
+    const value = vi.spyOn(redactor, 'value');
+    const batches = await Array.fromAsync(readBatches(request, redactor));
+    expect(JSON.stringify(value.mock.calls)).toContain('README.md');
+
+    value.mockClear();
+    const stored = batches.at(-1)?.end?.checkpoint;
+    await Array.fromAsync(readBatches({ ...request, stored }, redactor));
+    expect(JSON.stringify(value.mock.calls)).not.toContain('README.md');
   });
 });
 
@@ -490,6 +513,39 @@ it('an import stores what it can read of damaged files, and says what it has lef
     expect(
       leftOut.map((each) => `${each.reason} ${each.count} ${basename(each.example!)}`),
     ).toEqual(['cut 1 cut.jsonl', 'empty 1 empty.jsonl', 'long-line 1 long.jsonl']);
+  });
+});
+
+it('if the thread dies in a file, the import says so in one line, and reads the next file', async () => {
+  await withMachine(async ({ parts, past, data }) => {
+    writeOnly(past, {});
+    writeSession(past, 'fatal', 1);
+    writeSession(past, 'next', 2);
+    const thread = new Thread<ReadTasks>(new URL('../dist/transcript-thread.js', import.meta.url));
+    let opened = 0;
+    const dying: ReadThread = {
+      stop: () => thread.stop(),
+      call(task, ...values) {
+        const result = thread.call(task, ...values);
+        if (task === 'open') opened += 1;
+        // At its memory limit, Node ends a thread in the same way.
+        if (task === 'open' && opened === 1) void thread.stop();
+        return result;
+      },
+    };
+    const imports = new Imports(data, { ...parts, thread: dying });
+    imports.start(ALL);
+    await untilEnd(imports);
+    expect(imports.progress()).toMatchObject({
+      sessions: 1,
+      leftOut: [
+        {
+          reason: 'unreadable',
+          count: 1,
+          example: expect.stringContaining('fatal.jsonl') as string,
+        },
+      ],
+    });
   });
 });
 
