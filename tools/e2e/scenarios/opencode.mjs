@@ -151,7 +151,7 @@ export const scenarios = [
     agents,
     expects: 'A command after ! is a turn. So is each of two prompts that are typed during a turn.',
     async run(t) {
-      await t.terminal.pressUntil('!', () => t.terminal.has(/shell/i));
+      await t.terminal.pressUntil('!', () => t.terminal.has(/exit shell mode/i));
       await t.say('sh deploy.sh');
       await t.started('deploy.sh');
       // Version 2 runs the command in the background.
