@@ -378,6 +378,15 @@ it('a look at a session hides the ends of turns before it, but not later ones, w
   expect(seenAt).toBeLessThan(since);
 });
 
+it('a notification has the first question of a form, if its prompt only counts them', async () => {
+  await useWebhook({ 'notify-text': true });
+  const fields = [{ id: 'colour', type: 'text', label: 'Which colour?' }];
+  const form = { kind: 'form', prompt: 'codex asks 1 question', fields };
+  await tell('paint', ['attention.requested'], form);
+  expect((await server.next()).json.text).toContain('Which colour?');
+  await tell('paint', ['session.ended']);
+});
+
 it('a text is not cut through an emoji', async () => {
   await useWebhook({ 'notify-text': true });
   await tell('emoji', ['run.started', 'run.finished'], { summary: `${'a '.repeat(149)}👍🏽` });
