@@ -22,6 +22,8 @@ const BROWSER_ENTRY = 60;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   '@aepkit/adapter-claude-code/transcript': 70,
   '@aepkit/adapter-codex/transcript': 70,
+  '@aepkit/adapter-kilocode/transcript': 70,
+  '@aepkit/adapter-opencode/transcript': 70,
   '@aepkit/emitter': 80,
 };
 
