@@ -34,7 +34,7 @@ export interface ImportQuery {
  * - `recent`: it is stored, but the agent may not have written its end yet.
  * - `unreadable`: the file system or the history has rejected it.
  */
-export type FileState = 'done' | 'recent' | 'open' | 'hooked' | 'orphan' | 'unreadable';
+type FileState = 'done' | 'recent' | 'open' | 'hooked' | 'orphan' | 'unreadable';
 
 /** Result of the reading of a file. */
 export interface FileResult {
