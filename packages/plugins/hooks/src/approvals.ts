@@ -372,12 +372,14 @@ export function createApprovals({
      * offering an answer, unless their hook command reconnects. Never rejects.
      */
     async recover(): Promise<void> {
-      recoveringSince = Date.now();
+      const startedAt = Date.now();
+      recoveringSince = startedAt;
       const hasPassed = await delay(backgroundTimers, RECONNECT_AFTER_START_MS, closing.signal);
       recoveringSince = undefined;
       if (!hasPassed) return;
       try {
-        for await (const request of readHeldRequests(history, instance)) {
+        // A new request is in the history before it waits. It must not count as left over then.
+        for await (const request of readHeldRequests(history, instance, startedAt)) {
           await closeUnlessWaiting(request, closeLeftOver);
         }
       } catch (error) {

@@ -104,14 +104,20 @@ export async function reopenIfAnswerIsLost(
   return stored === undefined ? [] : askAfterLostAnswer(adapter, stored.event);
 }
 
-/** Yields the open requests that have waited at this collector. */
+/**
+ * Yields the open requests that have waited at this collector.
+ *
+ * @param latest time of the latest wanted request, in milliseconds since 1970
+ */
 export async function* readHeldRequests(
   history: RequestHistory,
   instance: string,
+  latest: number,
 ): AsyncGenerator<AepEvent> {
   await history.caughtUp('rows');
   const rows = await history.rows('requests', {
     outcomes: ['open'],
+    until: latest + 1,
     order: 'descending',
     limit: MAX_OPEN_REQUESTS,
   });

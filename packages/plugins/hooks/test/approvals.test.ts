@@ -67,6 +67,10 @@ interface Bench {
   failing: boolean;
   /** The next batches wait for it. */
   gate: Promise<undefined> | undefined;
+  /** The next batches are in the history, but are confirmed only after this. */
+  afterCommit: (() => Promise<unknown>) | undefined;
+  /** Called when the collector queues Events of its own for a session. */
+  onAdd: () => void;
   /** Takes a call as the route does. */
   hold(
     payload?: object,
@@ -97,7 +101,10 @@ async function bench(
     append: async (batch) => {
       await fixture.gate;
       if (fixture.failing) throw new Error('disk full');
-      return await (lastCommit = history.append(batch));
+      const committed = history.append(batch);
+      lastCommit = committed;
+      if (fixture.afterCommit !== undefined) await committed.then(fixture.afterCommit);
+      return await committed;
     },
     onCommit: (listener) => history.onCommit(listener),
     replay: (...all) => history.replay(...all),
@@ -120,7 +127,13 @@ async function bench(
       hub,
       targets,
       history,
-      hookIngest,
+      hookIngest: {
+        take: (...all) => hookIngest.take(...all),
+        add(...all) {
+          fixture.onAdd();
+          return hookIngest.add(...all);
+        },
+      },
       times: new Map([
         ['claude-code', 60_000],
         ['codex', 60_000],
@@ -178,6 +191,8 @@ async function bench(
     onEvent: () => undefined,
     failing: false,
     gate: undefined,
+    afterCommit: undefined,
+    onAdd: () => undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
       const deadline = fixture.approvals.deadline(agent, waitMs, OWNER);
       const record = adapters.get(agent)?.read(payload, {
@@ -806,6 +821,23 @@ describe('a hook command that loses its connection', () => {
         { type: 'attention.answered', data: { via: 'oob' } },
         { type: 'attention.resolved', data: { resolution: 'answered' } },
       ]);
+    });
+  });
+
+  it('a new prompt keeps waiting if it is being stored during the check after a start', async () => {
+    await bench(async (fixture) => {
+      const recovered = fixture.approvals.recover();
+      await fixture.clock.advance(4999);
+      const closeIsQueued = new Promise<void>((resolve) => (fixture.onAdd = resolve));
+      fixture.afterCommit = async () => {
+        fixture.afterCommit = undefined;
+        await fixture.clock.advance(1);
+        await Promise.race([recovered, closeIsQueued]);
+      };
+      const { answer } = await fixture.hold();
+      await recovered;
+      expect(await answer()).toBeUndefined();
+      expect(types(fixture.events)).toEqual(['attention.requested']);
     });
   });
 
