@@ -54,6 +54,14 @@ export function createAepkit({ env, cwd, log }) {
       return sessions.sort((a, b) => b.startedAt - a.startedAt);
     },
 
+    /** All stored Events. Rejects if the collector does not run. */
+    async events() {
+      const signal = AbortSignal.timeout(COMMAND_MS);
+      const response = await fetch(new URL('stream?from=all&live=0', aep.url), { signal });
+      const lines = (await response.text()).match(/(?<=^data: ).*/gm) ?? [];
+      return lines.map((line) => JSON.parse(line)).filter((frame) => 'aep' in frame);
+    },
+
     /** The Events that `aep inbox` lists. */
     inbox: () => rows('inbox'),
 

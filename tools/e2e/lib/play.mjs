@@ -26,12 +26,19 @@ export async function play({ agent, scenario, knownFailure }, { path, isTraced }
     t.faults.push(error.message.replaceAll('\n', ' '));
   }
   const screen = (await t.terminal?.screen()) ?? '';
+  const events = t.faults.length === 0 ? '' : await listEvents(t.aep);
   await t.close();
 
   const { faults } = t;
-  const log = `${t.trace.text()}\n\n${screen.replace(/\s+\n/g, '\n')}`;
+  const log = `${t.trace.text()}\n\n${screen.replace(/\s+\n/g, '\n')}\n${events}`;
   if (isSkipped) return { verdict: 'skip', faults, log };
   if (isBroken) return { verdict: 'BROKEN', faults, log };
   if (faults.length === 0) return { verdict: isKnownToFail ? 'FIXED' : 'pass', faults, log };
   return { verdict: isKnownToFail ? 'known' : 'FAIL', faults, log };
+}
+
+/** Returns a line for each stored Event. After a rare failure, these often show the cause. */
+async function listEvents(aep) {
+  const events = await aep.events().catch(() => []);
+  return events.map(({ time, type, subject = '' }) => `${time} ${type} ${subject}`).join('\n');
 }

@@ -27,8 +27,8 @@ function writeTodo(status) {
 
 /** Returns the types of the stored `progress.*` Events. */
 async function readProgress(t) {
-  const response = await fetch(new URL('stream?from=all&live=0', t.aep.url));
-  return (await response.text()).match(/(?<="type":")progress\.[a-z.]+/g) ?? [];
+  const types = (await t.aep.events()).map(({ type }) => type);
+  return types.filter((type) => type.startsWith('progress.'));
 }
 
 /** Version 1 asks for the name in a dialog. */
