@@ -1,6 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 
 import { write } from '../lib/files.mjs';
+import { oneOf } from '../lib/match.mjs';
 import { COMPACTION, gate } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, CANCELLED, DEAD, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
@@ -32,6 +33,19 @@ export const scenarios = [
       await t.terminal.kill(t.agent.program);
       t.expectNow('a late Allow', await t.aep.respond(question, '--option', 'allow'), 'refused');
       await t.agree('after kill -9', DEAD);
+    },
+  },
+  {
+    name: 'window-closed-while-asking',
+    agents: ['claude', 'opencode'],
+    expects: 'A question does not count as answered because its window was closed.',
+    async run(t) {
+      await steps.firstTurn(t);
+      await steps.startAsking(t);
+      await t.terminal.hangUp();
+      // `auto`: the request is replaced by one without buttons, if its hook ends before the agent.
+      const answers = oneOf(['dismissed'], ['auto', 'dismissed']);
+      await t.agree('without the window', { state: 'ended', questions: 0, answers });
     },
   },
   {

@@ -71,6 +71,8 @@ export interface ApprovalsParts {
   readonly mayStillWait?: (request: AepEvent) => boolean;
   /** Looks whether the terminal of a request shows a dialog. Default: not once its hook is gone. */
   readonly showsDialog?: (request: AepEvent) => boolean;
+  /** Looks whether the agent of a request may be exiting. Default: it is not. */
+  readonly mayBeExiting?: (request: AepEvent) => boolean;
   readonly log: Log;
 }
 
@@ -144,6 +146,7 @@ export function createApprovals({
   instance,
   mayStillWait,
   showsDialog,
+  mayBeExiting,
   log,
 }: ApprovalsParts) {
   /** By {@link requestKey}. */
@@ -200,9 +203,10 @@ export function createApprovals({
   /**
    * A request without `expires_at` is shown in the terminal as well. The agent ends the hook
    * command when the person answers there. So if the only dialog is still there, something else has
-   * ended it.
+   * ended it. An agent also ends the command when it exits, before it reports that.
    */
   const closeAbandoned: CloseRequest = (adapter, request) => {
+    if (mayBeExiting?.(request) === true) return askInTerminal(adapter, request);
     const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
     const isOnlyRequest = adapter.requests(request.session ?? '').length === 1;
     const isAnswered = isInTerminal && !(isOnlyRequest && showsDialog?.(request) === true);

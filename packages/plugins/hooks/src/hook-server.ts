@@ -208,6 +208,7 @@ export class HookServer {
       instance: id,
       mayStillWait: (request) => this.#reconciler.mayStillWait(request),
       showsDialog: (request) => this.#reconciler.showsDialog(request),
+      mayBeExiting: (request) => this.#reconciler.mayBeExiting(request),
       log,
     });
     this.#proofs = createHookProofs(

@@ -691,6 +691,20 @@ describe('the wait of a permission prompt', () => {
     });
   });
 
+  it('a prompt does not count as answered if its hook command ends while the agent may be exiting', async () => {
+    const parts = { mayBeExiting: () => true };
+    await bench(async ({ clock, events, hold }) => {
+      const { pending } = await hold();
+      pending!.abandon();
+      await clock.advance(1000);
+      await settle();
+      expect(events.slice(1)).toMatchObject([
+        { type: 'attention.resolved', data: { resolution: 'auto' } },
+        { type: 'attention.requested', data: { respond_via: ['oob'] } },
+      ]);
+    }, parts);
+  });
+
   it('a pending approval ends immediately when the collector stops, and later commands are rejected', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();

@@ -179,6 +179,14 @@ export class Reconciler implements LiveSessions {
     return this.#sessions.get(toSessionKey({ agent, session }))?.observe().state === 'waiting';
   }
 
+  /** Looks at the agent now. Returns true if it has gone, or no longer has its usual status. */
+  mayBeExiting({ agent, session = '' }: AepEvent): boolean {
+    const live = this.#sessions.get(toSessionKey({ agent, session }));
+    if (live === undefined) return false;
+    const { state } = live.observe();
+    return state === 'gone' || (state === 'unknown' && live.signals.has('status'));
+  }
+
   find(name: SessionName): LiveSessionInfo | undefined {
     const live = this.#sessions.get(toSessionKey(name));
     if (live === undefined || live.hasEnded) return undefined;
