@@ -148,7 +148,7 @@ function Form({
   onSubmit: (values: Payload) => void;
 }) {
   const [missing, setMissing] = useState<readonly string[]>([]);
-  // The browser cannot require one of several checkboxes, or either a choice or a text.
+  // The browser cannot require one of several checkboxes, or either a choice or free text.
   const submit = (form: FormData): void => {
     const empty = fields.filter(
       (field) => field.required === true && readField(field, form) === undefined,

@@ -56,7 +56,7 @@ export function startRequest(step: Step): void {
 
 /**
  * Returns the beginning of the command or the question of `attention.requested`. If the prompt only
- * says that the agent asks, the first question of its form stands in. Returns null if the subject
+ * says that the agent asks, it returns the first question of its form. Returns null if the subject
  * of the Event says as much.
  */
 export function readRequestText({ agent, subject, data }: AepEvent): string | null {

@@ -271,7 +271,7 @@ describe('requests', () => {
   it.each([
     ['e0', 'e1'],
     ['e1', 'e0'],
-  ])('that wait at the same time count that time once, if %s ends before %s', (first, second) => {
+  ])('a session counts overlapping waits once, if %s ends before %s', (first, second) => {
     const event = writer();
     const { activity } = read([
       event('attention.requested', ask),
@@ -411,7 +411,7 @@ it.each([
   ['requests input (2 fields)', undefined, [], 'The agent requests input (2 fields)'],
   ['requests permission: rm -r build', 'Bash', [], 'bot requests permission: rm -r build'],
   ['asks which shop to close', 'Ask', [COLOUR], 'bot asks which shop to close'],
-])('a request with the prompt "bot %s" has a text for people', (words, subject, fields, text) => {
+])('a request with the prompt "bot %s" gets wording for people', (words, subject, fields, text) => {
   const request = writer()('attention.requested', { data: { prompt: `bot ${words}`, fields } });
   const event = { ...request, agent: 'bot', ...(subject === undefined ? {} : { subject }) };
   expect(read([event]).requests).toMatchObject([{ text }]);
