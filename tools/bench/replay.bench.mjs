@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { Access } from '@aepkit/access';
-import { sseBinding, sseEncoder } from '@aepkit/binding-sse/server';
+import { sseBinding, sseEncoder } from '@aepkit/binding-sse';
 import { parseEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { createHub, memoryLog } from '@aepkit/hub';

@@ -7,7 +7,7 @@ import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 
-import { bodyReader, type BodyReaderOptions, RouteError } from '../src/server.js';
+import { bodyReader, type BodyReaderOptions, RouteError } from '../src/index.js';
 
 const CALLER = { name: 'test', scopes: new Set(['emit'] as const), authenticated: true };
 

@@ -11,7 +11,7 @@ import fc from 'fast-check';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 
-import { httpBinding } from '../src/server.js';
+import { httpBinding } from '../src/index.js';
 import { endpoint, failing, lines, post, TOKEN, WITH_TOKEN } from './support.js';
 
 const command = buildWire({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { resolveOptions } from '../src/http-binding.js';
-import { httpBinding, type HttpBindingOptions } from '../src/server.js';
+import { httpBinding, type HttpBindingOptions } from '../src/index.js';
 
 const base = { hub: {} as HttpBindingOptions['hub'], access: {} as HttpBindingOptions['access'] };
 

@@ -10,7 +10,7 @@ import { RouteError } from '@aepkit/utils/http';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
-import { httpBinding, type HttpBindingOptions, type HttpRejection } from '../src/server.js';
+import { httpBinding, type HttpBindingOptions, type HttpRejection } from '../src/index.js';
 
 /** A token that is long enough for `@aepkit/access`. */
 export const TOKEN = 'secret-secret-secret-secret-0001';

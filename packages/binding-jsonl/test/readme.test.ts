@@ -15,7 +15,7 @@ describe('README', () => {
   it('README starts with three programs that work', async () => {
     for (const name of ['reader', 'writer', 'follow']) {
       const text = read(`./example-${name}.ts`)
-        .replace(/'\.\.\/src\/(\w+)\.js'/, "'@aepkit/binding-jsonl/$1'")
+        .replace(/'\.\.\/src\/(\w+)\.js'/, "'@aepkit/binding-jsonl'")
         .trim();
       expect(readme).toContain(text);
     }

@@ -15,7 +15,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { sseBinding, sseEncoder } from '../dist/server.js';
+import { sseBinding, sseEncoder } from '../dist/index.js';
 
 const READER = 'reader';
 

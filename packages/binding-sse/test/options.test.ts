@@ -2,7 +2,7 @@ import { FROM_LOOPBACK } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
-import { sseBinding } from '../src/server.js';
+import { sseBinding } from '../src/index.js';
 
 describe('options of sseBinding', () => {
   const create = (pingIntervalMs: number) => () =>

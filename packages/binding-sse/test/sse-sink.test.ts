@@ -4,7 +4,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { ResponseWriter } from '../src/response-writer.js';
-import { sseEncoder } from '../src/server.js';
+import { sseEncoder } from '../src/index.js';
 import { SseSink } from '../src/sse-sink.js';
 
 const decoder = new TextDecoder();

@@ -5,7 +5,7 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import { connect, type Payload, serve } from '@aepkit/weida';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-import { weidaBinding, type WeidaBindingOptions } from '../src/server.js';
+import { weidaBinding, type WeidaBindingOptions } from '../src/index.js';
 
 let servers = 0;
 

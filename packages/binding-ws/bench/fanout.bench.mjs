@@ -15,7 +15,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { WebSocketServer } from 'ws';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { attachWebSocket, webSocketBinding, wsEncoder } from '../dist/server.js';
+import { attachWebSocket, webSocketBinding, wsEncoder } from '../dist/index.js';
 
 const READER = 'reader';
 

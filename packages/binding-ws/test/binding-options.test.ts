@@ -2,7 +2,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
 import { resolveBindingOptions } from '../src/binding-options.js';
-import type { WebSocketBindingOptions } from '../src/server.js';
+import type { WebSocketBindingOptions } from '../src/index.js';
 import { machine } from './server-support.js';
 
 const given = { hub: {}, access: {} } as unknown as WebSocketBindingOptions;

@@ -4,7 +4,7 @@ import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import type { WsIncident } from '../src/server.js';
+import type { WsIncident } from '../src/index.js';
 import {
   BOTH,
   closeAll,

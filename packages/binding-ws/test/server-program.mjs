@@ -7,7 +7,7 @@ import { Access } from '@aepkit/access';
 import { openHistory } from '@aepkit/history';
 import { createHub } from '@aepkit/hub';
 
-import { attachWebSocket, webSocketBinding } from '../dist/server.js';
+import { attachWebSocket, webSocketBinding } from '../dist/index.js';
 
 const [folder, port, origins = ''] = process.argv.slice(2);
 const history = await openHistory({ path: join(folder, 'log.db'), buffer: 10_000 });

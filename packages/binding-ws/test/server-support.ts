@@ -11,7 +11,7 @@ import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
-import { attachWebSocket, type WebSocketBindingOptions } from '../src/server.js';
+import { attachWebSocket, type WebSocketBindingOptions } from '../src/index.js';
 import { ServerConnection } from '../src/server-connection.js';
 import { WebSocketBinding } from '../src/web-socket-binding.js';
 import type { Wire } from '../src/wire.js';

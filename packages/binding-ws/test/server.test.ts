@@ -11,8 +11,8 @@ const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 describe('the README', () => {
   it('README shows a server that works', async () => {
     const program = readFileSync(new URL('./example-server.ts', import.meta.url), 'utf8').replace(
-      '../src/server.js',
-      '@aepkit/binding-ws/server',
+      '../src/index.js',
+      '@aepkit/binding-ws',
     );
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     vi.stubEnv('PORT', '0');

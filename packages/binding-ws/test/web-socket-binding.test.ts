@@ -7,7 +7,7 @@ import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from 
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import type { WsRejection } from '../src/server.js';
+import type { WsRejection } from '../src/index.js';
 import { attachWebSocket } from '../src/web-socket-binding.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 

@@ -7,7 +7,7 @@ import {
   attachWebSocket,
   webSocketBinding,
   type WebSocketBindingOptions,
-} from '@aepkit/binding-ws/server';
+} from '@aepkit/binding-ws';
 import { connect, type SocketClient } from '@aepkit/client';
 import { createRouter } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';

@@ -14,8 +14,8 @@ export const HONO_VERSIONS: readonly string[] = ['4.12.0', '5.0.5'];
 /** Mounts both bindings in an app, posts an Event, and prints the stream. */
 const PROGRAM = `
 import { Access } from '@aepkit/access';
-import { httpBinding } from '@aepkit/binding-http/server';
-import { sseBinding } from '@aepkit/binding-sse/server';
+import { httpBinding } from '@aepkit/binding-http';
+import { sseBinding } from '@aepkit/binding-sse';
 import { createHub } from '@aepkit/hub';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';

@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Principal, senderOf, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
-import { httpBinding } from '@aepkit/binding-http/server';
+import { httpBinding } from '@aepkit/binding-http';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';

@@ -4,7 +4,7 @@ import { FairQueue, OWNER, type Principal, senderOf } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
-import { bodyReader } from '@aepkit/binding-http/server';
+import { bodyReader } from '@aepkit/binding-http';
 import { isCapture } from '@aepkit/envelope';
 import {
   type CaptureSettings,

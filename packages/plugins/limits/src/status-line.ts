@@ -4,7 +4,7 @@ import { isKeyless } from '@aepkit/access';
 import { computeStatus } from '@aepkit/activity';
 import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
-import { bodyReader } from '@aepkit/binding-http/server';
+import { bodyReader } from '@aepkit/binding-http';
 import type { HistoryReader } from '@aepkit/history';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { SessionName } from '@aepkit/plugin-hooks';

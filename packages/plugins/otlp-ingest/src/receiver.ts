@@ -1,6 +1,6 @@
 import { FairQueue, type Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
-import { type BodyReader, bodyReader } from '@aepkit/binding-http/server';
+import { type BodyReader, bodyReader } from '@aepkit/binding-http';
 import {
   CONTENT_TYPES,
   decodeTraces,

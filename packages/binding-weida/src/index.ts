@@ -1,0 +1,1 @@
+export { weidaBinding, type WeidaBindingOptions } from './weida-binding.js';

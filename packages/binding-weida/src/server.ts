@@ -1,2 +1,0 @@
-// Entry `@aepkit/binding-weida/server`: the binding without an endpoint around it.
-export { weidaBinding, type WeidaBindingOptions } from './weida-binding.js';
