@@ -232,9 +232,6 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
-      '@aepkit/console':
-        specifier: workspace:^
-        version: link:../console
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
@@ -407,12 +404,6 @@ importers:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
-      axe-core:
-        specifier: 4.14.1
-        version: 4.14.1
-      playwright-core:
-        specifier: 1.66.1
-        version: 1.66.1
 
   apps/console:
     dependencies:
@@ -426,15 +417,45 @@ importers:
       '@aepkit/activity':
         specifier: workspace:*
         version: link:../../packages/activity
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@aepkit/collector':
+        specifier: workspace:*
+        version: link:../collector
+      '@aepkit/config':
+        specifier: workspace:*
+        version: link:../../packages/config
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../packages/envelope
+      '@aepkit/hook-client':
+        specifier: workspace:*
+        version: link:../../packages/hook-client
+      '@aepkit/plugin-browser-keys':
+        specifier: workspace:*
+        version: link:../../packages/plugins/browser-keys
       '@aepkit/preview':
         specifier: workspace:*
         version: link:../../packages/preview
+      '@aepkit/spool':
+        specifier: workspace:*
+        version: link:../../packages/spool
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
       '@aepkit/utils':
         specifier: workspace:*
         version: link:../../packages/utils
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
+      axe-core:
+        specifier: 4.14.1
+        version: 4.14.1
       highlight.js:
         specifier: 11.11.1
         version: 11.11.1
@@ -447,6 +468,9 @@ importers:
       marked:
         specifier: 18.2.1
         version: 18.2.1
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
       preact:
         specifier: 11.3.0
         version: 11.3.0(preact-render-to-string@6.8.2)

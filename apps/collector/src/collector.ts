@@ -5,7 +5,6 @@ import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { configPath, dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
-import { consoleFolder } from '@aepkit/console';
 import {
   type DefinitionValues,
   type Endpoint,
@@ -54,7 +53,6 @@ export const COLLECTOR = {
     webSocketPlugin,
     weidaPlugin,
     subscriptionsPlugin,
-    createPagePlugin(consoleFolder()),
     apiPlugin,
     auditPlugin,
     settingsPlugin,
@@ -112,6 +110,8 @@ export interface CollectorOptions {
   readonly log?: Log | undefined;
   /** Without it, the page can neither connect agents nor change settings. */
   readonly program?: CollectorProgram | undefined;
+  /** Folder of the page to serve, such as `consoleFolder()` of `@aepkit/console`. Default: none. */
+  readonly page?: string | undefined;
 }
 
 /**
@@ -129,12 +129,21 @@ export interface CollectorOptions {
  */
 export async function startCollector(
   settings: CollectorSettings = {},
-  { log, program }: CollectorOptions = {},
+  { log, program, page }: CollectorOptions = {},
 ): Promise<Collector> {
   const sources = { ...program?.sources, options: settings };
   const { data } = loadSomeSettings(dataSettings, sources).values;
-  const definition = program === undefined ? COLLECTOR : withProgram(program);
+  const definition = withPage(program === undefined ? COLLECTOR : withProgram(program), page);
   return { ...(await startEndpoint({ ...definition, sources, log })), data };
+}
+
+/** Adds the plugin that serves the page in `folder`, if there is one. */
+export function withPage(
+  definition: EndpointDefinition,
+  folder: string | undefined,
+): EndpointDefinition {
+  if (folder === undefined) return definition;
+  return { ...definition, plugins: [...definition.plugins, createPagePlugin(folder)] };
 }
 
 /** Returns the collector with a first plugin that tells the others about the program. */

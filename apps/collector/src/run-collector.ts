@@ -23,12 +23,17 @@ import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { hookFolders } from '@aepkit/plugin-hooks';
 import { DATA_FOLDER } from '@aepkit/storage';
 
-import { type CollectorProgram, withProgram } from './collector.js';
+import {
+  type CollectorOptions,
+  type CollectorProgram,
+  withPage,
+  withProgram,
+} from './collector.js';
 import { openBrowser } from './open-browser.js';
 import { findCollector, stopCollector } from './running-collector.js';
 
 /** Options of {@link runCollector}. */
-export interface RunCollectorOptions {
+export interface RunCollectorOptions extends Pick<CollectorOptions, 'page'> {
   /** Whether to open the page in a browser, if a person runs this in a terminal. Default false. */
   readonly open?: boolean | undefined;
 }
@@ -40,14 +45,14 @@ export interface RunCollectorOptions {
  */
 export async function runCollector(
   program: CollectorProgram,
-  { open = false }: RunCollectorOptions = {},
+  { open = false, page }: RunCollectorOptions = {},
 ): Promise<number> {
   const { sources, hookCommand } = program;
   const { data, store, port } = loadSomeSettings(
     { ...dataSettings, port: endpointSettings.port },
     sources,
   ).values;
-  const definition = defineProgram(program);
+  const definition = withPage(defineProgram(program), page);
   const aep = await new Installation(program.main).commandName();
   const advice = keyAdvice(data, sources, aep);
 

@@ -1,55 +1,7 @@
-import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
-
 import type { Message } from '@aepkit/plugin-notify';
-import { vi } from 'vitest';
+import { type Receiver as AnyReceiver, startReceiver } from '@aepkit/testkit';
 
-/** A POST, as a webhook or an ntfy server gets it. */
-interface Received {
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-  readonly json: Message & { readonly actions: Message['buttons'] };
-}
+/** A webhook or an ntfy server. */
+export type Receiver = AnyReceiver<Message & { readonly actions: Message['buttons'] }>;
 
-/** A server that gets notifications. */
-export interface Receiver {
-  readonly url: string;
-  /** Statuses of the next responses. After them: 200. */
-  readonly statuses: number[];
-  /** Waits for the next POST. */
-  next(): Promise<Received>;
-  /** Waits for the next GET, and returns its open response. */
-  nextStream(): Promise<ServerResponse>;
-  close(): void;
-}
-
-/** Starts a {@link Receiver} on loopback. */
-export async function receiver(): Promise<Receiver> {
-  const posts: Received[] = [];
-  const streams: ServerResponse[] = [];
-  const statuses: number[] = [];
-  const server = createServer((request, response) => {
-    if (request.method === 'GET') {
-      streams.push(response);
-      return;
-    }
-    text(request).then(
-      (body) => {
-        posts.push({ headers: request.headers, body, json: JSON.parse(body) as Received['json'] });
-        response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
-      },
-      () => undefined,
-    );
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const patience = { timeout: 30_000, interval: 10 };
-  return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    statuses,
-    next: () => vi.waitUntil(() => posts.shift(), patience),
-    nextStream: () => vi.waitUntil(() => streams.shift(), patience),
-    close: () => server.close().closeAllConnections(),
-  };
-}
+export const receiver: () => Promise<Receiver> = startReceiver;

@@ -61,13 +61,14 @@ async function start(): Promise<void> {
       'push-services': [service.origin],
       'notify-delay-ms': 0,
     },
-    { program: { sources, hookCommand: import.meta.filename, main: '/aep.js' } },
+    { program: { sources, hookCommand: import.meta.filename, main: '/aep.js' }, page: home.path },
   );
   owner = await asOwner(collector);
 }
 
 beforeAll(async () => {
   home = await tempDir();
+  await writeFile(home.file('service-worker.js'), 'registration.showNotification()');
   service = await startPushService();
   stubHome(home.path);
   vi.stubEnv('PATH', home.file('bin'));

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { lstat, readdir } from 'node:fs/promises';
+import { lstat, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -48,10 +48,12 @@ for (const name of [
 ]) {
   vi.stubEnv(name, undefined);
 }
+await mkdir(home.file('page'), { mode: 0o700 });
+await writeFile(home.file('page/index.html'), '<html></html>', { mode: 0o600 });
 const logged = vi.fn();
 const collector = await startCollector(
   { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
-  { log: { debug: logged, info: logged, warn: logged, error: logged } },
+  { log: { debug: logged, info: logged, warn: logged, error: logged }, page: home.file('page') },
 );
 const key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
 const owner = { authorization: `Bearer ${key}` };

@@ -1,6 +1,7 @@
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { runCollector } from '@aepkit/collector';
 import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
+import { consoleFolder } from '@aepkit/console';
 import { Service } from '@aepkit/service';
 
 import { upgradeService } from '../collector-service.js';
@@ -27,5 +28,5 @@ async function run(sources: SettingSources): Promise<number> {
   // the new collector, and reports that it is already running.
   await upgradeService(loadSomeSettings(dataSettings, sources).values.data);
   const program = { sources, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM };
-  return await runCollector(program, { open: collectorCommand.opts().open });
+  return await runCollector(program, { open: collectorCommand.opts().open, page: consoleFolder() });
 }

@@ -5,7 +5,7 @@ import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { receiver } from './notify-support.js';
+import { startReceiver } from '@aepkit/testkit';
 import { PageTest } from './page-support.js';
 
 describe.skipIf(!hasChromium)('the view Settings', { timeout: 120_000 }, () => {
@@ -25,7 +25,7 @@ describe.skipIf(!hasChromium)('the view Settings', { timeout: 120_000 }, () => {
   afterAll(() => test.close());
 
   it('a person sets up a way to notify, learns why its test has failed, and turns it off', async () => {
-    const server = await receiver();
+    const server = await startReceiver();
     onTestFinished(() => server.close());
     server.statuses.push(403);
     await button('Set up ntfy').click();

@@ -12,8 +12,8 @@ import { launch, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { receiver } from './notify-support.js';
+import { startCollector } from './support.js';
+import { startReceiver } from '@aepkit/testkit';
 
 const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
 
@@ -51,7 +51,10 @@ it.skipIf(NGINX === undefined || !hasChromium)(
     await using dir = await tempDir();
     const port = await freePort();
     const root = `http://127.0.0.1:${port}/aep`;
-    const webhook = await receiver();
+    const webhook = await startReceiver<{
+      url?: string;
+      buttons: { url: string; body: string }[];
+    }>();
     onTestFinished(() => webhook.close());
     const collector = await startCollector({
       port: 0,

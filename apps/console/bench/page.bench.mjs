@@ -8,13 +8,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { consoleFolder } from '@aepkit/console';
+import { startCollector } from '@aepkit/collector';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { startCollector } from '../dist/index.js';
+import { consoleFolder } from '../dist/files.js';
 
 const { row, say, done } = openBench('page');
 const LONG = size(100_000, 200);
@@ -51,7 +51,10 @@ if (!hasChromium) {
 const [kept] = args;
 const isEmpty = kept === undefined || !existsSync(kept);
 const data = kept ?? mkdtempSync(join(tmpdir(), 'aepkit-page-'));
-const collector = await startCollector({ port: 0, data, spool: 'off', 'shutdown-ms': 100 });
+const collector = await startCollector(
+  { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
+  { page: consoleFolder() },
+);
 const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
 const start = Date.now() - 1_600_000;
 

@@ -7,7 +7,7 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it } from 'vitest';
 
-import { startCollector } from '../src/index.js';
+import { startCollector } from './support.js';
 import { ndjson, post } from './support.js';
 
 /**

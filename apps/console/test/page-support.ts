@@ -11,7 +11,7 @@ import { stubHome } from '@aepkit/testkit/system';
 import type { Browser, Page } from 'playwright-core';
 import { vi } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
+import { type Collector, startCollector } from './support.js';
 import { asOwner, ndjson, post } from './support.js';
 
 /**

@@ -1,5 +1,5 @@
 // Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a
-// browser. Run it after a build: node apps/collector/scripts/screenshots.mjs With a folder as
+// browser. Run it after a build: node apps/console/scripts/screenshots.mjs With a folder as
 // argument, it also writes every view there: light and dark, wide and for a phone.
 // The pictures of a session come from a real agent: see tools/e2e/README.md.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { startCollector } from '@aepkit/collector';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
 
-import { startCollector } from '../dist/index.js';
+import { consoleFolder } from '../dist/files.js';
 import { events, withoutText } from './sample-work.mjs';
 
 /** Names of the pictures in docs/images. */
@@ -40,7 +41,7 @@ const program = {
 };
 const collector = await startCollector(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
-  { program },
+  { program, page: consoleFolder() },
 );
 const owner = await proveOwner(ownerTokenFile(data));
 // The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after

@@ -5,7 +5,7 @@ import { tempDir } from '@aepkit/testkit';
 import { hasWebKit, launchWebKit } from '@aepkit/testkit/webkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { startCollector } from '../src/index.js';
+import { startCollector } from './support.js';
 import { asOwner } from './support.js';
 
 const WAIT = { timeout: 60_000, interval: 250 };
