@@ -9,6 +9,7 @@ const PROGRAMS = [
   'src/**/*-thread.ts!',
   'src/main.ts!',
   'test/**/*.mjs',
+  'slow/*.test.{mjs,ts}',
   'test/**/{example,*-program}.ts',
   '{bench,scripts}/*.mjs',
   'examples/*.ts',
@@ -17,7 +18,10 @@ const PROGRAMS = [
 function workspace({ entry = [], ...others } = {}) {
   return {
     entry: [...PROGRAMS, ...entry],
-    project: ['{bin,src}/**/*.{js,mjs,ts,tsx}!', '{bench,examples,lib,scripts,test}/**/*.{mjs,ts}'],
+    project: [
+      '{bin,src}/**/*.{js,mjs,ts,tsx}!',
+      '{bench,examples,lib,scripts,slow,test}/**/*.{mjs,ts}',
+    ],
     ...others,
   };
 }
@@ -91,8 +95,8 @@ export default {
     },
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },
     'tools/network': { entry: ['{run,sender,lossy-proxy}.mjs'], project: ['*.mjs'] },
-    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'slow/*.ts', 'src/global-setup.ts'] }),
-    'tools/reference': workspace({ entry: ['run.mjs', 'slow/*.mjs'] }),
+    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
+    'tools/reference': workspace({ entry: ['run.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },
 };

@@ -8,13 +8,12 @@ import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, inject, it } from 'vitest';
 
 import { command, succeed } from '../src/command.js';
-import { NODES } from '../src/nodes.js';
 import { findNpx, NETWORK_CODES, npmEnvironment } from '../src/npm.js';
 import { startRegistry } from '../src/registry.js';
 
 const lab = inject('lab');
 const home = join(lab, 'home of npx');
-const node22 = NODES.find(({ major }) => major === 22)?.path;
+const node22 = inject('nodes').find(({ major }) => major === 22)?.path;
 const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
 
 /** Adds a version manager with Node 22, a browser and an agent. Returns the environment. */

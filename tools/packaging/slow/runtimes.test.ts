@@ -1,11 +1,10 @@
 // Smoke tests on Bun and Deno. docs/packages.md names the packages that they cover.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { beforeAll, describe, expect, inject, it } from 'vitest';
 
-import { retry } from '../src/command.js';
-import { pnpm } from '../src/lab.js';
+import { download } from '../src/pnpm.js';
 import { RECIPES } from '../src/recipes.js';
 import { tryOn } from '../src/try.js';
 import { startRecipe } from '../src/try-recipe.js';
@@ -27,15 +26,7 @@ const section = /^## Bun and Deno\n([^]*?)(?=^## |$(?![^]))/m.exec(page)?.[1] ??
 const named = inject('packages').filter(({ short }) => section.includes(`\`${short}\``));
 
 describe.skipIf(process.platform === 'win32')('other runtimes', () => {
-  beforeAll(async () => {
-    mkdirSync(folder);
-    const dependencies = { [BUN]: '1.5.0', [DENO]: '2.9.6' };
-    writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies }));
-    // With this file, the folder is not a part of the lab's workspace.
-    writeFileSync(join(folder, 'pnpm-workspace.yaml'), 'pmOnFail: ignore\n');
-    const install = ['install', '--prefer-offline', '--ignore-scripts', '--no-frozen-lockfile'];
-    await retry(() => pnpm(install, { cwd: folder, timeoutMs: 180_000 }));
-  }, 600_000);
+  beforeAll(() => download(folder, { [BUN]: '1.5.0', [DENO]: '2.9.6' }), 600_000);
 
   it('the documentation names packages', () => {
     expect(named.map(({ short }) => short)).toContain('emitter');

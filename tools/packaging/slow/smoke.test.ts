@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 import { expect, inject, it, onTestFinished } from 'vitest';
 
-import { command, retry, succeed } from '../src/command.js';
-import { pnpm } from '../src/lab.js';
+import { command, succeed } from '../src/command.js';
 import { tarballPath } from '../src/lab-paths.js';
+import { installProject } from '../src/pnpm.js';
 
 const lab = inject('lab');
 const folder = join(lab, 'smoke');
@@ -30,8 +30,7 @@ async function install(others: Readonly<Record<string, string>> = {}): Promise<v
   };
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies }));
   writeFileSync(join(folder, 'pnpm-workspace.yaml'), JSON.stringify(settings));
-  const flags = ['--prefer-offline', '--ignore-scripts', '--no-frozen-lockfile'];
-  await retry(() => pnpm(['install', ...flags], { cwd: folder, timeoutMs: 180_000 }));
+  await installProject(folder);
 }
 
 it.runIf(process.platform !== 'linux')(

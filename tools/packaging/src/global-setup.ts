@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 
 import { buildLab } from './lab.js';
+import { downloadNodes, type NodeBinary } from './nodes.js';
 import type { Published } from './workspace.js';
 
 declare module 'vitest' {
@@ -14,6 +15,8 @@ declare module 'vitest' {
     lab: string;
     /** Information about the installed packages. */
     packages: readonly Published[];
+    /** The Node versions to test them on. */
+    nodes: readonly NodeBinary[];
   }
 }
 
@@ -23,6 +26,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   const remove = (): Promise<void> => rm(lab, { recursive: true, force: true, maxRetries: 5 });
   try {
     project.provide('packages', await buildLab(lab));
+    project.provide('nodes', await downloadNodes(join(lab, 'nodes')));
   } catch (error) {
     await remove();
     throw error;

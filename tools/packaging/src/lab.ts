@@ -1,9 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { command, type CommandOptions, retry, succeed } from './command.js';
+import { succeed } from './command.js';
 import { writeHonoProjects } from './hono.js';
 import { tarballPath } from './lab-paths.js';
+import { installProject, pnpm } from './pnpm.js';
 import { writeProject } from './project.js';
 import { writeRecipes } from './recipes.js';
 import { typeScriptConfigs } from './typescript.js';
@@ -25,18 +26,8 @@ export async function buildLab(lab: string): Promise<readonly Published[]> {
     writeFileSync(join(lab, name), JSON.stringify(config));
   }
 
-  const install = ['install', '--prefer-offline', '--ignore-scripts', '--no-frozen-lockfile'];
-  await retry(() => pnpm(install, { cwd: lab, timeoutMs: 180_000 }));
+  await installProject(lab);
   return packages;
-}
-
-/** Runs the `pnpm` that started the tests, or a new one if vitest was started directly. */
-export async function pnpm(args: readonly string[], options: CommandOptions): Promise<string> {
-  const found = await command('pnpm', ['--version'], { cwd: ROOT }).catch(() => undefined);
-  if (found?.code === 0) return succeed('pnpm', args, options);
-
-  const { packageManager = 'pnpm' } = readManifest(ROOT);
-  return succeed('npx', ['--yes', '--prefer-offline', packageManager, ...args], options);
 }
 
 async function pack(packages: readonly Published[], lab: string): Promise<void> {

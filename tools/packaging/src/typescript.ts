@@ -18,15 +18,6 @@ const STRICT = {
 } as const;
 
 /**
- * Finding a module and checking optional properties do not affect each other, so two consumers
- * cover both choices of each.
- */
-const CONSUMERS = [
-  { module: 'nodenext', moduleResolution: 'nodenext', exactOptionalPropertyTypes: true },
-  { module: 'preserve', moduleResolution: 'bundler', exactOptionalPropertyTypes: false },
-] as const;
-
-/**
  * Returns one settings file for each kind of consumer, by file name. All packages are compiled
  * together, but each resolves modules from its own folder. Pure packages are also compiled without
  * the types of Node.
@@ -48,24 +39,29 @@ export function typeScriptConfigs(
       );
     const name = pure ? 'pure' : 'node';
 
-    for (const consumer of CONSUMERS) {
-      const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
-      configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = {
-        compilerOptions,
-        files: findFiles('*.ts'),
-      };
-    }
-
-    // The oldest library that a consumer may use.
-    const compilerOptions = {
-      ...STRICT,
-      ...CONSUMERS[0],
-      exactOptionalPropertyTypes: false,
-      target: 'es2022',
-      lib: pure ? ['es2022', 'dom'] : ['es2022'],
-      ...environment,
+    // Module resolution, optional properties and the library don't affect each other, so two
+    // consumers cover both choices of each. README programs need the newest library.
+    configs[`tsconfig.${name}.newest.json`] = {
+      compilerOptions: {
+        ...STRICT,
+        ...environment,
+        module: 'nodenext',
+        target: 'esnext',
+        exactOptionalPropertyTypes: true,
+      },
+      files: findFiles('*.ts'),
     };
-    configs[`tsconfig.${name}.es2022.json`] = { compilerOptions, files: findFiles('entries.ts') };
+    configs[`tsconfig.${name}.oldest.json`] = {
+      compilerOptions: {
+        ...STRICT,
+        ...environment,
+        module: 'preserve',
+        moduleResolution: 'bundler',
+        target: 'es2022',
+        lib: pure ? ['es2022', 'dom'] : ['es2022'],
+      },
+      files: findFiles('entries.ts'),
+    };
   }
   return configs;
 }

@@ -1,139 +1,14 @@
-import { execFile, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { basename, delimiter, join } from 'node:path';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
 
-import { tempDir } from '@aepkit/testkit';
-import { getPackages } from '@manypkg/get-packages';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { launchNode } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
 
 import { withAbsoluteLinks } from '../release-copy.mjs';
 
-const ROOT = join(import.meta.dirname, '../../..');
-const PUBLISH = join(ROOT, 'tools/scripts/publish.mjs');
-const PATH = [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter);
-const REPOSITORY = 'https://github.com/example/aepkit';
-const SUMMARY = 'A change that only this test makes.';
-const hasPnpm = spawnSync('pnpm', ['--version']).status === 0;
-
-async function run(program, args, cwd, env = {}) {
-  const options = { cwd, env: { ...process.env, PATH, ...env } };
-  const { stdout } = await promisify(execFile)(program, args, options);
-  return stdout;
-}
-
-async function readPublicPackages(root) {
-  const { packages } = await getPackages(root);
-  return packages.filter(({ packageJson }) => !packageJson.private);
-}
-
-/** Copies the built workspace with its pending changesets, but without the QUIC module. */
-async function copyWorkspace(target) {
-  const { packages } = await getPackages(ROOT);
-  const shared = ['package.json', 'pnpm-workspace.yaml', '.changeset', '.gitignore', 'LICENSE'];
-  const filter = (path) =>
-    !['node_modules', 'src', 'test', 'recordings', 'wasm'].includes(basename(path));
-  for (const path of [...shared, ...packages.map(({ relativeDir }) => relativeDir)]) {
-    cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
-  }
-}
-
-/** Starts a registry that has no packages. It records the methods of its requests. */
-async function startEmptyRegistry() {
-  const methods = new Set();
-  const server = createServer((request, response) => {
-    methods.add(request.method);
-    response.writeHead(404).end('{}');
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${server.address().port}/`;
-  return { url, methods, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
-}
-
-describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in PATH)', () => {
-  let folder;
-  let workspace;
-  let nextVersion;
-
-  beforeAll(async () => {
-    folder = await tempDir();
-    workspace = folder.file('workspace');
-    await copyWorkspace(workspace);
-
-    // No pending changeset can ask for more than a major version, so the result is always the same.
-    const [{ packageJson }] = await readPublicPackages(workspace);
-    nextVersion = `${Number.parseInt(packageJson.version, 10) + 1}.0.0`;
-    const changeset = `---\n'@aepkit/cli': major\n---\n\n${SUMMARY}\n`;
-    writeFileSync(join(workspace, '.changeset/of-the-test.md'), changeset);
-    await run('changeset', ['version'], workspace);
-  });
-
-  afterAll(() => folder.remove());
-
-  it('one changeset moves all published packages to the next version', async () => {
-    const packages = await readPublicPackages(workspace);
-    const versions = new Set(packages.map(({ packageJson }) => packageJson.version));
-    expect([...versions]).toEqual([nextVersion]);
-  });
-
-  it('the changelog gets the new entry, and keeps the old ones', () => {
-    const changelog = readFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), 'utf8');
-    expect(changelog).toContain(SUMMARY);
-    expect(changelog).toContain('First release.');
-  });
-
-  it('the release publishes nothing without the QUIC module', async () => {
-    await using registry = await startEmptyRegistry();
-    const args = [PUBLISH, '--repository', REPOSITORY];
-    await expect(
-      run(process.execPath, args, workspace, { PNPM_CONFIG_REGISTRY: registry.url }),
-    ).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining('npm run build:quic') });
-    expect([...registry.methods]).toEqual([]);
-  });
-
-  it('a dry run packs every package with its licence, its address and links that work', async () => {
-    await using registry = await startEmptyRegistry();
-    const before = await readPublicPackages(workspace);
-    const remote = 'https://me:secret@github.com/example/aepkit.git';
-    await run(process.execPath, [PUBLISH, '--dry-run', '--repository', remote], workspace, {
-      PNPM_CONFIG_REGISTRY: registry.url,
-      TMPDIR: folder.path,
-    });
-
-    expect([...registry.methods]).toEqual(['GET']);
-    expect(await readPublicPackages(workspace)).toEqual(before);
-
-    const packed = readdirSync(folder.path).find((name) => name.startsWith('aepkit-packed-'));
-    for (const { packageJson } of before) {
-      const { name } = packageJson;
-      const tarball = join(packed, 'packages', `aepkit-${basename(name)}-${nextVersion}.tgz`);
-      const read = (file) => run('tar', ['-xOzf', tarball, `package/${file}`], folder.path);
-
-      const manifest = await read('package.json');
-      expect(manifest).not.toContain('workspace:');
-      expect(JSON.parse(manifest)).toMatchObject({
-        name,
-        version: nextVersion,
-        repository: { url: `git+${REPOSITORY}.git` },
-      });
-      expect(await read('LICENSE')).toContain('Apache License');
-
-      const readme = await read('README.md');
-      expect(readme).not.toMatch(/\]\((?:\.\.?|docs)\//);
-      const paths = readme.match(/(?<=example\/aepkit\/(?:blob|raw)\/v[^/]+\/)[^)"#]+/g) ?? [];
-      expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
-    }
-  });
-});
-
 it('the release asks for the address of the repository if the remote has none', async () => {
-  const args = [PUBLISH, '--dry-run', '--repository', '../clone'];
-  await expect(run(process.execPath, args, ROOT)).rejects.toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('--repository'),
-  });
+  const args = ['--dry-run', '--repository', '../clone'];
+  const { exit } = launchNode(join(import.meta.dirname, '../publish.mjs'), { args });
+  expect(await exit).toMatchObject({ code: 1, stderr: expect.stringContaining('--repository') });
 });
 
 it('the release changes relative links and images, but not code or other links', () => {

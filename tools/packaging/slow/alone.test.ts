@@ -1,7 +1,6 @@
 import { hasQuic } from '@aepkit/testkit/quic';
 import { describe, expect, inject, it } from 'vitest';
 
-import { NODES } from '../src/nodes.js';
 import { type Tried, tryOn } from '../src/try.js';
 import { specifier } from '../src/workspace.js';
 
@@ -9,14 +8,9 @@ const lab = inject('lab');
 const packages = inject('packages');
 const firstResults = new Map<string, Tried>();
 
-// The other tests run on Node 24. The oldest Node finds most errors, so only CI adds the newest.
-const majors = process.env.AEPKIT_SLOW_TESTS === '1' ? [22, 26] : [22];
-const available = NODES.filter(({ major, path }) => majors.includes(major) && path !== undefined);
-const nodes = available.length > 0 ? available : NODES.filter(({ major }) => major === 24);
-
-describe.each(nodes)('packages on Node $major', ({ major, path }) => {
+describe.each(inject('nodes'))('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {
-    it.skip(`Node ${major} does not run on this machine`);
+    it.skip(`Node ${major} doesn't start on this machine. On Linux, install libatomic`);
     return;
   }
   it.for(packages)('$name works if it is installed alone', async (each, { skip }) => {
