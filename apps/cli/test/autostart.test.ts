@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 
-import { launch, tempDir } from '@aepkit/testkit';
+import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, DATA, freePort, SETTINGS } from './support.js';
+import { aepIn, cleanEnv, DATA, SETTINGS } from './support.js';
 import { writeFiles } from './user.js';
 
 const CALL = JSON.stringify({
@@ -30,7 +30,7 @@ it(
     needs('sh');
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const port = await freePort();
+    const port = await reservePort();
     await mkdir(home.file(SETTINGS, '..'), { recursive: true });
     await writeFile(home.file(SETTINGS), `port = ${port}\ncapture = "redacted"\n`);
     await aep.run(['hooks', 'install', 'claude-code', '--events', 'UserPromptSubmit']);

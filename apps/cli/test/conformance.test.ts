@@ -1,9 +1,9 @@
 import { startRelay } from '@aepkit/relay';
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
 import { brokenServer } from '../../../conformance/test/broken-server.js';
-import { aepIn, freePort } from './support.js';
+import { aepIn } from './support.js';
 
 const token = 'conformance-token-0123456789';
 const relay = await startRelay({ port: 0, buffer: 20, token, 'shutdown-ms': 0 });
@@ -28,7 +28,7 @@ it('aep conformance says what to do about a missing token or server', async () =
     code: 2,
     stderr: expect.stringContaining('Set AEP_TOKEN'),
   });
-  expect(await check(`http://127.0.0.1:${await freePort()}`)).toMatchObject({
+  expect(await check(`http://127.0.0.1:${await reservePort()}`)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Is the collector running?'),
   });

@@ -1,5 +1,5 @@
 import { type Collector, startCollector } from '@aepkit/collector';
-import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
@@ -9,7 +9,7 @@ it('emit - sends each line at once, and outlasts bad lines, a restart of the col
   needs('signals');
   await using home = await tempDir();
   const data = home.file('data');
-  const first = await startCollector({ port: 0, data });
+  const first = await startCollector({ port: await reservePort(), data });
   const taken = buildWire({ id: 'taken', session: 'of-another' });
   await fetch(`${first.url}/events`, {
     method: 'POST',

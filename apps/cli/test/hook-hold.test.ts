@@ -6,7 +6,14 @@ import { createSender, type Sender } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
-import { launch, type Launched, launchNode, type TempDir, tempDir } from '@aepkit/testkit';
+import {
+  launch,
+  type Launched,
+  launchNode,
+  reservePort,
+  type TempDir,
+  tempDir,
+} from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -352,14 +359,14 @@ describe('a collector that is away', { timeout: 60_000 }, () => {
     'a waiting hook gets its answer from the next collector after %s, and its call is stored once',
     async (signal) => {
       needs('signals');
-      await using fixture = await bench();
+      const port = String(await reservePort());
+      await using fixture = await bench(['--port', port]);
       const held = fixture.hook('claude-code', asks('s'));
       const request = await requestOf(fixture.desk, 's');
       await fixture.desk[Symbol.asyncDispose]();
       await fixture.collector.process.stop(signal);
 
       const data = fixture.home.file('data');
-      const { port } = new URL(fixture.collector.url);
       const again = await startCollector(fixture.aep, ['--data', data, '--port', port]);
       await using desk = await deskOf(data, again.url);
       await expect.poll(() => desk.client.roster(), { timeout: 30_000 }).toHaveLength(1);

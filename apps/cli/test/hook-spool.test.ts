@@ -1,21 +1,13 @@
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 
 import { openSpool } from '@aepkit/spool';
-import { type Launched, tempDir } from '@aepkit/testkit';
+import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { APPROVED_STORY, SILENT, spoolFor, storyOf } from './hook-support.js';
 import { recordedSessions } from './recorded.js';
-import {
-  type Aep,
-  aepIn,
-  type FakeCollector,
-  fakeCollector,
-  freePort,
-  lines,
-  SPOOL,
-} from './support.js';
+import { type Aep, aepIn, type FakeCollector, fakeCollector, lines, SPOOL } from './support.js';
 
 async function collectorAt(
   aep: Aep,
@@ -48,7 +40,7 @@ describe('hook calls without a collector', () => {
       needs('signals');
       await using home = await tempDir();
       const aep = aepIn(home.path);
-      const port = await freePort();
+      const port = await reservePort();
       const env = { AEP_URL: `http://127.0.0.1:${port}` };
       const hooks = async (from: number, to?: number): Promise<void> => {
         for (const payload of approved.slice(from, to)) {
@@ -100,7 +92,7 @@ describe('hook calls without a collector', () => {
     async () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
-      const port = await freePort();
+      const port = await reservePort();
       const env = { AEP_URL: `http://127.0.0.1:${port}` };
       for (const payload of approved.slice(0, 3)) {
         await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });

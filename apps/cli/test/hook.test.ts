@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-import { type Launched, type TempDir, tempDir } from '@aepkit/testkit';
+import { type Launched, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { SILENT, spoolFor, storedEvents, waitingIn } from './hook-support.js';
-import { aepIn, cleanEnv, fakeCollector, freePort, lines, startCollector } from './support.js';
+import { aepIn, cleanEnv, fakeCollector, lines, startCollector } from './support.js';
 
 const payload = JSON.stringify({
   session_id: 's',
@@ -211,7 +211,7 @@ describe('a hook command and a real collector', () => {
 
   beforeAll(async () => {
     home = await tempDir();
-    url = `http://127.0.0.1:${await freePort()}`;
+    url = `http://127.0.0.1:${await reservePort()}`;
     // These calls wait for the collector.
     for (const [name, damage] of Object.entries(DAMAGED)) {
       await hook(damage(result('x', 'waited', name)));

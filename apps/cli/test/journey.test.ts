@@ -1,4 +1,4 @@
-import { buildSession, tempDir } from '@aepkit/testkit';
+import { buildSession, reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, describe, expect, it } from 'vitest';
 
@@ -74,7 +74,7 @@ describe('a person with an agent', () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
       const data = ['--data', home.file('data')];
-      const first = await startCollector(aep, data);
+      const first = await startCollector(aep, [...data, '--port', String(await reservePort())]);
       const tail = aep.start(['tail', '--json', '--url', first.url]);
       const send = (from: number): Promise<unknown> =>
         aep.run(['emit', '-', '--url', first.url], {

@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { mkdir, rm, symlink, truncate, writeFile } from 'node:fs/promises';
 
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { findSyncProgram } from '../src/doctor/synced-folder.js';
 import { SILENT, storedEvents } from './hook-support.js';
-import { type Aep, aepIn, freePort } from './support.js';
+import { type Aep, aepIn } from './support.js';
 
 needs('sh');
 
@@ -38,7 +38,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const aep = aepIn(home.path);
     await mkdir(home.file('Dropbox/aepkit'), { recursive: true, mode: 0o700 });
     await symlink(home.file('Dropbox/aepkit'), home.file('data'));
-    const env = { AEP_PORT: String(await freePort()), AEP_DATA: home.file('data'), PATH: '' };
+    const env = { AEP_PORT: String(await reservePort()), AEP_DATA: home.file('data'), PATH: '' };
     const first = await startCollector(aep, env);
     for (const suffix of ['', '-wal', '-shm']) {
       await rm(home.file(`data/history.sqlite${suffix}`));
@@ -73,7 +73,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const fillDisk = (name: string) =>
       expect(writeFile(`${disk}/${name}`, Buffer.alloc(17 << 20))).rejects.toThrow('ENOSPC');
     const aep = aepIn(home.path);
-    const port = String(await freePort());
+    const port = String(await reservePort());
     const env = { AEP_PORT: port, AEP_DATA: `${disk}/data`, AEP_MIN_FREE_MB: '0' };
     const { process, url } = await startCollector(aep, env);
 
@@ -95,7 +95,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
   it('hook calls that waited arrive in order, whichever spool folders hook and collector are given', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const port = String(await freePort());
+    const port = String(await reservePort());
     const ofHook = { AEP_SPOOL: home.file('of-hook') };
     const withUrl = { ...ofHook, AEP_URL: `http://127.0.0.1:${port}` };
     await hook(aep, 'a', ofHook);

@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, launch, selfSigned, tempDir } from '@aepkit/testkit';
+import { buildWire, launch, reservePort, selfSigned, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
-import { aepIn, freePort, lines, startCollector } from './support.js';
+import { aepIn, lines, startCollector } from './support.js';
 
 const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
 
@@ -139,7 +139,7 @@ it('docs/operate.md explains every metric of the collector', async () => {
 it.skipIf(NGINX === undefined)(
   'through deploy/nginx.conf the collector passes aep conformance, live streams included',
   async () => {
-    const port = await freePort();
+    const port = await reservePort();
     const { cert, key } = selfSigned();
     await writeFile(home.file('fullchain.pem'), cert);
     await writeFile(home.file('privkey.pem'), key);

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { type Launched, tempDir } from '@aepkit/testkit';
+import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
 import { orMissing } from '@aepkit/utils/files';
 import { describe, expect, it } from 'vitest';
 
 import { MEMBER_SECRET, NAMED, PLANTED, SECRET_VARIABLE } from './planted-secrets.js';
-import { aepIn, freePort, lines } from './support.js';
+import { aepIn, lines } from './support.js';
 
 /** Each secret is in another kind of content, so that a leak shows its source. */
 const WORDS = {
@@ -109,7 +109,7 @@ async function play(capture: string): Promise<
     [SECRET_VARIABLE]: NAMED,
     AEP_SPOOL: home.file('spool'),
   };
-  const port = await freePort();
+  const port = await reservePort();
   const hookEnv = { ...env, AEP_URL: `http://127.0.0.1:${port}` };
   for (const input of CALLS.slice(0, EARLY)) {
     await aep.run(['hook', 'claude-code'], { input, env: hookEnv });

@@ -1,7 +1,7 @@
 // The example of docs/protocols.md, with the built `aep`.
 import { connect } from '@aepkit/client';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { freeUdpPort, hasQuic } from '@aepkit/testkit/quic';
+import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { createIdentity, loadIdentity } from '@aepkit/weida';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ describe('one history with several ways in and out', async () => {
   const home = await tempDir();
   const aep = aepIn(home.path);
   const socket = home.file('aep.sock');
-  const quic = hasQuic ? ['--weida', `weida://127.0.0.1:${await freeUdpPort()}`] : [];
+  const quic = hasQuic ? ['--weida', `weida://127.0.0.1:${await reserveUdpPort()}`] : [];
   const collector = await startCollector(aep, [
     '--weida',
     socket,

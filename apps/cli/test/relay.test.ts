@@ -1,4 +1,4 @@
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { aepIn, lines, startCollector } from './support.js';
@@ -72,7 +72,7 @@ describe('aep relay', () => {
             data: { prompt },
           }).json,
         });
-      const first = await startCollector(aep);
+      const first = await startCollector(aep, ['--port', String(await reservePort())]);
       const relay = aep.start([
         'relay',
         '--port',

@@ -1,11 +1,11 @@
 import { readdir, readFile, utimes } from 'node:fs/promises';
 
 import { findCollector, stopCollector } from '@aepkit/collector/running';
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, bin, freePort, lines } from './support.js';
+import { aepIn, bin, lines } from './support.js';
 import { startSession, writeFiles } from './user.js';
 
 /**
@@ -51,7 +51,7 @@ it(
     const listing = async (): Promise<string[]> =>
       (await readdir(home.path, { recursive: true })).sort();
     const before = await listing();
-    await writeFiles(home, { '.config/aepkit/config.toml': `port = ${await freePort()}\n` });
+    await writeFiles(home, { '.config/aepkit/config.toml': `port = ${await reservePort()}\n` });
     const env = { PATH: `${home.file('bin')}:/usr/bin:/bin` };
     const aep = aepIn(home.path);
     const data = home.file('.local/share/aepkit');

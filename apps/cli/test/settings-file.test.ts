@@ -1,16 +1,16 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, freePort, SETTINGS } from './support.js';
+import { aepIn, SETTINGS } from './support.js';
 
 it('collector and commands share the settings file of the user', { timeout: 60_000 }, async () => {
   needs('sh');
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  const port = await freePort();
+  const port = await reservePort();
   await mkdir(home.file(SETTINGS, '..'), { recursive: true });
   await writeFile(
     home.file(SETTINGS),

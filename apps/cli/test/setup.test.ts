@@ -3,11 +3,11 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { launch, tempDir } from '@aepkit/testkit';
+import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, DATA, freePort, SETTINGS, startCollector } from './support.js';
+import { aepIn, cleanEnv, DATA, SETTINGS, startCollector } from './support.js';
 
 it(
   'aep setup connects agents, saves the answers, and starts the collector in the background',
@@ -16,7 +16,7 @@ it(
     needs('sh');
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const port = await freePort();
+    const port = await reservePort();
     await mkdir(home.file('.codex'));
     await mkdir(home.file('.gemini'));
     const env = { AEP_PORT: String(port), PATH: '' };
@@ -96,7 +96,7 @@ it(
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const env = { PATH: '', AEP_PORT: String(await freePort()) };
+    const env = { PATH: '', AEP_PORT: String(await reservePort()) };
     await aep.run(['hooks', 'install', 'codex', '--hold', '45', '--events', 'PermissionRequest'], {
       env,
     });

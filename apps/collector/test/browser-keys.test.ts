@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
@@ -21,7 +21,7 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
   await using dir = await tempDir();
   const start = (port: number): Promise<Collector> =>
     startCollector({ port, data: dir.path, spool: 'off' });
-  let collector = await start(0);
+  let collector = await start(await reservePort());
   const { url, port } = collector;
   const code = await codeOf(url, await ownerOf(dir.path));
   const browser = await createBrowser(url, code);
@@ -78,7 +78,8 @@ it('the key of a browser works for no collector at another address, even if anot
 it('a browser has the rights of the token that let it in, while the collector knows that token', async () => {
   await using dir = await tempDir();
   const token = 'a-configured-token-0123456789';
-  const first = await startCollector({ port: 0, data: dir.path, spool: 'off', token });
+  const port = await reservePort();
+  const first = await startCollector({ port, data: dir.path, spool: 'off', token });
   const code = await codeOf(first.url, token);
   const browser = await createBrowser(first.url, code);
   const { body } = await browser.signIn(first.url);
@@ -88,7 +89,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
   ]).toEqual([200, 403]);
   await first.close();
   const second = await startCollector({
-    port: first.port,
+    port,
     data: dir.path,
     spool: 'off',
     token: 'another-token-with-the-same-name',

@@ -1,11 +1,11 @@
 // A real PostgreSQL server, set up in the ways of hosting services.
 import { writeFileSync } from 'node:fs';
 
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
-import { hasPooler, hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
+import { hasPooler, hasPostgres, startPostgres } from './postgres-server.js';
 import { ndjson, post } from './support.js';
 
 let dir: TempDir;
@@ -85,7 +85,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         [urlOf('aepkit', 'missing'), 'Create it with createdb'],
         [urlOf('aepkit', 'latin'), '--encoding UTF8'],
         [urlOf('crowded', 'own'), 'max_connections'],
-        [urlOf('aepkit', 'own', { port: await unusedPort() }), 'correct host and port'],
+        [urlOf('aepkit', 'own', { port: await reservePort() }), 'correct host and port'],
       ] as const) {
         const message = await tryStore(store);
         expect(message).toContain(remedy);

@@ -1,11 +1,9 @@
 // otel-tui contains the receiver of the OpenTelemetry Collector, and shows what that has decoded.
 import { execFile, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { promisify } from 'node:util';
 
 import { createClient } from '@aepkit/api/client';
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -13,13 +11,6 @@ import { buildTurn, closing } from './otlp-support.js';
 import { ndjson, post } from './support.js';
 
 const PROGRAM = process.env.AEPKIT_OTEL_TUI ?? 'otel-tui';
-
-/** The program cannot tell which port it has got. */
-async function findPort(): Promise<string> {
-  await using server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return String((server.address() as AddressInfo).port);
-}
 
 it('a real receiver shows traces and logs, also those from while it was killed', async ({
   skip,
@@ -31,7 +22,7 @@ it('a real receiver shows traces and logs, also those from while it was killed',
   const tmux = async (...words: string[]) =>
     (await promisify(execFile)('tmux', ['-S', dir.file('tmux'), '-f', '/dev/null', ...words]))
       .stdout;
-  const port = await findPort();
+  const port = String(await reservePort());
   const flags = [
     '--host',
     '127.0.0.1',

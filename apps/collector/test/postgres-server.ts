@@ -9,12 +9,11 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { selfSigned } from '@aepkit/testkit';
+import { reservePort, selfSigned } from '@aepkit/testkit';
 import { vi } from 'vitest';
 
 const run = promisify(execFile);
@@ -37,12 +36,6 @@ export const hasPostgres = INITDB !== undefined;
 /** Whether PgBouncer is installed. */
 export const hasPooler = PGBOUNCER !== undefined;
 
-export async function unusedPort(): Promise<number> {
-  await using server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
-
 /**
  * Starts a PostgreSQL server on loopback, in a new folder. With `hosted`, it has a certificate of
  * its own authority, and admits the user `tls_only` only with TLS.
@@ -53,7 +46,7 @@ export async function startPostgres({ hosted = false } = {}) {
   }
   const cwd = mkdtempSync(join(tmpdir(), 'aepkit-postgres-'));
   if (NOBODY !== undefined) chownSync(cwd, NOBODY.uid, NOBODY.gid);
-  const port = await unusedPort();
+  const port = await reservePort();
   const options = {
     cwd,
     ...NOBODY,
@@ -125,7 +118,7 @@ export async function startPostgres({ hosted = false } = {}) {
     },
     /** Starts PgBouncer in transaction mode, with further lines of its settings. */
     async startPooler(more: string) {
-      const poolerPort = await unusedPort();
+      const poolerPort = await reservePort();
       const users = write('users', `"aepkit" "${PASSWORD}"\n`);
       const settings = `[databases]\npostgres = host=127.0.0.1 port=${port}\n[pgbouncer]
 listen_addr = 127.0.0.1\nlisten_port = ${poolerPort}\nunix_socket_dir =\npool_mode = transaction

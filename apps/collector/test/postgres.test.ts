@@ -6,13 +6,21 @@ import { get } from 'node:https';
 import type { SocketClient } from '@aepkit/client';
 import { connect } from '@aepkit/client/http';
 import { parseEvent } from '@aepkit/envelope';
-import { buildWire, launch, selfSigned, type TempDir, tempDir, watchLog } from '@aepkit/testkit';
+import {
+  buildWire,
+  launch,
+  reservePort,
+  selfSigned,
+  type TempDir,
+  tempDir,
+  watchLog,
+} from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
 import { cancel, connectSender, testAgent } from './postgres-agents.js';
-import { hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
+import { hasPostgres, startPostgres } from './postgres-server.js';
 import {
   asOwner,
   launchCollector,
@@ -49,7 +57,7 @@ async function start(index: number): Promise<void> {
   };
   replicas[index] = await launchCollector({
     store: server.url,
-    port: String(replicas[index]?.port ?? 0),
+    port: String(replicas[index]?.port ?? (await reservePort())),
     ...files,
   });
 }
@@ -487,7 +495,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
       async () => {
         const file = (path: string): string =>
           readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-        const [port, { cert, key }] = [await unusedPort(), selfSigned()];
+        const [port, { cert, key }] = [await reservePort(), selfSigned()];
         writeFileSync(dir.file('fullchain.pem'), cert);
         writeFileSync(dir.file('privkey.pem'), key);
         const upstream = /```nginx([^`]+)/

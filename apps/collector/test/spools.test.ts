@@ -1,10 +1,8 @@
-import { once } from 'node:events';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { hasLines, openSpool } from '@aepkit/spool';
-import { tempDir } from '@aepkit/testkit';
+import { reservePort, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -15,19 +13,10 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await setImmediate();
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
-}
-
 describe('a collector', () => {
   it('a collector that starts stores the waiting calls in order, each once', async () => {
     await using dir = await tempDir();
-    const port = await freePort();
+    const port = await reservePort();
     const records = recordsOf();
     const spool = await hookSpool(dir.file('spool'), port);
     // Each call twice: if the answer is late, the hook command also writes the call to the spool.
@@ -47,7 +36,7 @@ describe('a collector', () => {
 
   it('collector accepts the calls in a spool folder that an earlier release wrote', async () => {
     await using dir = await tempDir();
-    const port = await freePort();
+    const port = await reservePort();
     await cp(
       new URL('earlier-spool', import.meta.url),
       dir.file('spool', 'hooks', `local-${port}`),
@@ -88,7 +77,7 @@ describe('a collector', () => {
     { timeout: 120_000 },
     async () => {
       await using dir = await tempDir();
-      const port = await freePort();
+      const port = await reservePort();
       const records = recordsOf(60);
       const spool = await hookSpool(dir.file('spool'), port);
       await spool.append(linesOf(records));
@@ -174,7 +163,7 @@ describe('a collector', () => {
 
   it('collector runs although its spool is unusable, and does not touch other spools', async () => {
     await using dir = await tempDir();
-    const port = await freePort();
+    const port = await reservePort();
     await mkdir(`${dir.file('spool')}/hooks/local-${port}`, { recursive: true });
     for (const name of ['0000000000001-aaaaaaaaaaaa-k-1-2.lines', 'x']) {
       await writeFile(`${dir.file('spool')}/hooks/local-${port}/${name}`, 'not a spool');

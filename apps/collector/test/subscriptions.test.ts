@@ -11,7 +11,7 @@ import {
 } from '@aepkit/subscription-model';
 import { connect, type SubscribeOptions } from '@aepkit/subscription-model/client';
 import { openWebSocket } from '@aepkit/subscription-model/websocket';
-import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -40,7 +40,7 @@ writeTokens(names);
 
 const settings = { spool: 'off', subscriptions: true, 'max-connections': 24 } as const;
 const files = { data: dir.file('data'), 'token-file': dir.file('tokens') };
-let collector = await startCollector({ ...settings, ...files, port: 0 });
+let collector = await startCollector({ ...settings, ...files, port: await reservePort() });
 const { url, port } = collector;
 afterAll(async () => {
   await collector.close();

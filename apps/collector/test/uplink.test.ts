@@ -4,7 +4,7 @@ import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
 import { backupData, openData, restoreData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { type Collector, type CollectorValues, startCollector } from '../src/index.js';
@@ -108,7 +108,7 @@ it('an uplink with a wrong token says so, and retention waits until the Events a
 });
 
 it('the uplink sends again what the central collector has lost by restoring a backup', async () => {
-  const central = await startCentral();
+  const central = await startCentral({ port: await reservePort() });
   const laptop = await startLaptop(central.url);
   const send = (seq: number) => post(laptop.url, ndjson([prompt(seq)])).then(() => allSent(laptop));
   await send(0);
@@ -133,7 +133,7 @@ it('an Event that is too large for the central collector arrives without its tex
 it.each([true, false])(
   'a person at the central collector can answer a permission prompt only if uplink-answers is on (%s)',
   async (answers) => {
-    let central = await startCentral();
+    let central = await startCentral({ port: await reservePort() });
     const laptop = await startLaptop(central.url, {
       'uplink-capture': 'redacted',
       'uplink-answers': answers,

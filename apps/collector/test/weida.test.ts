@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 
 import { connect, createIdentity, type Identity, loadIdentity } from '@aepkit/client-weida';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
-import { describeQuic, freeUdpPort, hasQuic } from '@aepkit/testkit/quic';
+import { describeQuic, hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { connect as connectPeer } from '@aepkit/weida';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -36,7 +36,7 @@ writeTokens(names);
 
 const hasSockets = process.platform !== 'win32';
 const socket = dir.file('aep.sock');
-const host = `127.0.0.1:${await freeUdpPort()}`;
+const host = `127.0.0.1:${await reserveUdpPort()}`;
 const settings = {
   port: 0,
   data: dir.file('data'),

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it } from 'vitest';
 
@@ -55,7 +55,7 @@ it.skipIf(!hasChromium)(
     const start = (port: number) =>
       startCollector({ port, data: dir.path, spool: 'off', 'shutdown-ms': 100 });
     const browser = await launchBrowser();
-    let collector = await start(0);
+    let collector = await start(await reservePort());
     const { url, port } = collector;
     const owner = async () => (await proveOwner(ownerTokenFile(dir.path)))!;
     const page = await browser.newPage();

@@ -5,7 +5,7 @@ import { proveOwner } from '@aepkit/access/owner-token';
 import { digest } from '@aepkit/envelope';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { launchBrowser } from '@aepkit/testkit/browser';
 import { stubHome } from '@aepkit/testkit/system';
 import type { Browser, Page } from 'playwright-core';
@@ -65,7 +65,7 @@ export class PageTest {
     stubHome(dir.path);
     vi.stubEnv('AEP_STATE', dir.file('state'));
     vi.stubEnv('CLAUDE_CONFIG_DIR', undefined);
-    const collector = await start(dir, 0);
+    const collector = await start(dir, await reservePort());
     return new PageTest(dir, collector, await launchBrowser());
   }
 

@@ -1,14 +1,12 @@
 // A collector below the path /aep/ of a real nginx. All other paths of that host belong to another
 // application, which must get no request.
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { discover } from '@aepkit/client/http';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
-import { launch, tempDir } from '@aepkit/testkit';
+import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -16,12 +14,6 @@ import { startCollector } from './support.js';
 import { startReceiver } from '@aepkit/testkit';
 
 const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
-
-async function freePort(): Promise<number> {
-  await using server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
 
 async function startNginx(folder: string, port: number, target: string): Promise<void> {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
@@ -49,7 +41,7 @@ it.skipIf(NGINX === undefined || !hasChromium)(
   'page, notifications and discovery stay below the path of public-url (needs nginx and Chromium)',
   async () => {
     await using dir = await tempDir();
-    const port = await freePort();
+    const port = await reservePort();
     const root = `http://127.0.0.1:${port}/aep`;
     const webhook = await startReceiver<{
       url?: string;

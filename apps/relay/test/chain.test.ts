@@ -1,4 +1,4 @@
-import { buildSession, tempDir } from '@aepkit/testkit';
+import { buildSession, reservePort, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { launchCollector, launchConsumer, launchRelay, post, type Running } from './support.js';
@@ -48,8 +48,8 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
   it('relays deliver every Event in order while the consumer and the middle relay are killed [E-002, B-165, B-166]', async () => {
     await using dir = await tempDir();
     const collector = await launchCollector({ data: dir.file('data') });
-    let middle = await launchRelay({ upstream: collector.url });
-    const { port } = middle;
+    const port = String(await reservePort());
+    let middle = await launchRelay({ port, upstream: collector.url });
     const outer = await launchRelay({ upstream: middle.url });
     const positions = dir.file('positions');
     let consumer = launchConsumer(outer.url, positions);
@@ -67,12 +67,12 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
     consumer = launchConsumer(outer.url, positions);
     await consumer.output(new RegExp(`^b ${PER_SESSION / 4}$`, 'm'));
     await kill(middle);
-    middle = await launchRelay({ port: String(port), upstream: collector.url });
+    middle = await launchRelay({ port, upstream: collector.url });
     await consumer.output(new RegExp(`^c ${PER_SESSION / 2}$`, 'm'));
     await killConsumer();
     await kill(middle);
     consumer = launchConsumer(outer.url, positions);
-    middle = await launchRelay({ port: String(port), upstream: collector.url });
+    middle = await launchRelay({ port, upstream: collector.url });
     await flooded;
     await flood(collector.url, PER_SESSION, PER_SESSION + 1);
     for (const session of SESSIONS) {
@@ -89,8 +89,8 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
   it('relay reports exactly the Events that the collector dropped while it was down', async () => {
     await using dir = await tempDir();
     const collector = await launchCollector({ data: dir.file('data'), buffer: '20' });
-    let middle = await launchRelay({ upstream: collector.url });
-    const { port } = middle;
+    const port = String(await reservePort());
+    let middle = await launchRelay({ port, upstream: collector.url });
     const outer = await launchRelay({ upstream: middle.url });
     const consumer = launchConsumer(outer.url, dir.file('positions'));
     await flood(collector.url, 0, 10);
@@ -101,7 +101,7 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
         await post(collector.url, buildSession(50, { session, first: 10, severity: 'notice' })),
       ).toBe(202);
     }
-    middle = await launchRelay({ port: String(port), upstream: collector.url });
+    middle = await launchRelay({ port, upstream: collector.url });
     await flood(collector.url, 60, 61);
     for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} 60$`, 'm'));
     await Promise.all(

@@ -4,11 +4,11 @@ import type { AddressInfo } from 'node:net';
 
 import { connect } from '@aepkit/client';
 import { UPSTREAMS } from '@aepkit/plugin-upstream';
-import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { startRelay } from '../src/index.js';
-import { freePort, post, reading, seqs, stream } from './support.js';
+import { post, reading, seqs, stream } from './support.js';
 
 const TOKEN = 'a-token-for-the-upstream-0123456789';
 const chainOf = async (url: string): Promise<{ id: string; from: string[] }> => {
@@ -104,7 +104,7 @@ describe('relay with an upstream', () => {
   });
 
   it('relay forwards redelivered Events, but not those that a replay repeats after a reconnect [B-110]', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     let top = await startRelay({ port });
     const events = buildSession(3);
     await post(top.url, events);
@@ -179,7 +179,7 @@ describe('relay with an upstream', () => {
   });
 
   it('relay starts without its upstream, logs that once, and connects later', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     const watch = watchLog();
     const relay = await startRelay(
       { port: 0, upstream: [`http://127.0.0.1:${String(port)}`] },
@@ -210,7 +210,7 @@ describe('relay with an upstream', () => {
   });
 
   it('relay continues at its position after the upstream has rejected it for a while', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     let top = await startRelay({ port });
     await post(top.url, buildSession(3));
     const { relay, until } = await reading([top.url]);
@@ -231,7 +231,7 @@ describe('relay with an upstream', () => {
   });
 
   it('relay reports Events that the upstream has dropped to connected and returning clients [B-100]', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     let top = await startRelay({ port, buffer: 5 });
     await post(top.url, buildSession(4, { first: 1 }));
     const { relay, until } = await reading([top.url]);
@@ -270,7 +270,7 @@ describe('relay with an upstream', () => {
 
 describe('relays that would form a loop', () => {
   it('relay does not read from itself', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     const watch = watchLog();
     const relay = await startRelay(
       { port, upstream: [`http://127.0.0.1:${String(port)}`] },
@@ -283,7 +283,7 @@ describe('relays that would form a loop', () => {
   });
 
   it('relay does not read from a chain that includes itself, and no Event arrives twice', async () => {
-    const port = await freePort();
+    const port = await reservePort();
     const last = watchLog();
     const [a, b] = [
       await startRelay({ port }),
@@ -312,7 +312,7 @@ describe('relays that would form a loop', () => {
   });
 
   it.each([2, 3])('relays detect a loop of %s that start at the same time', async (count) => {
-    const ports = await Promise.all(Array.from({ length: count }, freePort));
+    const ports = await Promise.all(Array.from({ length: count }, reservePort));
     const watches = ports.map(() => watchLog());
     const relays = await Promise.all(
       ports.map((port, index) =>

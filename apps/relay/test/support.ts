@@ -1,5 +1,3 @@
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
 import type { Endpoint } from '@aepkit/endpoint';
@@ -39,15 +37,6 @@ export function launchConsumer(endpoint: string, file: string): Launched {
   return launchNode(script('./fixtures/consume.mjs'), {
     args: [`${endpoint.replace('http', 'ws')}/socket`, file],
   });
-}
-
-/** Returns a free port. */
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 export async function post(

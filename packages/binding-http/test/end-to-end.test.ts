@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { connect, discover } from '@aepkit/client/http';
-import { buildSession, buildWire } from '@aepkit/testkit';
+import { buildSession, buildWire, reservePort } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -139,11 +139,10 @@ describe('client and server', () => {
   });
 
   it('client reports a network error if there is no server', async () => {
-    const at = await endpoint();
-    await at[Symbol.asyncDispose]();
+    const url = `http://127.0.0.1:${String(await reservePort())}`;
     await expect(
-      connect(at.url, { maxAttempts: 2, minBackoffMs: 1 }).send(buildWire()),
+      connect(url, { maxAttempts: 2, minBackoffMs: 1 }).send(buildWire()),
     ).rejects.toMatchObject({ code: 'network', attempts: 2 });
-    await expect(discover(`${at.url}/events`)).rejects.toMatchObject({ code: 'network' });
+    await expect(discover(`${url}/events`)).rejects.toMatchObject({ code: 'network' });
   });
 });

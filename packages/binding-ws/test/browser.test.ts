@@ -1,5 +1,5 @@
 import { connect } from '@aepkit/client';
-import { buildWire, launchNode, tempDir } from '@aepkit/testkit';
+import { buildWire, launchNode, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, openBlankPage } from '@aepkit/testkit/browser';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
@@ -64,7 +64,7 @@ describe('client entry', () => {
         const [, listening] = await server.output(/^listening ([0-9]+)$/m);
         return { server, port: Number(listening) };
       };
-      let { server, port } = await start(0);
+      let { server, port } = await start(await reservePort());
       const url = `ws://127.0.0.1:${String(port)}/socket`;
       const emitter = connect(url, {
         token: TOKEN,

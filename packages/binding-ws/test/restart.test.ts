@@ -1,5 +1,13 @@
 import { connect, type SocketClient, type SocketItem } from '@aepkit/client';
-import { buildWire, cuttingProxy, type Launched, launchNode, tempDir, tick } from '@aepkit/testkit';
+import {
+  buildWire,
+  cuttingProxy,
+  type Launched,
+  launchNode,
+  reservePort,
+  tempDir,
+  tick,
+} from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -90,7 +98,8 @@ describe.each([
     async () => {
       needs('signals');
       const folder = await tempDir();
-      let { server, port } = await start(folder.path);
+      const port = await reservePort();
+      let { server } = await start(folder.path, port);
       const url = `ws://127.0.0.1:${String(port)}/socket`;
       const emitter = open(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
       const consumer = open(url, fast);
@@ -102,7 +111,7 @@ describe.each([
         const before = all.ids.length;
         await all.until(() => all.ids.length >= before + 150);
         await server.stop(signal);
-        ({ server, port } = await start(folder.path, port));
+        ({ server } = await start(folder.path, port));
       }
       const before = all.ids.length;
       await all.until(() => all.ids.length >= before + 150);

@@ -13,7 +13,7 @@ import { createRouter } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { createHub, type Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import type { Loss, TransportFailure } from '../src/index.js';
@@ -49,7 +49,7 @@ async function start(
   const binding = webSocketBinding({ hub, access, closeGraceMs: 100, ...options });
   const server = createServer((_, response) => response.writeHead(426).end());
   attachWebSocket(server, binding);
-  server.listen(port, '127.0.0.1');
+  server.listen(port || (await reservePort()), '127.0.0.1');
   await once(server, 'listening');
   const { port: listening } = server.address() as AddressInfo;
   const stop = async (): Promise<void> => {

@@ -14,7 +14,7 @@ import {
   RouteError,
 } from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { rawClient, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
+import { rawClient, reservePort, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { checkEndpoint, type EndpointOptions, startEndpoint } from '../src/index.js';
@@ -73,7 +73,8 @@ describe('the lifecycle', () => {
     await using dir = await tempDir();
     const { calls, plugin, options } = createJournal();
     const failing = vi.fn<(url: string) => void>(fail);
-    const given = options([plugin('a'), plugin('b', { start: failing }), plugin('c')]);
+    const plugins = [plugin('a'), plugin('b', { start: failing }), plugin('c')];
+    const given = options(plugins, { port: await reservePort() });
     const store = { ...given.store, tokenFiles: () => ({ ownerToken: dir.file('owner') }) };
 
     await expect(startEndpoint({ ...given, store })).rejects.toMatchObject({

@@ -1,6 +1,6 @@
 import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { describeQuic, freeUdpPort, udpProxy, udpSocket } from '@aepkit/testkit/quic';
+import { describeQuic, reserveUdpPort, udpProxy, udpSocket } from '@aepkit/testkit/quic';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -105,7 +105,7 @@ describeQuic('QUIC with bad input', () => {
   );
 
   it('client learns of a restart of its server, but not from another server with the same key', async () => {
-    const port = await freeUdpPort();
+    const port = await reserveUdpPort();
     const first = await startServer({ port });
     const twin = await startServer();
     const proxy = await udpProxy(port);

@@ -1,6 +1,6 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 
-import { describeQuic, udpProxy } from '@aepkit/testkit/quic';
+import { describeQuic, reserveUdpPort, udpProxy } from '@aepkit/testkit/quic';
 import { expect, it } from 'vitest';
 
 import { createIdentity, type ListenOptions, QuicClient } from '../src/index.js';
@@ -96,8 +96,8 @@ describeQuic('streams of QUIC', () => {
   });
 
   it('closed server refuses new clients, and frees its port after its last connection', async () => {
-    const server = await startServer();
-    const { port } = server;
+    const port = await reserveUdpPort();
+    const server = await startServer({ port });
     const connection = await dial(port);
     await exchange(connection, HELLO);
     server.close();

@@ -3,7 +3,7 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { freeUdpPort, hasQuic } from '@aepkit/testkit/quic';
+import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import {
   type DecodedFrame,
@@ -116,7 +116,7 @@ export async function place(transport: Transport = 'unix') {
   if (transport === 'unix') needs('Unix sockets');
   const dir = await tempDir();
   const path = dir.file('w.sock');
-  const port = transport === 'quic' ? await freeUdpPort() : 0;
+  const port = transport === 'quic' ? await reserveUdpPort() : 0;
   const address = {
     unix: unixAddress(path),
     inproc: `weida+inproc://${encodeURIComponent(path)}`,

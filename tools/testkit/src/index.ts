@@ -1,6 +1,7 @@
 export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { describeHookEvents } from './hook-events.js';
+export { reservePort } from './ports.js';
 export { launch, launchNode, tempDir } from './process.js';
 export { clientFrame, httpRequest, upgradeRequest } from './raw-requests.js';
 export { startReceiver } from './receiver.js';

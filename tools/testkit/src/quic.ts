@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer } from 'node:net';
 
 import { describe, it, onTestFinished } from 'vitest';
 
@@ -35,14 +36,22 @@ export async function udpSocket(): Promise<Socket> {
   return socket;
 }
 
-/** Returns a free UDP port, from below the range that the system gives to clients. */
-export async function freeUdpPort(): Promise<number> {
+/**
+ * Reserves a UDP port on loopback until this process exits. It is below the range that the system
+ * hands out, and a TCP listener on the same number keeps other tests from choosing it.
+ */
+export async function reserveUdpPort(): Promise<number> {
   for (;;) {
-    const port = randomInt(10_000, 32_000);
-    const socket = await bindUdp(port).catch(() => undefined);
-    if (socket === undefined) continue;
-    await once(socket.close(), 'close');
-    return port;
+    const port = randomInt(10_000, 20_000);
+    const lock = createServer().unref();
+    try {
+      await once(lock.listen(port, '127.0.0.1'), 'listening');
+      await once((await bindUdp(port)).close(), 'close');
+      return port;
+    } catch (error) {
+      lock.close();
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
+    }
   }
 }
 

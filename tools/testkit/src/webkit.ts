@@ -1,12 +1,11 @@
 // WebKit, the engine of Safari, as WebKitGTK. Playwright needs a build of its own, so this file
 // speaks the few commands of WebDriver that tests need.
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { vi } from 'vitest';
 
+import { reservePort } from './ports.js';
 import { tempDir } from './process.js';
 
 const MAX_WAIT_MS = 60_000;
@@ -27,7 +26,7 @@ export interface WebKit extends AsyncDisposable {
 export async function launchWebKit(): Promise<WebKit> {
   await using stack = new AsyncDisposableStack();
   const home = stack.use(await tempDir());
-  const port = await findFreePort();
+  const port = await reservePort();
   const env = {
     PATH: process.env.PATH,
     HOME: home.path,
@@ -64,12 +63,6 @@ async function startScreen(stack: AsyncDisposableStack): Promise<string> {
   stack.defer(() => void screen.kill());
   // It prints the number of a free display when it is ready, and closes the output.
   return `:${(await text(screen.stdout)).trim()}`;
-}
-
-async function findFreePort(): Promise<number> {
-  await using server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
 }
 
 async function send(method: string, url: string, body?: object): Promise<unknown> {
