@@ -61,7 +61,7 @@ export default {
     // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its path.
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli', 'turbo'] },
     '{apps,packages,tools}/*': workspace(),
-    'packages/{adapters,plugins}/*': workspace(),
+    'packages/{plugins,monitor,monitor/plugins}/*': workspace(),
     conformance: workspace(),
 
     // The programs choose the version of Hono, which is a peer of their packages.
@@ -72,13 +72,13 @@ export default {
     }),
     // Browsers load it by its address.
     'apps/console': workspace({ entry: ['src/public/service-worker.js!'] }),
-    'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // Optional peers, each for one entry.
     'packages/emitter': workspace({
       ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],
     }),
     // The program in the README imports it.
-    'packages/plugins/api': workspace({ ignoreDependencies: ['typebox'] }),
+    'packages/monitor/plugins/core': workspace({ ignoreDependencies: ['typebox'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],

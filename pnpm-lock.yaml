@@ -62,13 +62,13 @@ importers:
         version: link:../../packages/access
       '@aepkit/activity':
         specifier: workspace:^
-        version: link:../../packages/activity
+        version: link:../../packages/monitor/activity
       '@aepkit/agents':
         specifier: workspace:^
-        version: link:../../packages/agents
+        version: link:../../packages/monitor/agents
       '@aepkit/api':
         specifier: workspace:^
-        version: link:../../packages/api
+        version: link:../../packages/monitor/api
       '@aepkit/attr-match':
         specifier: workspace:^
         version: link:../../packages/attr-match
@@ -107,49 +107,43 @@ importers:
         version: link:../../packages/envelope
       '@aepkit/hook-client':
         specifier: workspace:^
-        version: link:../../packages/hook-client
+        version: link:../../packages/monitor/hook-client
       '@aepkit/identity':
         specifier: workspace:^
         version: link:../../packages/identity
       '@aepkit/installation':
         specifier: workspace:^
-        version: link:../../packages/installation
+        version: link:../../packages/monitor/installation
       '@aepkit/mcp':
         specifier: workspace:^
-        version: link:../../packages/mcp
+        version: link:../../packages/monitor/mcp
       '@aepkit/otlp':
         specifier: workspace:^
-        version: link:../../packages/otlp
+        version: link:../../packages/monitor/otlp
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
-      '@aepkit/plugin-audit':
+      '@aepkit/plugin-core':
         specifier: workspace:^
-        version: link:../../packages/plugins/audit
-      '@aepkit/plugin-history-api':
+        version: link:../../packages/monitor/plugins/core
+      '@aepkit/plugin-live':
         specifier: workspace:^
-        version: link:../../packages/plugins/history-api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../../packages/plugins/hooks
+        version: link:../../packages/monitor/plugins/live
       '@aepkit/plugin-tailscale':
         specifier: workspace:^
-        version: link:../../packages/plugins/tailscale
+        version: link:../../packages/monitor/plugins/tailscale
       '@aepkit/preview':
         specifier: workspace:^
-        version: link:../../packages/preview
+        version: link:../../packages/monitor/preview
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
-      '@aepkit/service':
-        specifier: workspace:^
-        version: link:../../packages/service
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../../packages/spool
       '@aepkit/storage':
         specifier: workspace:^
-        version: link:../../packages/storage
+        version: link:../../packages/monitor/storage
       '@aepkit/subscription-model':
         specifier: workspace:^
         version: link:../../packages/subscription-model
@@ -193,9 +187,9 @@ importers:
         specifier: 4.0.0
         version: 4.0.0
     devDependencies:
-      '@aepkit/adapter-claude-code':
+      '@aepkit/adapters':
         specifier: workspace:*
-        version: link:../../packages/adapters/claude-code
+        version: link:../../packages/monitor/adapters
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -213,10 +207,10 @@ importers:
         version: link:../../packages/access
       '@aepkit/agents':
         specifier: workspace:^
-        version: link:../../packages/agents
+        version: link:../../packages/monitor/agents
       '@aepkit/api':
         specifier: workspace:^
-        version: link:../../packages/api
+        version: link:../../packages/monitor/api
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
@@ -237,97 +231,55 @@ importers:
         version: link:../../packages/endpoint
       '@aepkit/history':
         specifier: workspace:^
-        version: link:../../packages/history
+        version: link:../../packages/monitor/history
       '@aepkit/installation':
         specifier: workspace:^
-        version: link:../../packages/installation
+        version: link:../../packages/monitor/installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
-      '@aepkit/plugin-api':
+      '@aepkit/plugin-core':
         specifier: workspace:^
-        version: link:../../packages/plugins/api
-      '@aepkit/plugin-audit':
-        specifier: workspace:^
-        version: link:../../packages/plugins/audit
-      '@aepkit/plugin-brake':
-        specifier: workspace:^
-        version: link:../../packages/plugins/brake
-      '@aepkit/plugin-browser-keys':
-        specifier: workspace:^
-        version: link:../../packages/plugins/browser-keys
+        version: link:../../packages/monitor/plugins/core
       '@aepkit/plugin-follow':
         specifier: workspace:^
-        version: link:../../packages/plugins/follow
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../../packages/plugins/history-api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../../packages/plugins/hooks
+        version: link:../../packages/monitor/plugins/follow
       '@aepkit/plugin-identity':
         specifier: workspace:^
         version: link:../../packages/plugins/identity
-      '@aepkit/plugin-limits':
+      '@aepkit/plugin-live':
         specifier: workspace:^
-        version: link:../../packages/plugins/limits
-      '@aepkit/plugin-local-agents':
-        specifier: workspace:^
-        version: link:../../packages/plugins/local-agents
-      '@aepkit/plugin-login-service':
-        specifier: workspace:^
-        version: link:../../packages/plugins/login-service
+        version: link:../../packages/monitor/plugins/live
       '@aepkit/plugin-notify':
         specifier: workspace:^
-        version: link:../../packages/plugins/notify
+        version: link:../../packages/monitor/plugins/notify
       '@aepkit/plugin-otlp-export':
         specifier: workspace:^
-        version: link:../../packages/plugins/otlp-export
+        version: link:../../packages/monitor/plugins/otlp-export
       '@aepkit/plugin-otlp-ingest':
         specifier: workspace:^
-        version: link:../../packages/plugins/otlp-ingest
-      '@aepkit/plugin-page':
-        specifier: workspace:^
-        version: link:../../packages/plugins/page
+        version: link:../../packages/monitor/plugins/otlp-ingest
       '@aepkit/plugin-redact':
         specifier: workspace:^
         version: link:../../packages/plugins/redact
-      '@aepkit/plugin-replies':
-        specifier: workspace:^
-        version: link:../../packages/plugins/replies
-      '@aepkit/plugin-retention':
-        specifier: workspace:^
-        version: link:../../packages/plugins/retention
-      '@aepkit/plugin-rules':
-        specifier: workspace:^
-        version: link:../../packages/plugins/rules
-      '@aepkit/plugin-settings':
-        specifier: workspace:^
-        version: link:../../packages/plugins/settings
-      '@aepkit/plugin-steering':
-        specifier: workspace:^
-        version: link:../../packages/plugins/steering
       '@aepkit/plugin-subscriptions':
         specifier: workspace:^
-        version: link:../../packages/plugins/subscriptions
+        version: link:../../packages/monitor/plugins/subscriptions
       '@aepkit/plugin-tailscale':
         specifier: workspace:^
-        version: link:../../packages/plugins/tailscale
-      '@aepkit/plugin-terminal':
-        specifier: workspace:^
-        version: link:../../packages/plugins/terminal
+        version: link:../../packages/monitor/plugins/tailscale
       '@aepkit/plugin-uplink':
         specifier: workspace:^
-        version: link:../../packages/plugins/uplink
+        version: link:../../packages/monitor/plugins/uplink
       '@aepkit/plugin-upstream':
         specifier: workspace:^
         version: link:../../packages/plugins/upstream
       '@aepkit/plugin-web-push':
         specifier: workspace:^
-        version: link:../../packages/plugins/web-push
+        version: link:../../packages/monitor/plugins/web-push
       '@aepkit/storage':
         specifier: workspace:^
-        version: link:../../packages/storage
+        version: link:../../packages/monitor/storage
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../packages/utils
@@ -335,12 +287,12 @@ importers:
         specifier: 4.13.19
         version: 4.13.19
     devDependencies:
-      '@aepkit/adapter-claude-code':
-        specifier: workspace:*
-        version: link:../../packages/adapters/claude-code
       '@aepkit/adapter-kit':
         specifier: workspace:*
-        version: link:../../packages/adapter-kit
+        version: link:../../packages/monitor/adapter-kit
+      '@aepkit/adapters':
+        specifier: workspace:*
+        version: link:../../packages/monitor/adapters
       '@aepkit/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -355,13 +307,13 @@ importers:
         version: link:../../packages/envelope
       '@aepkit/hook-client':
         specifier: workspace:*
-        version: link:../../packages/hook-client
+        version: link:../../packages/monitor/hook-client
       '@aepkit/identity':
         specifier: workspace:*
         version: link:../../packages/identity
       '@aepkit/otlp':
         specifier: workspace:*
-        version: link:../../packages/otlp
+        version: link:../../packages/monitor/otlp
       '@aepkit/redaction':
         specifier: workspace:*
         version: link:../../packages/redaction
@@ -409,14 +361,14 @@ importers:
     dependencies:
       '@aepkit/api':
         specifier: workspace:^
-        version: link:../../packages/api
+        version: link:../../packages/monitor/api
     devDependencies:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../../packages/access
       '@aepkit/activity':
         specifier: workspace:*
-        version: link:../../packages/activity
+        version: link:../../packages/monitor/activity
       '@aepkit/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -431,19 +383,22 @@ importers:
         version: link:../../packages/envelope
       '@aepkit/hook-client':
         specifier: workspace:*
-        version: link:../../packages/hook-client
-      '@aepkit/plugin-browser-keys':
+        version: link:../../packages/monitor/hook-client
+      '@aepkit/plugin-core':
         specifier: workspace:*
-        version: link:../../packages/plugins/browser-keys
+        version: link:../../packages/monitor/plugins/core
       '@aepkit/preview':
         specifier: workspace:*
-        version: link:../../packages/preview
+        version: link:../../packages/monitor/preview
       '@aepkit/spool':
         specifier: workspace:*
         version: link:../../packages/spool
       '@aepkit/storage':
         specifier: workspace:*
-        version: link:../../packages/storage
+        version: link:../../packages/monitor/storage
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../packages/taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -597,355 +552,6 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
-
-  packages/activity:
-    dependencies:
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-      diff:
-        specifier: 9.0.0
-        version: 9.0.0
-    devDependencies:
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/adapter-kit:
-    dependencies:
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../preview
-      '@aepkit/redaction':
-        specifier: workspace:^
-        version: link:../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/adapters/claude-code:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/redaction':
-        specifier: workspace:*
-        version: link:../../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../../taxonomy
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/adapters/cline:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/codex:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/redaction':
-        specifier: workspace:*
-        version: link:../../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../../taxonomy
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/adapters/copilot-cli:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/cursor:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/gemini-cli:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/redaction':
-        specifier: workspace:*
-        version: link:../../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../../taxonomy
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/adapters/kilocode:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/adapter-opencode':
-        specifier: workspace:^
-        version: link:../opencode
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/kimi-code:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/adapters/opencode:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/pi:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/adapters/qwen-code:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-
-  packages/adapters/vscode:
-    dependencies:
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/agents:
-    dependencies:
-      '@aepkit/adapter-claude-code':
-        specifier: workspace:^
-        version: link:../adapters/claude-code
-      '@aepkit/adapter-cline':
-        specifier: workspace:^
-        version: link:../adapters/cline
-      '@aepkit/adapter-codex':
-        specifier: workspace:^
-        version: link:../adapters/codex
-      '@aepkit/adapter-copilot-cli':
-        specifier: workspace:^
-        version: link:../adapters/copilot-cli
-      '@aepkit/adapter-cursor':
-        specifier: workspace:^
-        version: link:../adapters/cursor
-      '@aepkit/adapter-gemini-cli':
-        specifier: workspace:^
-        version: link:../adapters/gemini-cli
-      '@aepkit/adapter-kilocode':
-        specifier: workspace:^
-        version: link:../adapters/kilocode
-      '@aepkit/adapter-kimi-code':
-        specifier: workspace:^
-        version: link:../adapters/kimi-code
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../adapter-kit
-      '@aepkit/adapter-opencode':
-        specifier: workspace:^
-        version: link:../adapters/opencode
-      '@aepkit/adapter-pi':
-        specifier: workspace:^
-        version: link:../adapters/pi
-      '@aepkit/adapter-qwen-code':
-        specifier: workspace:^
-        version: link:../adapters/qwen-code
-      '@aepkit/adapter-vscode':
-        specifier: workspace:^
-        version: link:../adapters/vscode
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../config
-      '@aepkit/installation':
-        specifier: workspace:^
-        version: link:../installation
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-      diff:
-        specifier: 9.0.0
-        version: 9.0.0
-      jsonc-parser:
-        specifier: 3.3.1
-        version: 3.3.1
-      smol-toml:
-        specifier: 1.9.1
-        version: 1.9.1
-    devDependencies:
-      '@aepkit/activity':
-        specifier: workspace:*
-        version: link:../activity
-      '@aepkit/envelope':
-        specifier: workspace:*
-        version: link:../envelope
-      '@aepkit/redaction':
-        specifier: workspace:^
-        version: link:../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:*
-        version: link:../taxonomy
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/api:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../activity
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../preview
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-      ajv:
-        specifier: 8.20.0
-        version: 8.20.0
-      typebox:
-        specifier: 1.4.7
-        version: 1.4.7
-    devDependencies:
-      '@hono/node-server':
-        specifier: 2.1.9
-        version: 2.1.9(hono@4.13.19)
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
 
   packages/attr-match:
     dependencies:
@@ -1159,7 +765,7 @@ importers:
         version: link:../control
       '@aepkit/history':
         specifier: workspace:*
-        version: link:../history
+        version: link:../monitor/history
       '@aepkit/replay-buffer':
         specifier: workspace:*
         version: link:../replay-buffer
@@ -1414,105 +1020,6 @@ importers:
         specifier: 3.0.2
         version: 3.0.2
 
-  packages/history:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../activity
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../hub
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@aepkit/replay-buffer':
-        specifier: workspace:*
-        version: link:../replay-buffer
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
-
-  packages/history-postgres:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../activity
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../control
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../history
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../hub
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-      pg:
-        specifier: 8.23.1
-        version: 8.23.1
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
-      '@electric-sql/pglite':
-        specifier: 0.6.4
-        version: 0.6.4
-      '@types/pg':
-        specifier: 8.23.1
-        version: 8.23.1
-
-  packages/hook-client:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../access
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../adapter-kit
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../agents
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../config
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/redaction':
-        specifier: workspace:^
-        version: link:../redaction
-      '@aepkit/spool':
-        specifier: workspace:^
-        version: link:../spool
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-
   packages/hub:
     dependencies:
       '@aepkit/access':
@@ -1553,24 +1060,266 @@ importers:
         specifier: 6.3.1
         version: 6.3.1
 
-  packages/installation:
+  packages/monitor/activity:
     dependencies:
-      '@aepkit/config':
+      '@aepkit/envelope':
         specifier: workspace:^
-        version: link:../config
+        version: link:../../envelope
       '@aepkit/utils':
         specifier: workspace:^
-        version: link:../utils
+        version: link:../../utils
+      diff:
+        specifier: 9.0.0
+        version: 9.0.0
     devDependencies:
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
+  packages/monitor/adapter-kit:
+    dependencies:
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../preview
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../../redaction
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
+  packages/monitor/adapters:
+    dependencies:
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../adapter-kit
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/redaction':
+        specifier: workspace:*
+        version: link:../../redaction
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
-        version: link:../../tools/testkit
+        version: link:../../../tools/testkit
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
 
-  packages/mcp:
+  packages/monitor/agents:
+    dependencies:
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../adapter-kit
+      '@aepkit/adapters':
+        specifier: workspace:^
+        version: link:../adapters
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../installation
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      diff:
+        specifier: 9.0.0
+        version: 9.0.0
+      jsonc-parser:
+        specifier: 3.3.1
+        version: 3.3.1
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
+    devDependencies:
+      '@aepkit/activity':
+        specifier: workspace:*
+        version: link:../activity
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../../redaction
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../taxonomy
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
+  packages/monitor/api:
     dependencies:
       '@aepkit/access':
         specifier: workspace:^
-        version: link:../access
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../preview
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      ajv:
+        specifier: 8.20.0
+        version: 8.20.0
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+    devDependencies:
+      '@hono/node-server':
+        specifier: 2.1.9
+        version: 2.1.9(hono@4.13.19)
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/monitor/history:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/replay-buffer':
+        specifier: workspace:*
+        version: link:../../replay-buffer
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
+  packages/monitor/history-postgres:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
+      '@aepkit/control':
+        specifier: workspace:^
+        version: link:../../control
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+      '@electric-sql/pglite':
+        specifier: 0.6.4
+        version: 0.6.4
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+
+  packages/monitor/hook-client:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../adapter-kit
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../agents
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../../redaction
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../../spool
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+
+  packages/monitor/installation:
+    dependencies:
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+
+  packages/monitor/mcp:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../activity
@@ -1579,10 +1328,10 @@ importers:
         version: link:../api
       '@aepkit/config':
         specifier: workspace:^
-        version: link:../config
+        version: link:../../config
       '@aepkit/utils':
         specifier: workspace:^
-        version: link:../utils
+        version: link:../../utils
       '@modelcontextprotocol/server':
         specifier: 2.6.0
         version: 2.6.0
@@ -1590,7 +1339,7 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
-  packages/otlp:
+  packages/monitor/otlp:
     dependencies:
       '@aepkit/activity':
         specifier: workspace:^
@@ -1600,17 +1349,496 @@ importers:
         version: link:../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
-        version: link:../envelope
+        version: link:../../envelope
       '@aepkit/utils':
         specifier: workspace:^
-        version: link:../utils
+        version: link:../../utils
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
-        version: link:../../tools/testkit
+        version: link:../../../tools/testkit
+
+  packages/monitor/plugins/core:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/attr-match':
+        specifier: workspace:^
+        version: link:../../../attr-match
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../../binding-http
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../../client
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+      '@pydantic/genai-prices':
+        specifier: 0.1.13
+        version: 0.1.13
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+
+  packages/monitor/plugins/follow:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/binding-jsonl':
+        specifier: workspace:^
+        version: link:../../../binding-jsonl
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+
+  packages/monitor/plugins/live:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../adapter-kit
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../../binding-http
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../../client
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../../../emitter
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hook-client':
+        specifier: workspace:^
+        version: link:../../hook-client
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../../hub
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../installation
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/plugin-notify':
+        specifier: workspace:^
+        version: link:../notify
+      '@aepkit/plugin-redact':
+        specifier: workspace:^
+        version: link:../../../plugins/redact
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../../../redaction
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../../../spool
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+      '@hono/node-server':
+        specifier: 2.1.9
+        version: 2.1.9(hono@4.13.19)
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
+    devDependencies:
+      '@aepkit/adapters':
+        specifier: workspace:*
+        version: link:../../adapters
+      '@aepkit/control':
+        specifier: workspace:*
+        version: link:../../../control
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/monitor/plugins/notify:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../../preview
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
+
+  packages/monitor/plugins/otlp-export:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../adapter-kit
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/attr-match':
+        specifier: workspace:^
+        version: link:../../../attr-match
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/otlp':
+        specifier: workspace:^
+        version: link:../../otlp
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+
+  packages/monitor/plugins/otlp-ingest:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../../binding-http
+      '@aepkit/otlp':
+        specifier: workspace:^
+        version: link:../../otlp
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-live':
+        specifier: workspace:^
+        version: link:../live
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+
+  packages/monitor/plugins/subscriptions:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/subscription-model':
+        specifier: workspace:^
+        version: link:../../../subscription-model
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+
+  packages/monitor/plugins/tailscale:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+
+  packages/monitor/plugins/uplink:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../../client
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
+
+  packages/monitor/plugins/web-push:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../../access
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../../config
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../core
+      '@aepkit/plugin-notify':
+        specifier: workspace:^
+        version: link:../notify
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../../utils
+      web-push:
+        specifier: 4.0.0
+        version: 4.0.0
+    devDependencies:
+      '@types/web-push':
+        specifier: 3.6.4
+        version: 3.6.4
+
+  packages/monitor/preview:
+    dependencies:
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      diff:
+        specifier: 9.0.0
+        version: 9.0.0
+
+  packages/monitor/storage:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../history
+      '@aepkit/history-postgres':
+        specifier: workspace:^
+        version: link:../history-postgres
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
 
   packages/plugin:
     dependencies:
@@ -1630,305 +1858,6 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
-
-  packages/plugins/api:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-    devDependencies:
-      typebox:
-        specifier: 1.4.7
-        version: 1.4.7
-
-  packages/plugins/audit:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/plugins/brake:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../history-api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/plugin-steering':
-        specifier: workspace:^
-        version: link:../steering
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/browser-keys:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
-
-  packages/plugins/follow:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/binding-jsonl':
-        specifier: workspace:^
-        version: link:../../binding-jsonl
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/history-api:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/attr-match':
-        specifier: workspace:^
-        version: link:../../attr-match
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../../binding-http
-      '@aepkit/client':
-        specifier: workspace:^
-        version: link:../../client
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../preview
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../../taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-      '@pydantic/genai-prices':
-        specifier: 0.1.13
-        version: 0.1.13
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
-
-  packages/plugins/hooks:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../../binding-http
-      '@aepkit/client':
-        specifier: workspace:^
-        version: link:../../client
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hook-client':
-        specifier: workspace:^
-        version: link:../../hook-client
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/installation':
-        specifier: workspace:^
-        version: link:../../installation
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-redact':
-        specifier: workspace:^
-        version: link:../redact
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../preview
-      '@aepkit/redaction':
-        specifier: workspace:^
-        version: link:../../redaction
-      '@aepkit/spool':
-        specifier: workspace:^
-        version: link:../../spool
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../../taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-      '@hono/node-server':
-        specifier: 2.1.9
-        version: 2.1.9(hono@4.13.19)
-    devDependencies:
-      '@aepkit/adapter-claude-code':
-        specifier: workspace:*
-        version: link:../../adapters/claude-code
-      '@aepkit/adapter-codex':
-        specifier: workspace:*
-        version: link:../../adapters/codex
-      '@aepkit/adapter-gemini-cli':
-        specifier: workspace:*
-        version: link:../../adapters/gemini-cli
-      '@aepkit/control':
-        specifier: workspace:*
-        version: link:../../control
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -1954,227 +1883,6 @@ importers:
         specifier: workspace:^
         version: link:../../utils
 
-  packages/plugins/limits:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../../binding-http
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../history-api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/plugin-notify':
-        specifier: workspace:^
-        version: link:../notify
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/local-agents:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/emitter':
-        specifier: workspace:^
-        version: link:../../emitter
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/login-service:
-    dependencies:
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/hook-client':
-        specifier: workspace:^
-        version: link:../../hook-client
-      '@aepkit/installation':
-        specifier: workspace:^
-        version: link:../../installation
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/service':
-        specifier: workspace:^
-        version: link:../../service
-
-  packages/plugins/notify:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../history-api
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../preview
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/plugins/otlp-export:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/attr-match':
-        specifier: workspace:^
-        version: link:../../attr-match
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/otlp':
-        specifier: workspace:^
-        version: link:../../otlp
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-retention':
-        specifier: workspace:^
-        version: link:../retention
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../../taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/otlp-ingest:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../../binding-http
-      '@aepkit/otlp':
-        specifier: workspace:^
-        version: link:../../otlp
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/page:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-    devDependencies:
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
-
   packages/plugins/redact:
     dependencies:
       '@aepkit/access':
@@ -2189,321 +1897,9 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../plugin
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../preview
       '@aepkit/redaction':
         specifier: workspace:^
         version: link:../../redaction
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../../taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/plugins/replies:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/plugin-terminal':
-        specifier: workspace:^
-        version: link:../terminal
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
-
-  packages/plugins/retention:
-    dependencies:
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-
-  packages/plugins/rules:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../preview
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-
-  packages/plugins/settings:
-    dependencies:
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-
-  packages/plugins/steering:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../adapter-kit
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/client':
-        specifier: workspace:^
-        version: link:../../client
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hook-client':
-        specifier: workspace:^
-        version: link:../../hook-client
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../history-api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/plugin-terminal':
-        specifier: workspace:^
-        version: link:../terminal
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-      ws:
-        specifier: 8.23.0
-        version: 8.23.0
-    devDependencies:
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
-
-  packages/plugins/subscriptions:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/subscription-model':
-        specifier: workspace:^
-        version: link:../../subscription-model
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/tailscale:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/terminal:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/agents':
-        specifier: workspace:^
-        version: link:../../agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-hooks':
-        specifier: workspace:^
-        version: link:../hooks
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-
-  packages/plugins/uplink:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/client':
-        specifier: workspace:^
-        version: link:../../client
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../history
-      '@aepkit/hub':
-        specifier: workspace:^
-        version: link:../../hub
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-history-api':
-        specifier: workspace:^
-        version: link:../history-api
-      '@aepkit/plugin-retention':
-        specifier: workspace:^
-        version: link:../retention
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../../taxonomy
@@ -2545,52 +1941,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit
-
-  packages/plugins/web-push:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../access
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../api
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../../config
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../plugin
-      '@aepkit/plugin-api':
-        specifier: workspace:^
-        version: link:../api
-      '@aepkit/plugin-browser-keys':
-        specifier: workspace:^
-        version: link:../browser-keys
-      '@aepkit/plugin-notify':
-        specifier: workspace:^
-        version: link:../notify
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../utils
-      web-push:
-        specifier: 4.0.0
-        version: 4.0.0
-    devDependencies:
-      '@types/web-push':
-        specifier: 3.6.4
-        version: 3.6.4
-
-  packages/preview:
-    dependencies:
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-      diff:
-        specifier: 9.0.0
-        version: 9.0.0
 
   packages/quic:
     dependencies:
@@ -2634,19 +1984,6 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
-  packages/service:
-    dependencies:
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../config
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
-
   packages/spool:
     dependencies:
       '@aepkit/utils':
@@ -2662,33 +1999,6 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
-
-  packages/storage:
-    dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../access
-      '@aepkit/config':
-        specifier: workspace:^
-        version: link:../config
-      '@aepkit/endpoint':
-        specifier: workspace:^
-        version: link:../endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../envelope
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../history
-      '@aepkit/history-postgres':
-        specifier: workspace:^
-        version: link:../history-postgres
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../plugin
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../utils
 
   packages/subscription-model:
     dependencies:
@@ -2707,7 +2017,7 @@ importers:
     devDependencies:
       '@aepkit/history':
         specifier: workspace:*
-        version: link:../history
+        version: link:../monitor/history
       '@aepkit/hub':
         specifier: workspace:*
         version: link:../hub
@@ -2802,10 +2112,10 @@ importers:
         version: link:../../packages/envelope
       '@aepkit/history':
         specifier: workspace:*
-        version: link:../../packages/history
+        version: link:../../packages/monitor/history
       '@aepkit/hook-client':
         specifier: workspace:*
-        version: link:../../packages/hook-client
+        version: link:../../packages/monitor/hook-client
       '@aepkit/hub':
         specifier: workspace:*
         version: link:../../packages/hub
@@ -2847,13 +2157,13 @@ importers:
         version: link:../../packages/access
       '@aepkit/api':
         specifier: workspace:*
-        version: link:../../packages/api
+        version: link:../../packages/monitor/api
       '@aepkit/cli':
         specifier: workspace:*
         version: link:../../apps/cli
       '@aepkit/storage':
         specifier: workspace:*
-        version: link:../../packages/storage
+        version: link:../../packages/monitor/storage
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit

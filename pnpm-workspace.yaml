@@ -1,7 +1,8 @@
 packages:
   - packages/*
-  - packages/adapters/*
   - packages/plugins/*
+  - packages/monitor/*
+  - packages/monitor/plugins/*
   - apps/*
   - tools/*
   - conformance

@@ -5,10 +5,14 @@ import { basename, dirname, join } from 'node:path';
 
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
-import { AGENT_VARIABLES } from './packages/agents/src/running-agent.js';
+import { AGENT_VARIABLES } from './packages/monitor/agents/src/running-agent.js';
 
 const ROOT = import.meta.dirname;
-const FOLDERS = ['conformance', '{apps,packages,tools}/*', 'packages/{adapters,plugins}/*'];
+const FOLDERS = [
+  'conformance',
+  '{apps,packages,tools}/*',
+  'packages/{plugins,monitor,monitor/plugins}/*',
+];
 const SEED = join(ROOT, 'tools/scripts/vitest-setup.mjs');
 const EMPTY_HOME = join(ROOT, 'tools/scripts/vitest-home.mjs');
 /** Tests in `slow` download much, or take many seconds. `.ci/run` includes them. */

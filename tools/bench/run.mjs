@@ -14,7 +14,7 @@ import { formatTarget, formatValue } from './lib/bench.mjs';
 const ROOT = resolve(import.meta.dirname, '../..');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
-  '{apps,packages,packages/adapters,packages/plugins}/*/bench/*.bench.mjs',
+  '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins}/*/bench/*.bench.mjs',
 ];
 
 const { values: options, positionals: words } = parseArgs({

@@ -47,7 +47,7 @@ writeFileSync(keyFile, JSON.stringify({ url: env.AEP_URL, token: secret, pid: pr
 /** Returns a recorded call of a tool. */
 function readRecordedCall(agent) {
   const recorded = readFileSync(
-    join(import.meta.dirname, `../../packages/adapters/${agent}/recordings/sessions.jsonl`),
+    join(import.meta.dirname, `../../packages/monitor/adapters/recordings/${agent}/sessions.jsonl`),
     'utf8',
   )
     .trim()

@@ -12,12 +12,12 @@ const LIKELIEST = [
   'apps/cli/test/paths.test.ts',
   'apps/cli/test/setup.test.ts',
   'apps/cli/test/uninstall.test.ts',
-  'packages/agents/test/hook-command.test.ts',
-  'packages/agents/test/hooks.test.ts',
-  'packages/agents/test/transcripts.test.ts',
+  'packages/monitor/agents/test/hook-command.test.ts',
+  'packages/monitor/agents/test/hooks.test.ts',
+  'packages/monitor/agents/test/transcripts.test.ts',
   'packages/config/test/folders.test.ts',
-  'packages/installation/test/',
-  'packages/service/test/',
+  'packages/monitor/installation/test/',
+  'packages/monitor/installation/test/service/',
   'packages/spool/test/drain-lock.test.ts',
 ];
 /** Length of `/var/folders/…/T`. It leaves little room for the path of a socket. */

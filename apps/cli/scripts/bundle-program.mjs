@@ -90,7 +90,7 @@ const { metafile, outputFiles } = await build({
   absWorkingDir: CLI,
   entryPoints: {
     main: 'dist/main.js',
-    'writer-thread': '../../packages/history/dist/writer-thread.js',
+    'writer-thread': '../../packages/monitor/history/dist/writer-thread.js',
   },
   outdir: fileURLToPath(OUTPUT),
   bundle: true,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 
 import { findAgentByVariables, findRunningAgent } from '@aepkit/agents/running-agent';
 import { endpointSettings, loadSomeSettings } from '@aepkit/config';
-import { appendAudit } from '@aepkit/plugin-audit/log';
+import { appendAudit } from '@aepkit/plugin-core/audit-log';
 import { historyFile } from '@aepkit/storage/data-folder';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 

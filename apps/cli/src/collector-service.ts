@@ -6,7 +6,12 @@ import { findCollector, stopCollector, waitForCollector } from '@aepkit/collecto
 import { hookFolder } from '@aepkit/config/folders';
 import { agentFolderVariables } from '@aepkit/hook-client';
 import { lastingPaths } from '@aepkit/installation';
-import { isServiceProcess, selectVariables, Service, type ServiceStatus } from '@aepkit/service';
+import {
+  isServiceProcess,
+  selectVariables,
+  Service,
+  type ServiceStatus,
+} from '@aepkit/installation/service';
 
 import { CliError } from './command.js';
 import { HOOK_PROGRAM, installation } from './installation.js';

@@ -143,7 +143,7 @@ export async function withWholeIds<Flags extends EndpointFlags & { readonly sess
 function connectToFolder(folder: string): Client {
   return createClient({
     async fetch(path) {
-      const { askData, PRICE_SETTINGS } = await import('@aepkit/plugin-history-api');
+      const { askData, PRICE_SETTINGS } = await import('@aepkit/plugin-core');
       const { prices } = loadSomeSettings(PRICE_SETTINGS, USER_SOURCES).values;
       return await askData(folder, path, prices);
     },

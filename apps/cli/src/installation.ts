@@ -12,7 +12,7 @@ import {
 } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
 import { Installation } from '@aepkit/installation';
-import { hookSettings } from '@aepkit/plugin-hooks/settings';
+import { hookSettings } from '@aepkit/plugin-live/settings';
 
 /**
  * Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller.

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 
-import { readAudit } from '@aepkit/plugin-audit/log';
+import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';

@@ -106,7 +106,7 @@ it('aep config check knows the same plugins and services as the start', async ()
   await using home = await tempDir();
   const file = home.file('mine.mjs');
   const check = () => aepIn(home.path).run(['config', 'check'], { env: { AEP_PLUGINS: file } });
-  await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-hooks/program' } }`));
+  await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-live/program' } }`));
   expect((await check()).code).toBe(0);
   await writeFile(file, plugin(`name: 'hook-upgrade'`));
   expect((await check()).code).toBe(2);

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 type Payload = Readonly<Record<string, unknown>> & { readonly session_id: string };
 
 const all = readFileSync(
-  fileURLToPath(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
+  fileURLToPath(import.meta.resolve('@aepkit/adapters/recordings/claude-code/sessions.jsonl')),
   'utf8',
 )
   .trim()

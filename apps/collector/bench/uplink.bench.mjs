@@ -14,7 +14,7 @@ import { openData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
-import { UplinkSender } from '../../../packages/plugins/uplink/dist/sender.js';
+import { UplinkSender } from '../../../packages/monitor/plugins/uplink/dist/sender.js';
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('uplink');

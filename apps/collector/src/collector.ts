@@ -14,30 +14,36 @@ import {
 } from '@aepkit/endpoint';
 import { Installation, lastingPaths, nodePath } from '@aepkit/installation';
 import { definePlugin, type Log } from '@aepkit/plugin';
-import { apiPlugin } from '@aepkit/plugin-api';
-import { auditPlugin } from '@aepkit/plugin-audit';
-import { brakePlugin } from '@aepkit/plugin-brake';
-import { browserKeysPlugin } from '@aepkit/plugin-browser-keys';
+import {
+  apiPlugin,
+  auditPlugin,
+  browserKeysPlugin,
+  COMMAND_NAME,
+  createPagePlugin,
+  historyApiPlugin,
+  retentionPlugin,
+  settingsPlugin,
+} from '@aepkit/plugin-core';
+import {
+  brakePlugin,
+  hooksPlugin,
+  limitsPlugin,
+  localAgentsPlugin,
+  loginServicePlugin,
+  PROGRAM,
+  repliesPlugin,
+  rulesPlugin,
+  steeringPlugin,
+  terminalPlugin,
+} from '@aepkit/plugin-live';
 import { followPlugin } from '@aepkit/plugin-follow';
-import { historyApiPlugin } from '@aepkit/plugin-history-api';
-import { hooksPlugin, PROGRAM } from '@aepkit/plugin-hooks';
 import { identityPlugin } from '@aepkit/plugin-identity';
-import { limitsPlugin } from '@aepkit/plugin-limits';
-import { localAgentsPlugin } from '@aepkit/plugin-local-agents';
-import { loginServicePlugin } from '@aepkit/plugin-login-service';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
 import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
-import { COMMAND_NAME, createPagePlugin } from '@aepkit/plugin-page';
 import { redactPlugin } from '@aepkit/plugin-redact';
-import { repliesPlugin } from '@aepkit/plugin-replies';
-import { retentionPlugin } from '@aepkit/plugin-retention';
-import { rulesPlugin } from '@aepkit/plugin-rules';
-import { settingsPlugin } from '@aepkit/plugin-settings';
-import { steeringPlugin } from '@aepkit/plugin-steering';
 import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
 import { tailscalePlugin } from '@aepkit/plugin-tailscale';
-import { terminalPlugin } from '@aepkit/plugin-terminal';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { webPushPlugin } from '@aepkit/plugin-web-push';

@@ -19,8 +19,8 @@ import {
 } from '@aepkit/endpoint';
 import { Installation } from '@aepkit/installation';
 import { definePlugin, type Plugin } from '@aepkit/plugin';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
-import { hookFolders } from '@aepkit/plugin-hooks';
+import { pageAddress } from '@aepkit/plugin-core';
+import { hookFolders } from '@aepkit/plugin-live';
 import { DATA_FOLDER } from '@aepkit/storage';
 
 import {

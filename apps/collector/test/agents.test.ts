@@ -13,7 +13,7 @@ const NAMES = [...AGENTS.keys()];
 /** Recorded hook calls of an agent, without those of the `notify` program of Codex. */
 function recordedOf(agent: string): object[] {
   const file = new URL(
-    `../../../packages/adapters/${agent}/recordings/sessions.jsonl`,
+    `../../../packages/monitor/adapters/recordings/${agent}/sessions.jsonl`,
     import.meta.url,
   );
   return readRecording(file)

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

@@ -38,7 +38,7 @@ async function storyOf(session: string): Promise<string[]> {
 
 /** Returns the first calls of a recording, under another session id. */
 function recorded(agent: string, session: string): object[] {
-  const folder = `../../../packages/adapters/${agent}/recordings/`;
+  const folder = `../../../packages/monitor/adapters/recordings/${agent}/`;
   const lines = readRecording(new URL(`${folder}sessions.jsonl`, import.meta.url)).slice(0, 11);
   const id = lines[0]?.payload.session_id as string;
   return lines.map(({ payload }) => JSON.parse(JSON.stringify(payload).replaceAll(id, session)));

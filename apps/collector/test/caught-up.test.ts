@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 
-import { askData } from '@aepkit/plugin-history-api';
+import { askData } from '@aepkit/plugin-core';
 import { historyFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

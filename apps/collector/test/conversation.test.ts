@@ -218,8 +218,8 @@ it('a session without text says so', async () => {
 });
 
 it('a session that was imported without messages gains them from the next import, once', async () => {
-  const adapter = import.meta.resolve('@aepkit/adapter-claude-code/package.json');
-  const recorded = fileURLToPath(new URL('recordings/transcripts', adapter));
+  const adapter = import.meta.resolve('@aepkit/adapters/package.json');
+  const recorded = fileURLToPath(new URL('recordings/claude-code/transcripts', adapter));
   const runImport = async (into: Client): Promise<void> => {
     // A new copy counts as a changed file.
     cpSync(recorded, home.file('claude/projects'), { recursive: true });

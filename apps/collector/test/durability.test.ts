@@ -1,4 +1,4 @@
-import { askData } from '@aepkit/plugin-history-api';
+import { askData } from '@aepkit/plugin-core';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

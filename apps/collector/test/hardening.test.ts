@@ -415,7 +415,7 @@ describe('a data folder in a bad state', () => {
     const db = new DatabaseSync(folder.file('history.sqlite'));
     db.exec(
       await readFile(
-        new URL('../../../packages/history/test/fixtures/schema-4.sql', import.meta.url),
+        new URL('../../../packages/monitor/history/test/fixtures/schema-4.sql', import.meta.url),
         'utf8',
       ),
     );

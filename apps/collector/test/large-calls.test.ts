@@ -1,4 +1,4 @@
-import { adapter } from '@aepkit/adapter-claude-code';
+import { adapter } from '@aepkit/adapters/claude-code';
 import type { AepEvent } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import { tempDir } from '@aepkit/testkit';

@@ -52,8 +52,8 @@ beforeAll(async () => {
   cpSync(
     fileURLToPath(
       new URL(
-        'recordings/transcripts',
-        import.meta.resolve('@aepkit/adapter-claude-code/package.json'),
+        'recordings/claude-code/transcripts',
+        import.meta.resolve('@aepkit/adapters/package.json'),
       ),
     ),
     home.file('claude/projects'),

@@ -19,7 +19,7 @@ import { closing, connectAsOwner } from './otlp-support.js';
 import { asOwner, readReplay } from './support.js';
 import { as, startTeam } from './team-support.js';
 
-const RECORDINGS = new URL('../../../packages/otlp/test/recordings/', import.meta.url);
+const RECORDINGS = new URL('../../../packages/monitor/otlp/test/recordings/', import.meta.url);
 const read = (name: string) => readFileSync(new URL(name, RECORDINGS));
 const EXPECTED = JSON.parse(read('expected.json').toString()) as Record<string, JsonObject>;
 const AGENT = { 'gen_ai.operation.name': 'invoke_agent' };

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 
 import { createClient } from '@aepkit/api/client';
 import { LISTEN_TYPE } from '@aepkit/hook-client/protocol';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 

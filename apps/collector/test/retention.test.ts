@@ -1,6 +1,6 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { definePlugin } from '@aepkit/plugin';
-import { askData } from '@aepkit/plugin-history-api';
+import { askData } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

@@ -137,7 +137,7 @@ it('the audit log has a loaded plugin, a change at its route, and a deletion', a
     plugin,
     `export default {
       name: 'reset',
-      needs: { api: { name: '@aepkit/plugin-api' } },
+      needs: { api: { name: '@aepkit/plugin-core/api' } },
       setup(host, values, { api }) {
         const route = { name: 'POST /api/reset', method: 'POST', path: '/api/reset' };
         api({ ...route, scope: 'owner', response: {}, contentType: 'application/json' }, () => ({}));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { adapter as claudeCode } from '@aepkit/adapter-claude-code';
+import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import type { HookRecord } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { openSpool, type Spool } from '@aepkit/spool';
@@ -14,7 +14,7 @@ interface Recorded {
 
 /** The hook calls of four real sessions, in order. */
 const recorded: readonly Recorded[] = readFileSync(
-  fileURLToPath(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
+  fileURLToPath(import.meta.resolve('@aepkit/adapters/recordings/claude-code/sessions.jsonl')),
   'utf8',
 )
   .trim()

@@ -340,8 +340,8 @@ describe('turns', () => {
   });
 
   it('a recording of Claude Code 2.0.29 has its subagent in the first of two turns', async () => {
-    const adapter = import.meta.resolve('@aepkit/adapter-claude-code/package.json');
-    const recording = new URL('recordings/older/2.0.29', adapter);
+    const adapter = import.meta.resolve('@aepkit/adapters/package.json');
+    const recording = new URL('recordings/claude-code/older/2.0.29', adapter);
     cpSync(recording, join(home, '.claude/projects/-home-dev-shop'), { recursive: true });
     expect((await importAndShow({ id: '49976460' })).turns).toMatchObject([
       { prompt: 'Explore the shop.', outcome: 'finished', calls: 2, inputTokens: 2600 },

@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { startCollector } from '@aepkit/collector';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 

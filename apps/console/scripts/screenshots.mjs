@@ -8,7 +8,7 @@ import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { startCollector } from '@aepkit/collector';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
 

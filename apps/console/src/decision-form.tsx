@@ -1,6 +1,7 @@
 // The buttons and fields with which a person answers a question. An agent can send any payload, so
 // nothing in it is trusted.
-import { ALWAYS_ALLOW, type Block, findRule, shownIn } from '@aepkit/preview';
+import { ALWAYS_ALLOW, type Block, findRule } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 

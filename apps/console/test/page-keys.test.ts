@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';

@@ -1,6 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises';
 
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';

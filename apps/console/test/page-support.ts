@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { digest } from '@aepkit/envelope';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { launchBrowser } from '@aepkit/testkit/browser';

@@ -1,4 +1,4 @@
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it, onTestFinished } from 'vitest';
 

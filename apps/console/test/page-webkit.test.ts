@@ -1,5 +1,5 @@
 import { proveOwner } from '@aepkit/access/owner-token';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { hasWebKit, launchWebKit } from '@aepkit/testkit/webkit';

@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { discover } from '@aepkit/client/http';
-import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { pageAddress } from '@aepkit/plugin-core';
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it, onTestFinished } from 'vitest';

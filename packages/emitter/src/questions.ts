@@ -24,7 +24,7 @@ const PERMISSION_OPTIONS = [
   { id: 'allow', label: 'Allow' },
   { id: 'deny', label: 'Deny' },
 ];
-/** Tells clients to offer no Allow. See `shownIn` of `@aepkit/preview`. */
+/** Tells clients to offer no Allow. See `shownIn` of `@aepkit/taxonomy`. */
 const NOT_SHOWN = { 'aepkit.shown_in': 'terminal' };
 /** Time for the endpoint to take a question, in milliseconds. A collector restarts within it. */
 const DELIVERY_MS = 10_000;

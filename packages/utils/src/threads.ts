@@ -37,7 +37,8 @@ export interface ThreadOptions<Notice> extends WorkerOptions {
  * @param base `import.meta.url` of a module directly in `src`
  */
 export function threadUrl(name: string, base: string): URL {
-  return new URL(base.endsWith('.ts') ? `../dist/${name}.js` : `./${name}.js`, base);
+  const built = base.endsWith('.ts') ? base.replace(/^(.*)\/src\//, '$1/dist/') : base;
+  return new URL(`./${name}.js`, built);
 }
 
 /**

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 
 /** The first word of each adapter's folder: `claude` for `claude-code`. */
-const NAMES = readdirSync(new URL('../../../packages/adapters/', import.meta.url)).map(
-  (folder) => folder.split('-')[0],
-);
+const NAMES = readdirSync(new URL('../../../packages/monitor/adapters/src/', import.meta.url))
+  .filter((name) => name !== 'index.ts')
+  .map((folder) => folder.split('-')[0]);
 /** Names that are ordinary words, too, and the forms in which they certainly mean the agent. */
 const AMBIGUOUS = {
   cursor: /^Cursor$|[a-z,] Cursor\b|\.cursor[./]|(?:hooks|install|--agent|--from)[ /]cursor\b/,

@@ -104,9 +104,13 @@ export const config = defineConfig(
     },
   },
   {
-    files: ['apps/*/src/**', 'packages/plugins/*/src/**'],
+    files: [
+      'apps/*/src/**',
+      'packages/{plugins,monitor/plugins}/*/src/**',
+      'packages/{commands,monitor/commands}/src/**',
+    ],
     // These name models, and some agents are called after a model.
-    ignores: ['packages/plugins/history-api/src/{model-names,prices}.ts'],
+    ignores: ['packages/monitor/plugins/core/src/history/{model-names,prices}.ts'],
     rules: { 'aepkit/no-agent-names': 'error' },
   },
   {

@@ -1,47 +1,27 @@
-import { existsSync, readdirSync } from 'node:fs';
+// The packages of each wing, from the bottom up. A package may import those on earlier lines, and
+// none on its own. `pure` packages reach no Node module: they import only pure packages and the
+// `pureEntries` of others.
 
-/** Returns the names of the packages in `packages/adapters` or `packages/plugins`. */
-function family(folder, prefix) {
-  const url = new URL(`../../../packages/${folder}`, import.meta.url);
-  return existsSync(url) ? readdirSync(url).map((name) => prefix + name) : [];
-}
-
-/**
- * The packages from the bottom up. A package may import those that come earlier in this list, and
- * none of its own line. `pure` packages reach no module of Node. They import only pure packages and
- * the `pureEntries` of others.
- */
-const LAYERS = [
+/** The protocol packages: everything in `packages/` outside `monitor/`. */
+export const KIT = [
   { packages: ['utils'], pureEntries: ['utils', 'utils/http'] },
   { pure: true, packages: ['envelope'] },
   {
     pure: true,
     packages: [
       'taxonomy',
-      'activity',
       'cloudevents',
-      'preview',
       'attr-match',
       'redaction',
       'replay-buffer',
       'weida-codec',
     ],
   },
-  { pure: true, packages: ['adapter-kit'] },
-  // The adapters of its forks use it.
-  { pure: true, packages: ['adapter-opencode'] },
-  { pure: true, packages: family('adapters', 'adapter-') },
-  { packages: ['access', 'client', 'config', 'identity', 'otlp', 'quic', 'spool'] },
+  { packages: ['access', 'client', 'config', 'identity', 'quic', 'spool'] },
   { packages: ['subscription-model', 'weida'] },
   { packages: ['client-weida'] },
-  { packages: ['installation'] },
-  { packages: ['agents', 'service'] },
-  { packages: ['hook-client'] },
-  { packages: ['api'] },
-  { packages: ['hub', 'mcp'] },
+  { packages: ['hub'] },
   { packages: ['control', 'plugin'] },
-  { packages: ['history'] },
-  { packages: ['history-postgres'] },
   {
     packages: [
       'binding-jsonl',
@@ -54,36 +34,39 @@ const LAYERS = [
   },
   { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
-  { packages: ['storage', 'plugin-upstream', 'plugin-page', 'plugin-identity', 'plugin-redact'] },
-  { packages: ['plugin-api'] },
+  { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream'] },
+  { packages: ['commands'] },
+];
+
+/** The packages in `packages/monitor`. They sit above the whole kit, so it can't import them. */
+export const MONITOR = [
+  { pure: true, packages: ['activity', 'preview'] },
+  { pure: true, packages: ['adapter-kit'] },
+  { pure: true, packages: ['adapters'] },
+  { packages: ['installation', 'otlp'] },
+  { packages: ['agents'] },
+  { packages: ['hook-client'] },
+  { packages: ['api'] },
+  { packages: ['history', 'mcp'] },
+  { packages: ['history-postgres'] },
+  { packages: ['storage'] },
+  { packages: ['plugin-core'] },
   {
     packages: [
-      'plugin-audit',
-      'plugin-browser-keys',
       'plugin-follow',
-      'plugin-history-api',
-      'plugin-hooks',
-      'plugin-retention',
-      'plugin-rules',
-      'plugin-settings',
-      'plugin-subscriptions',
-      'plugin-tailscale',
-    ],
-  },
-  {
-    packages: [
-      'plugin-local-agents',
-      'plugin-login-service',
       'plugin-notify',
       'plugin-otlp-export',
-      'plugin-otlp-ingest',
-      'plugin-terminal',
+      'plugin-subscriptions',
+      'plugin-tailscale',
       'plugin-uplink',
     ],
   },
-  { packages: ['plugin-limits', 'plugin-replies', 'plugin-steering', 'plugin-web-push'] },
-  { packages: ['plugin-brake'] },
+  { packages: ['plugin-live', 'plugin-web-push'] },
+  { packages: ['plugin-otlp-ingest'] },
+  { packages: ['monitor-commands'] },
 ];
+
+const LAYERS = [...KIT, ...MONITOR];
 
 /** Packages that our bindings may use. Other people's bindings can use the same. */
 const BINDING_IMPORTS = [
@@ -98,12 +81,12 @@ const BINDING_IMPORTS = [
   'weida',
 ];
 
-/** Apps, and the apps that each may import. */
+/** The layers and the other apps that each app may import. */
 const APPS = {
-  console: [],
-  collector: ['console'],
-  relay: [],
-  cli: ['collector', 'console', 'relay'],
+  relay: { layers: KIT, apps: [] },
+  console: { layers: LAYERS, apps: [] },
+  collector: { layers: LAYERS, apps: ['console'] },
+  cli: { layers: LAYERS, apps: ['collector', 'console', 'relay'] },
 };
 
 /** Returns whether a package or app may import a module, such as `@aepkit/hub` or `node:fs`. */
@@ -116,10 +99,10 @@ export function mayImport(name, specifier) {
   const entry = specifier.slice('@aepkit/'.length);
   const [imported] = entry.split('/');
   if (name.startsWith('binding-')) return BINDING_IMPORTS.includes(imported);
-  if (APPS[name]?.includes(imported)) return true;
+  if (APPS[name]?.apps.includes(imported)) return true;
 
   // A package without a place in the list may import nothing.
-  const below = name in APPS ? LAYERS : LAYERS.slice(0, Math.max(0, level));
+  const below = APPS[name]?.layers ?? LAYERS.slice(0, Math.max(0, level));
   const layer = below.find(({ packages }) => packages.includes(imported));
   if (layer === undefined) return false;
   if (!isPure || layer.pure) return true;

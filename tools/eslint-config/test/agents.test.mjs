@@ -15,7 +15,7 @@ function lint(code) {
 it.each([
   "agent === 'claude-code'",
   "agent === 'pi'",
-  "import '@aepkit/adapter-codex'",
+  "import '@aepkit/adapters/codex'",
   'const isCodex = true',
   '`x.gemini-cli.${type}`',
   "type === 'x.cursor.run.usage'",

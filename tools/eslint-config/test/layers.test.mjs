@@ -1,11 +1,12 @@
-import { join } from 'node:path';
+import { globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 
 import { Linter } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { expect, it } from 'vitest';
 
 import { layerRule } from '../src/layer-rule.mjs';
-import { mayImport } from '../src/layers.mjs';
+import { KIT, mayImport, MONITOR } from '../src/layers.mjs';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
@@ -44,14 +45,45 @@ it.each([
   ['envelope', '@aepkit/taxonomy'],
   ['envelope', '@aepkit/utils/files'],
   ['taxonomy', '@aepkit/attr-match'],
-  ['history', '@aepkit/binding-http'],
+  ['history', '@aepkit/storage'],
   ['binding-http', '@aepkit/binding-sse'],
   ['binding-sse', '@aepkit/taxonomy'],
-  ['adapter-claude-code', '@aepkit/emitter'],
+  ['adapters', '@aepkit/emitter'],
   ['hub', '@aepkit/testkit'],
   ['collector', '@aepkit/cli'],
   ['attr-match', 'node:fs'],
   ['newcomer', '@aepkit/envelope'],
 ])('%s may not import %s', (name, specifier) => {
   expect(mayImport(name, specifier)).toBe(false);
+});
+
+function namesIn(pattern) {
+  const manifests = globSync(`${pattern}/package.json`, { cwd: ROOT });
+  return manifests.map((file) => JSON.parse(readFileSync(join(ROOT, file), 'utf8')).name).sort();
+}
+
+const kit = [...namesIn('packages/{*,plugins/*}'), '@aepkit/conformance'];
+const monitor = namesIn('packages/monitor/{*,plugins/*}');
+const listed = (layers) =>
+  layers.flatMap(({ packages }) => packages).map((name) => `@aepkit/${name}`);
+
+it('every package is listed in the wing that its folder is in', () => {
+  expect(listed(KIT)).toEqual(expect.arrayContaining(kit));
+  expect(listed(MONITOR)).toEqual(expect.arrayContaining(monitor));
+});
+
+it('neither the kit nor the relay may import from the monitor', () => {
+  const crossings = [...kit, '@aepkit/relay'].flatMap((name) =>
+    monitor.filter((other) => mayImport(basename(name), other)).map((other) => [name, other]),
+  );
+  expect(monitor).toContain('@aepkit/history');
+  expect(crossings).toEqual([]);
+});
+
+it('the kit and the monitor each have their own version', () => {
+  const { fixed } = JSON.parse(readFileSync(join(ROOT, '.changeset/config.json'), 'utf8'));
+  expect(fixed.map((group) => group.toSorted())).toEqual([
+    [...kit, '@aepkit/relay'].sort(),
+    [...monitor, '@aepkit/cli', '@aepkit/collector', '@aepkit/console'].sort(),
+  ]);
 });

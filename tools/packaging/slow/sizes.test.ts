@@ -11,7 +11,7 @@ import { ROOT, specifier } from '../src/workspace.js';
 // Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
 // grows for a good reason, raise its number.
 const FILES = [
-  { name: 'the hook bundle', path: 'packages/hook-client/dist/run-hook.js', budget: 100 },
+  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 100 },
   {
     name: 'the first view of the page',
     path: 'apps/console/dist/page/assets/main.mjs',
@@ -20,10 +20,10 @@ const FILES = [
 ];
 const BROWSER_ENTRY = 60;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
-  '@aepkit/adapter-claude-code/transcript': 70,
-  '@aepkit/adapter-codex/transcript': 70,
-  '@aepkit/adapter-kilocode/transcript': 70,
-  '@aepkit/adapter-opencode/transcript': 70,
+  '@aepkit/adapters/claude-code/transcript': 70,
+  '@aepkit/adapters/codex/transcript': 70,
+  '@aepkit/adapters/kilocode/transcript': 70,
+  '@aepkit/adapters/opencode/transcript': 70,
   '@aepkit/emitter': 80,
 };
 

@@ -55,9 +55,6 @@ function copyDrivers(each: Published, folder: string): void {
   for (const name of ['run.mjs', 'serve.mjs', 'try-package.mjs']) {
     cpSync(join(DRIVERS, name), join(folder, name));
   }
-  if (each.folder.includes(join('packages', 'adapters'))) {
-    cpSync(join(DRIVERS, 'adapter.mjs'), join(folder, 'alone.mjs'));
-  }
 
   const test = join(each.folder, 'test');
   for (const name of globSync('alone{,.browser}.mjs', { cwd: test })) {

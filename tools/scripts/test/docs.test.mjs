@@ -8,7 +8,7 @@ const pages = globSync(
   [
     '*.md',
     '{docs,spec,conformance}/*.md',
-    '{packages,packages/adapters,packages/plugins,apps,tools}/*/{.,docs}/*.md',
+    '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins,tools}/*/{.,docs}/*.md',
   ],
   { cwd: ROOT },
 );

@@ -2,7 +2,7 @@ import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { runCollector } from '@aepkit/collector';
 import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import { consoleFolder } from '@aepkit/console';
-import { Service } from '@aepkit/service';
+import { Service } from '@aepkit/installation/service';
 
 import { upgradeService } from '../collector-service.js';
 import { HOOK_PROGRAM, installation, MAIN_PROGRAM } from '../installation.js';

@@ -1,6 +1,7 @@
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
-import { findAllowProblem, shownIn } from '@aepkit/preview';
+import { findAllowProblem } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';

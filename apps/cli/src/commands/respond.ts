@@ -1,7 +1,7 @@
 import { checkAnswer, isSameRequest } from '@aepkit/client/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { findAllowProblem, isAllowing, shownIn } from '@aepkit/preview';
-import { parseChoices } from '@aepkit/taxonomy';
+import { findAllowProblem, isAllowing } from '@aepkit/preview';
+import { parseChoices, shownIn } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag } from '../command.js';

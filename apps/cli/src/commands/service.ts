@@ -1,6 +1,6 @@
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
-import type { ServiceStatus } from '@aepkit/service';
+import type { ServiceStatus } from '@aepkit/installation/service';
 import { Command } from '@commander-js/extra-typings';
 
 import {

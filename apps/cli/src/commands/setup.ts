@@ -11,7 +11,7 @@ import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { lastingPaths } from '@aepkit/installation';
-import { hookSettings } from '@aepkit/plugin-hooks/settings';
+import { hookSettings } from '@aepkit/plugin-live/settings';
 import { Command } from '@commander-js/extra-typings';
 
 import { offerAddOns } from '../add-ons.js';

@@ -7,8 +7,8 @@ import {
   markText,
   PLAIN_SECRET_NOTE,
   type Preview,
-  shownIn,
 } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
 import { type Line, toLines } from '@aepkit/preview/lines';
 
 import { connect, RequestError } from '../api.js';

@@ -5,8 +5,8 @@ import {
   PLAIN_SECRET_NOTE,
   type Preview,
   SANDBOX_WARNING,
-  shownIn,
 } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
 
 import type { Question } from '../live.js';
 

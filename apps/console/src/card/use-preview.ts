@@ -1,4 +1,5 @@
-import { type Block, type BlockType, type Preview, shownIn } from '@aepkit/preview';
+import { type Block, type BlockType, type Preview } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
 import { useRef } from 'preact/hooks';
 
 import { now, type Question } from '../live.js';

@@ -1,6 +1,12 @@
 import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
-import { SHOWN_IN, shownIn } from '@aepkit/preview';
-import { gate, lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
+import {
+  gate,
+  lowerData,
+  type LoweredData,
+  type Redactor,
+  SHOWN_IN,
+  shownIn,
+} from '@aepkit/taxonomy';
 import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
 
 /** Room for the members that are added after the payload was cut to size, in bytes. */

@@ -1,2 +1,0 @@
-// Kilo loads the plugin for OpenCode as it is.
-export { createPlugin } from '@aepkit/adapter-opencode/plugin';

@@ -1,7 +1,0 @@
-import type { TranscriptFormat } from '@aepkit/adapter-kit';
-import { createTranscript } from '@aepkit/adapter-opencode/transcript';
-
-import { AGENT } from './index.js';
-
-/** The past sessions of Kilo, which are in one SQLite database. */
-export const transcript: TranscriptFormat = createTranscript(AGENT, 'kilo');

@@ -1,0 +1,68 @@
+// How an agent can be stopped and paused from outside (AEP-0004 §5). Its adapter only declares the
+// ways. `@aepkit/plugin-live` takes them.
+import type { JsonObject } from '@aepkit/envelope';
+
+/** Longest time that an agent waits at a gate, in seconds: 30 minutes. */
+export const MAX_PAUSE_S = 1800;
+
+/** Subject of a `progress.status` whose `phase` says that an agent stops, pauses or continues. */
+export const STEERING = 'steering';
+
+/** Reason for a stop, for the model and the terminal. */
+export const STOP_REASON = 'Stopped from aepkit';
+
+/**
+ * The ways to stop and pause an agent. Its package can export one as `steering`. Declare only what
+ * you have tried with the real agent.
+ */
+export interface Steering {
+  /** Hooks for whose output the agent waits, by name. Default: none. */
+  readonly gates?: Readonly<Record<string, Gate>>;
+  /**
+   * Whether the plugin of the adapter ends the turn at the message `stop`, and calls
+   * `PluginHost.passGate` before each tool call. Default false.
+   */
+  readonly plugin?: boolean;
+  /** Key that ends a turn in the terminal, by its name in tmux. Default: none is safe. */
+  readonly stopKey?: string;
+  /** A server of the agent that can end the turns that it runs. Default: none. */
+  readonly server?: AgentServer;
+}
+
+/** A hook at which the collector can stop an agent, or let it wait. */
+export interface Gate {
+  /** Whether the hook comes before a tool call, and may wait for {@link MAX_PAUSE_S}. */
+  readonly pauses?: boolean;
+  /** Output that ends the turn. A call that is about to start must not run. */
+  readonly stop?: JsonObject;
+  /** For an agent that has no output for `stop`: output that denies the call. */
+  readonly deny?: JsonObject;
+}
+
+/** A server that speaks JSON-RPC over a WebSocket on a Unix socket. */
+export interface AgentServer {
+  /** Path of the socket, relative to the folder with the settings of the agent. */
+  readonly socket: string;
+  /** Opens the connection, and returns whether this server runs a session. */
+  readonly runs: (call: CallServer, session: string) => Promise<boolean>;
+  /** Ends a turn. It is called after `runs`, on the same connection. */
+  readonly stop: (call: CallServer, session: string, run: string) => Promise<unknown>;
+}
+
+/** Sends a request, and returns its result. Rejects after an error, or if none comes in time. */
+export type CallServer = (method: string, params: JsonObject) => Promise<unknown>;
+
+/** Whether an agent makes the call that waits at a gate. */
+export type GateVerdict = 'go' | 'stop';
+
+/** Output of `PreToolUse` that denies a call, in the form that Claude Code has introduced. */
+export const DENY_CALL: JsonObject = {
+  hookSpecificOutput: {
+    hookEventName: 'PreToolUse',
+    permissionDecision: 'deny',
+    permissionDecisionReason: STOP_REASON,
+  },
+};
+
+/** Output that ends a turn, in the form that Claude Code has introduced. */
+export const END_TURN: JsonObject = { continue: false, stopReason: STOP_REASON };

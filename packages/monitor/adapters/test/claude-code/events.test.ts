@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs';
+
+import { describeHookEvents, type RecordedCall } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { adapter } from '../../src/claude-code/index.js';
+import { unseenHooks } from './every-hook.js';
+import { recorded } from './support.js';
+
+// After a change on purpose, record the Events again with `npx vitest run --project
+// adapter-claude-code events -u`, and read the difference.
+
+const linesOf = (file: string): string[] =>
+  readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n');
+
+it('the adapter makes exactly the recorded Events of each hook call, at each capture level', async () => {
+  const made = linesOf('calls.jsonl').map((line) => JSON.parse(line) as RecordedCall);
+  await expect(
+    describeHookEvents(adapter.create, [
+      ...recorded,
+      ...unseenHooks.map((payload) => ({ payload })),
+      ...made,
+    ]),
+  ).toMatchFileSnapshot('events.txt');
+});

@@ -1,0 +1,181 @@
+import { readdirSync, readFileSync } from 'node:fs';
+
+import { deriveIdempotencyKey, ownString } from '@aepkit/adapter-kit';
+import type { AepEvent, Capture } from '@aepkit/envelope';
+import { expect, it } from 'vitest';
+
+import { adapter } from '../../src/claude-code/index.js';
+import { transcript } from '../../src/claude-code/transcript.js';
+
+const root = new URL('../../recordings/claude-code/transcripts/', import.meta.url);
+const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  .map((file) => file.replaceAll('\\', '/'))
+  .filter((file) => file.endsWith('.jsonl'))
+  .sort();
+
+/** Returns the Events of a transcript, and how many of its lines were not understood. */
+function read(
+  file: string,
+  ceiling: Capture,
+): { readonly events: readonly AepEvent[]; readonly unknown: number } {
+  const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
+  const reader = transcript.createReader();
+  const steps = readFileSync(new URL(file, root), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => reader.read(line));
+  const events = [...steps.flatMap((found) => found ?? []), ...reader.end()].flatMap(
+    ({ id, time, payload, events }) =>
+      hooks.handle(payload, { idempotencyKey: deriveIdempotencyKey(id), time, events }),
+  );
+  return {
+    events: events.map(({ event }) => event),
+    unknown: steps.filter((found) => found === undefined).length,
+  };
+}
+
+it('transcripts give turns, calls and tokens, and leave out what resuming and forking copied', async () => {
+  const lines = files.flatMap((file) => {
+    const { events, unknown } = read(file, 'redacted');
+    return [
+      `# ${file}: ${unknown} unknown lines`,
+      ...events.map(
+        ({ time, type, run = '-', data }) =>
+          `${time.slice(11, 19)} ${type} ${run} ${JSON.stringify(data)}`,
+      ),
+      '',
+    ];
+  });
+  // After a change on purpose, record them again with `npx vitest run --project adapter-claude-code
+  // transcript -u`, and read the difference.
+  await expect(lines.join('\n')).toMatchFileSnapshot('transcripts.txt');
+});
+
+it('transcripts show no text below the level redacted', () => {
+  for (const level of ['none', 'metadata'] as const) {
+    const text = JSON.stringify(files.map((file) => read(file, level).events));
+    expect(text).not.toMatch(/shoes|prices|npm test|€|shop/);
+    expect(text.includes('"data"')).toBe(level === 'metadata');
+  }
+});
+
+it('the format finds sessions and subagents, and no other files', () => {
+  const found = [
+    '-home-dev/s1.jsonl',
+    '-home-dev/s1/subagents/agent-1.jsonl',
+    '-home-dev/s1/subagents/agent-1.meta.json',
+    '-home-dev/s1/tool-results/1.jsonl',
+    'notes.jsonl',
+  ].filter((path) => transcript.files.test(path));
+  expect(found).toEqual(['-home-dev/s1.jsonl', '-home-dev/s1/subagents/agent-1.jsonl']);
+});
+
+it('the reader survives lines of any form', () => {
+  const reader = transcript.createReader();
+  const head = '"sessionId":"s","timestamp":"2026-01-01T00:00:00Z","uuid":"u"';
+  for (const line of [
+    '',
+    'null',
+    '[]',
+    '"x"',
+    '{"type":"user"}',
+    `{"type":"user",${head}}`,
+    `{"type":"user",${head},"message":null}`,
+    `{"type":"tale",${head},"message":{}}`,
+  ]) {
+    expect(reader.read(line)).toBeUndefined();
+  }
+  for (const message of [
+    '{}',
+    '{"content":7}',
+    '{"content":[null,{"type":"tool_use"},{"type":"tool_result"}]}',
+  ]) {
+    expect(reader.read(`{"type":"assistant",${head},"message":${message}}`)).toEqual([]);
+  }
+});
+
+it.each([
+  ['cli', ['run.started', 'run.finished First.', 'run.answer Last.']],
+  ['sdk-cli', ['run.started', 'run.finished First.', 'session.ended', 'run.answer Last.']],
+])('a turn from the entry point %s keeps the answer after a Stop hook', (entrypoint, expected) => {
+  const answer = (text: string) => ({
+    type: 'assistant',
+    requestId: text,
+    message: { content: [{ type: 'text', text }], stop_reason: 'end_turn' },
+  });
+  const lines = [
+    { type: 'user', message: { content: 'Fix it' } },
+    answer('First.'),
+    { type: 'user', isMeta: true, message: { content: 'Run the tests.' } },
+    answer('Last.'),
+    { type: 'system', subtype: 'turn_duration' },
+  ].map((line, at) => ({ ...line, entrypoint, uuid: `u${at}`, timestamp: new Date(at * 1000) }));
+
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'full', namedRuns: true });
+  const reader = transcript.createReader();
+  const said = lines
+    .flatMap((line) => reader.read(JSON.stringify({ ...line, sessionId: 's' })) ?? [])
+    .flatMap(({ time, payload }) => hooks.handle(payload, { time }))
+    .map(({ event: { type, data } }) =>
+      `${type.replace('x.claude-code.', '')} ${ownString(data, 'summary') ?? ''}`.trim(),
+    );
+  expect(said).toEqual(['session.started', ...expected]);
+});
+
+const user = (content: string, more: object = {}) => ({
+  type: 'user',
+  message: { content },
+  ...more,
+});
+const queued = (content: string) => user(content, { promptSource: 'queued' });
+const ANSWER = {
+  type: 'assistant',
+  requestId: 'r',
+  message: { content: [{ type: 'text', text: 'Done.' }], stop_reason: 'end_turn' },
+};
+const SHELL = user('<bash-input>ls</bash-input>');
+
+it.each([
+  [
+    'a shell command is a turn only if the model answers it',
+    [SHELL, user('<bash-stdout>'), SHELL, user('<bash-stdout>', { turnOrigin: 'human' }), ANSWER],
+    ['! ls', 'run.finished'],
+  ],
+  [
+    'prompts from the queue share a turn',
+    [user('A'), ANSWER, queued('B'), queued('C'), ANSWER],
+    ['A', 'run.finished', 'B\nC', 'run.finished'],
+  ],
+  [
+    'Esc cancels the turn before a prompt from the queue',
+    [user('A'), queued('B'), user('[Request interrupted by user]'), ANSWER],
+    ['A', 'run.cancelled', 'B', 'run.finished'],
+  ],
+])('the reader sees that %s', (_name, lines, expected) => {
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'full', namedRuns: true });
+  const reader = transcript.createReader();
+  const runs = lines
+    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
+    .flatMap((line) => reader.read(JSON.stringify(line)) ?? [])
+    .flatMap(({ time, payload, events }) => hooks.handle(payload, { time, events }))
+    .filter(({ event }) => event.type.startsWith('run.'))
+    .map(({ event }) => ownString(event.data, 'prompt') ?? event.type);
+  expect(runs).toEqual(expected);
+});
+
+it('a call with an invalid input fails, in a step that stands for a missed hook call', () => {
+  const content = '<tool_use_error>String not found.</tool_use_error>';
+  const result = { type: 'tool_result', tool_use_id: 'c', is_error: true, content };
+  const reader = transcript.createReader();
+  const steps = [
+    user('A'),
+    { ...ANSWER, message: { content: [{ type: 'tool_use', id: 'c', name: 'Edit' }] } },
+    { type: 'user', message: { content: [result] } },
+  ]
+    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
+    .flatMap((line) => reader.read(JSON.stringify(line)) ?? []);
+  expect(transcript.missedHooks).toContain(steps.at(-1)?.payload.hook_event_name);
+  expect(steps.at(-1)?.events).toMatchObject([
+    { type: 'tool.failed', data: { error: { message: 'String not found.' } } },
+  ]);
+});

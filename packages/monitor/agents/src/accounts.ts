@@ -1,0 +1,138 @@
+// A person can have several accounts of an agent, each with a settings folder of its own. A
+// variable such as `CLAUDE_CONFIG_DIR` chooses one, but the collector has only its own environment.
+import { createHash } from 'node:crypto';
+import { readdir, readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+
+import type { HookSettings } from '@aepkit/adapter-kit';
+import { stateFolder } from '@aepkit/config/folders';
+import { elementsOf, ignoreErrors, own, ownString } from '@aepkit/utils';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
+
+import { agentFolder, inHome } from './installed-agent.js';
+import { ADAPTERS } from '@aepkit/adapters';
+
+/** The folders of one account. They need not exist. */
+export interface Account {
+  /** Folder with the settings. */
+  readonly folder: string;
+  /** Folders with transcripts. */
+  readonly transcripts: readonly string[];
+}
+
+/** Folders of an agent, as its adapter declares them. */
+interface Layout {
+  readonly settings: HookSettings;
+  readonly folders: readonly string[];
+}
+
+/** Maximum number of remembered accounts of an agent that are read. */
+const MAX_REMEMBERED = 100;
+
+/**
+ * Returns the accounts of an agent: that of the environment, the default one, those beside it with
+ * a name such as `~/.claude-work`, and those of {@link rememberAccount}. One can come twice.
+ */
+export async function findAccounts(agent: string): Promise<readonly Account[]> {
+  const layout = await loadLayout(agent);
+  return layout === undefined ? [] : [fromEnvironment(layout), ...(await findKnown(agent, layout))];
+}
+
+/** Returns the accounts that every process of this user finds, whatever its environment. */
+async function findKnown(agent: string, layout: Layout): Promise<readonly Account[]> {
+  const folder = defaultFolder(layout);
+  const folders = [folder, ...(await foldersBeside(folder))];
+  return [...folders.map((each) => inFolder(layout, each)), ...(await readRemembered(agent))];
+}
+
+/**
+ * Notes the folders that the environment of this process gives to an agent, so that a collector
+ * reads their transcripts, too. Returns the folders with transcripts that were not known before.
+ */
+export async function rememberAccount(
+  agent: string,
+  { dryRun }: { readonly dryRun?: boolean | undefined } = {},
+): Promise<readonly string[]> {
+  const layout = await loadLayout(agent);
+  if (layout === undefined) return [];
+  const account = fromEnvironment(layout);
+  const known = (await findKnown(agent, layout)).flatMap(({ transcripts }) => transcripts);
+  const added = account.transcripts.filter((folder) => !known.includes(folder));
+  if (added.length === 0 || dryRun === true) return added;
+
+  const text = JSON.stringify(account);
+  const name = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  makeFolder(accountsFolder(agent));
+  await replaceFile(join(accountsFolder(agent), `${name}.json`), text);
+  return added;
+}
+
+async function loadLayout(agent: string): Promise<Layout | undefined> {
+  const entry = ADAPTERS.find(({ name }) => name === agent);
+  if (entry?.loadTranscript === undefined) return undefined;
+  const [{ hookSettings }, { transcript }] = await Promise.all([
+    entry.load(),
+    entry.loadTranscript(),
+  ]);
+  return { settings: hookSettings, folders: transcript.folders };
+}
+
+function defaultFolder({ settings: { file, folder = dirname(file) } }: Layout): string {
+  return join(homedir(), folder);
+}
+
+/** Returns the account that an agent would use if this process started it. */
+function fromEnvironment({ settings, folders }: Layout): Account {
+  const folder = resolve(agentFolder(settings));
+  const transcripts = folders.flatMap((path) => {
+    if (path.startsWith('~/')) return inHome(path.slice(2));
+    if (!path.startsWith('$')) return join(folder, path);
+    const [variable = '', ...below] = path.slice(1).split('/');
+    const chosen = process.env[variable] ?? '';
+    return chosen === '' ? [] : resolve(chosen, ...below);
+  });
+  return { folder, transcripts };
+}
+
+/** Returns the account with a settings folder, if no other variable is set. */
+function inFolder({ folders }: Layout, folder: string): Account {
+  const transcripts = folders
+    .filter((path) => !path.startsWith('$'))
+    .map((path) => (path.startsWith('~/') ? join(homedir(), path.slice(2)) : join(folder, path)));
+  return { folder, transcripts };
+}
+
+/** Returns `.claude-work`, `.claude_2` and `.claude2` for `.claude`. */
+async function foldersBeside(folder: string): Promise<readonly string[]> {
+  const start = basename(folder);
+  const names = await readdir(dirname(folder)).catch((): string[] => []);
+  return names
+    .filter((name) => name.startsWith(start) && /^[-_\d]/.test(name.slice(start.length)))
+    .sort()
+    .map((name) => join(dirname(folder), name));
+}
+
+function accountsFolder(agent: string): string {
+  return join(stateFolder(), 'accounts', agent);
+}
+
+/** Skips files that are damaged. */
+async function readRemembered(agent: string): Promise<readonly Account[]> {
+  const names = await readdir(accountsFolder(agent)).catch((): string[] => []);
+  const texts = await Promise.all(
+    names
+      .slice(0, MAX_REMEMBERED)
+      .map((name) => readFile(join(accountsFolder(agent), name), 'utf8').catch(() => '')),
+  );
+  return texts.flatMap((text) => {
+    const saved = ignoreErrors<unknown>(() => JSON.parse(text));
+    const folder = ownString(saved, 'folder');
+    const transcripts = elementsOf(own(saved, 'transcripts')).filter(isPath);
+    return isPath(folder) ? { folder, transcripts } : [];
+  });
+}
+
+function isPath(value: unknown): value is string {
+  return typeof value === 'string' && isAbsolute(value);
+}

@@ -1,0 +1,364 @@
+import { existsSync } from 'node:fs';
+import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, parse, relative, sep } from 'node:path';
+
+import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapter-kit';
+import { errorCode } from '@aepkit/utils/files';
+
+import { findAccounts } from './accounts.js';
+import { ADAPTERS } from '@aepkit/adapters';
+import { readTranscript, shortenLine, type TranscriptLines } from './transcript-lines.js';
+
+export { rememberAccount } from './accounts.js';
+export { readTranscript } from './transcript-lines.js';
+export type { TranscriptLines } from './transcript-lines.js';
+
+/** The agents whose transcripts aepkit reads, by name. */
+export const TRANSCRIPT_FORMATS: ReadonlyMap<string, () => Promise<TranscriptFormat>> = new Map(
+  ADAPTERS.flatMap(({ name, loadTranscript: load }) =>
+    load === undefined ? [] : [[name, async () => (await load()).transcript]],
+  ),
+);
+
+/** A file in which an agent keeps a session. */
+export interface Transcript {
+  readonly agent: string;
+  /** Absolute path, without links. */
+  readonly path: string;
+  /** Settings folder of the account that has written it. Default: that of the environment. */
+  readonly account?: string;
+  /**
+   * Id of the session, if the file is a database with many. Size and time are then those of the
+   * session.
+   */
+  readonly session?: string;
+  /** Index of the schema that has this session, in `database` of the format. Default 0. */
+  readonly schema?: number;
+  readonly bytes: number;
+  /** When the agent last wrote it, in milliseconds since 1970. */
+  readonly modifiedAt: number;
+}
+
+/** Gets a file or folder that may have transcripts, but is not read. */
+export type SkipListener = (path: string, reason: 'link' | 'unreadable') => void;
+
+/**
+ * Returns the transcripts of all accounts of an agent, sorted by `modifiedAt`, oldest first.
+ * Folders that do not exist or cannot be read count as empty. Links are not followed: they could
+ * lead out of the agent's folder.
+ */
+export async function findTranscripts(
+  agent: string,
+  onSkipped?: SkipListener,
+): Promise<readonly Transcript[]> {
+  const store = await findStore(agent);
+  const { format, roots } = store;
+  const found: Transcript[] = [];
+  // The folder of one account can be inside that of another.
+  const seen = new Set<string>();
+  for (const root of roots) {
+    const isTranscript = (path: string): boolean =>
+      format?.files.test(nameIn(root.path, path)) === true;
+    // The folders beside a database have copies of whole projects, so they are not searched.
+    const recursive = format?.database === undefined;
+    const { files, links, unreadable } = await listFolder(root.path, { recursive });
+    for (const path of unreadable) onSkipped?.(path, 'unreadable');
+    for (const path of links) {
+      const mayHaveSessions = isTranscript(path) || (recursive && (await isFolder(path)));
+      if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped?.(path, 'link');
+    }
+
+    const paths = files.filter((path) => isTranscript(path) && !seen.has(path));
+    for (const path of paths) seen.add(path);
+    for (const file of await Promise.all(paths.map((path) => describe(agent, path)))) {
+      if (file === undefined) continue;
+      for (const session of await sessionsIn({ ...file, account: root.account }, format)) {
+        found.push(session);
+      }
+    }
+  }
+  return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
+}
+
+async function isFolder(path: string): Promise<boolean> {
+  const stats = await stat(path).catch(() => undefined);
+  return stats?.isDirectory() === true;
+}
+
+/** The target of a link that stays inside is found under its own name. */
+async function leadsOutside(link: string, store: Store): Promise<boolean> {
+  const target = await realpath(link).catch(() => undefined);
+  return target !== undefined && !isInside(target, store);
+}
+
+/**
+ * Reads a whole transcript of any kind as lines, a few at a time. If the file is unreadable, the
+ * error has `code` and `errno`.
+ */
+export async function* transcriptLines({
+  agent,
+  path,
+  session,
+  schema = 0,
+  bytes,
+}: Transcript): AsyncGenerator<TranscriptLines> {
+  const { database, documentsToLines } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
+  const queries = database?.[schema];
+  if (queries !== undefined) {
+    for await (const { line } of queryRows(path, queries.lines, session ?? '')) {
+      yield { lines: [shortenLine(String(line))], end: bytes };
+    }
+  } else if (documentsToLines !== undefined) {
+    const documents = await documentsBeside(path).catch((cause: unknown) =>
+      throwUnreadable(path, cause),
+    );
+    for (const line of documentsToLines(documents)) {
+      yield { lines: [JSON.stringify(line)], end: bytes };
+    }
+  } else {
+    yield* readTranscript(path);
+  }
+}
+
+/** Maximum size of a file that contains one path, in bytes. */
+const MAX_PATH_BYTES = 4096;
+
+/**
+ * Returns the working folder of a transcript, if its agent writes that into another file. Links are
+ * not followed.
+ */
+export async function readCwd({ agent, path }: Transcript): Promise<string | undefined> {
+  const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
+  const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
+  if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
+  const text = await readFile(file.path, 'utf8').catch(() => '');
+  const cwd = text.trim();
+  return cwd === '' ? undefined : cwd;
+}
+
+/**
+ * An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so
+ * every cause gets -5, which is EIO.
+ */
+function throwUnreadable(path: string, cause: unknown): never {
+  throw Object.assign(new Error(`cannot read ${path}`, { cause }), {
+    code: errorCode(cause) ?? 'EIO',
+    errno: -5,
+    path,
+  });
+}
+
+/**
+ * Returns the transcript of a session, for agents whose hooks do not name it. Undefined for others,
+ * or if it is missing.
+ */
+export async function followedTranscript(
+  agent: string,
+  session: string,
+): Promise<Transcript | undefined> {
+  const store = await findStore(agent);
+  const name = store.format?.followedFile?.(session);
+  if (name === undefined) return undefined;
+  const places = await Promise.all(store.roots.map(({ path }) => expandStar(path, name)));
+  const found = places.flat().find(existsSync);
+  return found === undefined ? undefined : await findInStore(store, found);
+}
+
+/** Returns the paths that a name below a folder stands for. Its first part can be a star. */
+async function expandStar(root: string, name: string): Promise<readonly string[]> {
+  if (!name.startsWith('*/')) return [join(root, name)];
+  const folders = await readdir(root).catch(() => []);
+  return folders.map((folder) => join(root, folder, name.slice(2)));
+}
+
+/**
+ * Returns the transcript with a path that a hook call has named. Undefined unless it is a file
+ * inside the folder of one of the agent's accounts.
+ */
+export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
+  return await findInStore(await findStore(agent), path);
+}
+
+async function findInStore(
+  { agent, format, roots }: Store,
+  path: string,
+): Promise<Transcript | undefined> {
+  // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as
+  // this user.
+  const isKnownHost = roots.some((root) => parse(root.path).root === parse(path).root);
+  if (/^[\\/][\\/?]/.test(path) && !isKnownHost) return undefined;
+  const real = await realpath(path).catch(() => undefined);
+  if (real === undefined) return undefined;
+  const root = roots.find(
+    (each) => real.startsWith(each.path + sep) && format?.files.test(nameIn(each.path, real)),
+  );
+  if (root === undefined) return undefined;
+  const file = await describe(agent, real);
+  return file === undefined ? undefined : { ...file, account: root.account };
+}
+
+/**
+ * Returns the transcripts of a session's subagents, at the place from
+ * `TranscriptReader.subagents`. Looks only inside the agent's own folders.
+ */
+export async function findSubagentTranscripts(
+  { agent, path }: Pick<Transcript, 'agent' | 'path'>,
+  { folder, ids = [''] }: SubagentFiles,
+): Promise<readonly Transcript[]> {
+  const start = join(path, '..', folder);
+  const store = await findStore(agent);
+  if (!isInside(start, store)) return [];
+
+  const { files } = await listFolder(start, { recursive: true });
+  // Without ids, all files count: each name includes the empty string.
+  const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
+  const transcripts = await Promise.all(named.map((file) => findInStore(store, file)));
+  return transcripts.filter((transcript) => transcript !== undefined);
+}
+
+/** Where an agent keeps its transcripts. */
+interface Store {
+  readonly agent: string;
+  readonly format: TranscriptFormat | undefined;
+  /** The folders with transcripts that exist, without links, each with its settings folder. */
+  readonly roots: readonly { readonly path: string; readonly account: string }[];
+}
+
+async function findStore(agent: string): Promise<Store> {
+  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
+  const accounts = new Map<string, string>();
+  for (const { folder, transcripts } of await findAccounts(agent)) {
+    const paths = await Promise.all(
+      transcripts.map((path) => realpath(path).catch(() => undefined)),
+    );
+    for (const path of paths) {
+      if (path !== undefined && !accounts.has(path)) accounts.set(path, folder);
+    }
+  }
+  return { agent, format, roots: Array.from(accounts, ([path, account]) => ({ path, account })) };
+}
+
+function isInside(path: string, { roots }: Store): boolean {
+  return roots.some((root) => (path + sep).startsWith(root.path + sep));
+}
+
+/** Returns a transcript for each session of a database. Any other file is one transcript. */
+async function sessionsIn(
+  file: Transcript,
+  format: TranscriptFormat | undefined,
+): Promise<readonly Transcript[]> {
+  if (format?.database === undefined) return [file];
+  const results = await Promise.allSettled(
+    format.database.map(({ sessions }) => Array.fromAsync(queryRows(file.path, sessions))),
+  );
+  // A query fails if the database lacks its schema. If all fail, return the file itself. The import
+  // then fails to read it, and counts it as unreadable.
+  if (results.every(({ status }) => status === 'rejected')) return [file];
+
+  const latest = new Map<string, Transcript>();
+  for (const [schema, result] of results.entries()) {
+    for (const row of result.status === 'fulfilled' ? result.value : []) {
+      const session = String(row.id);
+      const modifiedAt = Number(row.modifiedAt);
+      if (modifiedAt <= (latest.get(session)?.modifiedAt ?? -1)) continue;
+      latest.set(session, { ...file, session, schema, bytes: Number(row.bytes), modifiedAt });
+    }
+  }
+  return [...latest.values()];
+}
+
+function nameIn(root: string, path: string): string {
+  return relative(root, path).split(sep).join('/');
+}
+
+async function describe(agent: string, path: string): Promise<Transcript | undefined> {
+  const stats = await lstat(path).catch(() => undefined);
+  return stats?.isFile() === true
+    ? { agent, path, bytes: stats.size, modifiedAt: Math.floor(stats.mtimeMs) }
+    : undefined;
+}
+
+/** Paths in a folder. `unreadable`: folders that exist, but cannot be listed. */
+type Listing = Readonly<Record<'files' | 'links' | 'unreadable', string[]>>;
+
+/** The `recursive` of `readdir` would give up at the first folder that it cannot read. */
+async function listFolder(
+  start: string,
+  { recursive }: { readonly recursive: boolean },
+): Promise<Listing> {
+  const listing: Listing = { files: [], links: [], unreadable: [] };
+  // The loop also visits the folders that it adds to the list.
+  const folders = [start];
+  for (const folder of folders) {
+    const entries = await readdir(folder, { withFileTypes: true }).catch((error: unknown) => {
+      if (errorCode(error) !== 'ENOENT') listing.unreadable.push(folder);
+      return [];
+    });
+    for (const entry of entries) {
+      const path = join(folder, entry.name);
+      if (entry.isFile()) listing.files.push(path);
+      if (entry.isSymbolicLink()) listing.links.push(path);
+      if (recursive && entry.isDirectory()) folders.push(path);
+    }
+  }
+  return listing;
+}
+
+/** Maximum size of the JSON files of one session in bytes. They are parsed whole. */
+const MAX_DOCUMENT_BYTES = 67_108_864;
+/**
+ * Maximum number of commas and opening brackets in them. Each can stand for a value of 60 bytes in
+ * memory. If `JSON.parse` exceeds the memory limit of a thread, the whole process ends.
+ */
+const MAX_DOCUMENT_VALUES = 4_000_000;
+
+/** Returns the rows of a query. The agent may write to its database meanwhile. */
+async function* queryRows(
+  path: string,
+  query: string,
+  ...values: readonly string[]
+): AsyncGenerator<Readonly<Record<string, unknown>>> {
+  const { DatabaseSync } = await import('node:sqlite');
+  let database;
+  try {
+    database = new DatabaseSync(path, { readOnly: true });
+    yield* database.prepare(query).iterate(...values);
+  } catch (cause) {
+    throwUnreadable(path, cause);
+  } finally {
+    database?.close();
+  }
+}
+
+/** Returns the JSON files in the folder of a transcript, parsed. Links are not followed. */
+async function documentsBeside(path: string): Promise<readonly unknown[]> {
+  const documents: unknown[] = [];
+  const names = await readdir(dirname(path));
+  let bytes = 0;
+  let values = 0;
+  for (const name of names.filter((each) => each.endsWith('.json')).sort()) {
+    const file = join(dirname(path), name);
+    const stats = await lstat(file);
+    bytes += stats.size;
+    if (bytes > MAX_DOCUMENT_BYTES) {
+      throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    }
+    if (!stats.isFile()) continue;
+    const content = await readFile(file);
+    values += countValues(content);
+    if (values > MAX_DOCUMENT_VALUES) {
+      throw new RangeError(`the session has more than ${MAX_DOCUMENT_VALUES} values`);
+    }
+    documents.push(JSON.parse(content.toString()));
+  }
+  return documents;
+}
+
+/** Returns an upper bound for the values inside a JSON text. Characters in strings count, too. */
+function countValues(json: Buffer): number {
+  let count = 0;
+  for (const byte of Buffer.from(',[{')) {
+    for (let at = json.indexOf(byte); at >= 0; at = json.indexOf(byte, at + 1)) count += 1;
+  }
+  return count;
+}

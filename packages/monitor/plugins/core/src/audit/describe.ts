@@ -1,0 +1,62 @@
+// The words of the log for calls of the API.
+import type { Principal } from '@aepkit/access';
+import type { Routes } from '@aepkit/api';
+import type { Input, Output } from '@aepkit/api/client';
+import type { ApiCall } from '../api/index.js';
+
+type Describe<Name extends keyof Routes> = (input: Input<Name>, result: Output<Name>) => string;
+
+const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
+  'POST /api/browser-keys/codes': () => 'Created an address that lets one browser in',
+  'POST /api/browser-keys/phone-codes': () => 'Created an address that lets one phone in',
+  'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key of ${body.name} (${id})`,
+  'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
+  'POST /api/delete': (_input, { sessions }) => `Deleted ${countSessions(sessions)}`,
+  'POST /api/prune': (_input, { sessions }) => `Deleted ${countSessions(sessions)} by age or size`,
+  'PUT /api/settings': ({ body }, { settings }) => {
+    const changes = Object.entries(body).map(([key, value]) => {
+      if (value === null) return `${key} to its default`;
+      return `${key} to ${settings[key]?.isSecret === false ? String(value) : 'a new secret'}`;
+    });
+    return changes.length === 0 ? 'Changed no setting' : `Set ${changes.join(' and ')}`;
+  },
+  'PUT /api/tailscale': (_input, { url }) => `Let Tailscale serve aepkit at ${url ?? ''}`,
+  'DELETE /api/tailscale': () => 'Stopped serving aepkit with Tailscale',
+  'PUT /api/setup/service': () => 'Let aepkit start at login',
+  'DELETE /api/setup/service': () => 'Removed the start at login',
+  'POST /api/setup/command': (_input, { file }) => `Put ${file} on the PATH`,
+  'POST /api/setup/agents/{agent}/connect': (_input, { agent }) => `Connected ${agent.title}`,
+  'POST /api/setup/agents/{agent}/disconnect': (_input, { agent }) => `Disconnected ${agent.title}`,
+  'POST /api/setup/agents/{agent}/hide': (_input, { agent }) =>
+    `Hid the files of aepkit from ${agent.title}`,
+  'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
+    `Added the add-on ${addOn} to ${agent.title}`,
+  'DELETE /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
+    `Removed the add-on ${addOn} from ${agent.title}`,
+  'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
+    `Gave the session ${sessionId} a ${body.kind}`,
+  'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
+  'POST /api/senders/move': ({ body }, { sessions }) =>
+    `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,
+  'POST /api/import': () => 'Started an import of past sessions',
+  'DELETE /api/import': () => 'Stopped an import of past sessions',
+  'POST /api/notifications/test': () => 'Sent a test notification',
+};
+
+const countSessions = (count: number): string => `${count} session${count === 1 ? '' : 's'}`;
+
+/** Returns what a call has changed. Undefined if it does not belong into the log. */
+export function describeCall({ contract, input, result }: ApiCall): string | undefined {
+  const describe = DESCRIPTIONS[contract.name as keyof Routes];
+  if (describe !== undefined) return describe(input as never, result as never);
+  // So no route is forgotten. Its input may be a secret.
+  const isChange = contract.scope === 'owner' && contract.method !== 'GET';
+  return isChange ? `Called ${contract.name}` : undefined;
+}
+
+/** Returns a caller in words. */
+export function describeCaller({ name, authenticated, tokenId }: Principal): string {
+  if (!authenticated) return 'a new browser';
+  if (name.startsWith('browser:')) return name.replace(':', ' ');
+  return tokenId === undefined ? 'a terminal or script of yours' : `the token ${name}`;
+}

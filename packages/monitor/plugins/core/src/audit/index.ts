@@ -1,0 +1,53 @@
+import { type AuditEntry, ROUTES } from '@aepkit/api';
+import { definePlugin } from '@aepkit/plugin';
+import { API, API_CALLS } from '../api/index.js';
+import { DATA_FOLDER } from '@aepkit/storage';
+import { serial } from '@aepkit/utils';
+
+import { describeCall, describeCaller } from './describe.js';
+import { checkReadableRights } from './doctor.js';
+import { appendAudit, readAudit } from './log.js';
+
+/** Rejections at one route are logged at most this often, in milliseconds. */
+const REJECTION_MS = 60_000;
+
+/** Logs changes of the collector and rejected attempts, and serves `GET /api/audit`. */
+export const auditPlugin = definePlugin({
+  name: 'audit',
+  needs: { api: API, onCall: API_CALLS, data: DATA_FOLDER },
+  doctor: (values) => checkReadableRights(values),
+  setup(host, { plugins }, { api, onCall, data }) {
+    const inOrder = serial();
+    // The action has happened. So a full disk must not turn its response into an error.
+    const record = (entry: Omit<AuditEntry, 'at'>): Promise<void> =>
+      inOrder(() => appendAudit(data, entry)).catch((error: unknown) => {
+        host.log.error({ ...entry, err: error }, 'cannot write the audit log');
+      });
+
+    onCall(async (call) => {
+      const text = describeCall(call);
+      if (text === undefined) return;
+      await record({ outcome: 'done', by: describeCaller(call.caller), text });
+    });
+
+    const rejectedAt = new Map<string, number>();
+    host.onRejected(({ code, method, path }) => {
+      const route = `${method} ${path}`;
+      const isRecent = performance.now() - (rejectedAt.get(route) ?? -Infinity) < REJECTION_MS;
+      if (code !== 'proof-needed' || method === 'GET' || isRecent) return;
+      rejectedAt.set(route, performance.now());
+      void record({ outcome: 'rejected', by: 'a program that read owner-token', text: route });
+    });
+
+    api(ROUTES['GET /api/audit'], async () => ({ entries: await inOrder(() => readAudit(data)) }));
+
+    return {
+      ready() {
+        if (plugins.length === 0) return;
+        const text = `Loaded the plugins ${plugins.join(', ')}`;
+        void record({ outcome: 'done', by: 'the collector', text });
+      },
+      close: () => inOrder(() => Promise.resolve()),
+    };
+  },
+});

@@ -1,0 +1,280 @@
+// A page trades the code in its address for a browser key, and signs in with that key. The owner
+// lists and removes browser keys.
+import {
+  type Access,
+  isLoopbackHost,
+  OWNER,
+  type Principal,
+  proofNeeded,
+  type Scope,
+  SCOPES,
+} from '@aepkit/access';
+import { localUrl } from '@aepkit/access/owner-token';
+import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import { wrapErrors } from '@aepkit/endpoint';
+import { definePlugin, defineService } from '@aepkit/plugin';
+import { API } from '../api/index.js';
+import { DATA_FOLDER } from '@aepkit/storage';
+import { browserKeyFile } from '@aepkit/storage/data-folder';
+import { resolveBelow, RouteError } from '@aepkit/utils/http';
+import type { Context } from 'hono';
+
+import { type BrowserKey, BrowserKeys, type Grant } from './browser-keys.js';
+
+/** Begins the names of callers with a browser key. No configured token can have such a name. */
+const BROWSER = 'browser:';
+const MAX_NAME_CHARS = 100;
+
+/** The browsers that have the rights of the owner, and whose address still works. */
+export interface OwnerBrowsers {
+  /** Returns the browser with this id. */
+  get(id: string): BrowserKeyInfo | undefined;
+  /** Returns the browser that a caller is. */
+  find(caller: Principal): BrowserKeyInfo | undefined;
+}
+
+/** See {@link OwnerBrowsers}. */
+export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/owner-browsers');
+
+/** Lets browsers sign in, with the routes under `/api/browser-keys`. */
+export const browserKeysPlugin = definePlugin({
+  name: 'browser-keys',
+  needs: { api: API, data: DATA_FOLDER },
+  provides: [OWNER_BROWSERS],
+  async check({ data }) {
+    if (data !== undefined) await loadBrowserKeys(data);
+  },
+  async setup(host, { 'public-url': publicUrls }, { api, data }) {
+    const { access, log } = host;
+    const browserKeys = await loadBrowserKeys(data);
+    const origins = new PageOrigins(publicUrls);
+
+    function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
+      // So removing an address from `public-url` also ends the open streams of its browsers.
+      if (browserKey === undefined || !origins.has(browserKey.origin)) return undefined;
+      return toPrincipal(browserKey, access);
+    }
+    access.addTokens(
+      (token) => findRights(browserKeys.find(token)),
+      (name) => findRights(browserKeys.list().find(({ id }) => name === `${BROWSER}${id}`)),
+    );
+
+    function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
+      const found = browserKeys.list().find((browserKey) => browserKey.id === id);
+      return found?.token === null && origins.has(found.origin) ? viewBrowserKey(found) : undefined;
+    }
+    host.provide(OWNER_BROWSERS, {
+      get: getOwnerBrowser,
+      find: (caller) => getOwnerBrowser(findBrowserId(caller)),
+    });
+
+    codeRoutes(api, browserKeys, origins);
+    signInRoutes(api, browserKeys, origins);
+    // These routes come last. A path takes requests of all methods, so `{id}` would otherwise catch
+    // the POSTs to `codes` and `nonces`.
+    ownerRoutes(api, browserKeys);
+
+    return {
+      start: (url) => origins.start(url),
+      reload(values) {
+        origins.publicUrls = values['public-url'];
+      },
+      // Called if a browser has a service worker that another program left at our origin. The
+      // worker could use the key of that browser, so we remove all browser keys.
+      async foreignWorker() {
+        const removed = await browserKeys.remove();
+        if (removed === 0) return;
+        log.warn(
+          { browsers: removed },
+          'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console',
+        );
+      },
+    };
+  },
+});
+
+function loadBrowserKeys(data: string): Promise<BrowserKeys> {
+  const load = () => BrowserKeys.load(browserKeyFile(data));
+  return wrapErrors('data-unusable', `cannot use the data folder ${data}`, load);
+}
+
+/** The origins at which this collector serves its page. */
+class PageOrigins {
+  publicUrls: readonly string[];
+  /** The address at which the collector listens. */
+  #ownUrl: string | undefined;
+
+  constructor(publicUrls: readonly string[]) {
+    this.publicUrls = publicUrls;
+  }
+
+  start(url: string): void {
+    this.#ownUrl = localUrl(url);
+  }
+
+  has(origin: string): boolean {
+    return this.#addresses.some((url) => new URL(url).origin === origin);
+  }
+
+  /**
+   * Returns the origin of a request, which must be one of these. Otherwise a program at another
+   * address could pass on what a browser signs there.
+   */
+  check(c: Context): string {
+    if (this.#ownUrl === undefined) {
+      throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
+    }
+
+    const origin = c.req.header('origin') ?? '';
+    if (this.has(origin)) return origin;
+    throw new RouteError(
+      403,
+      'wrong-address',
+      `open the page at ${this.#addresses.join(' or ')}, or add its address to public-url`,
+    );
+  }
+
+  get #addresses(): readonly string[] {
+    return this.#ownUrl === undefined ? this.publicUrls : [...this.publicUrls, this.#ownUrl];
+  }
+}
+
+/** Returns the id of the browser key of a caller, if it is a browser. */
+function findBrowserId({ name }: Principal): string | undefined {
+  return name.startsWith(BROWSER) ? name.slice(BROWSER.length) : undefined;
+}
+
+function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
+  function createPath(grant: Grant): { path: string; expiresAt: number } {
+    const { code, expiresAt } = browserKeys.createCode(grant);
+    // Another program on this port may have left its own page in the cache of the browser. `new`
+    // makes an address that is not in that cache.
+    return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt };
+  }
+
+  api(
+    ROUTES['POST /api/browser-keys/codes'],
+    (_input, caller) => {
+      // Otherwise a browser could get a second key like its own, and keep its rights after the
+      // owner has removed the first.
+      if (findBrowserId(caller) !== undefined) throw notAllowed();
+      return createPath({ token: findGrantingToken(caller) });
+    },
+    { obeysSenders: true },
+  );
+
+  api(
+    ROUTES['POST /api/browser-keys/phone-codes'],
+    (_input, caller) => {
+      // The browser of the owner may pair a phone. A phone may not pair another.
+      const creator = findBrowserId(caller);
+      if (creator !== undefined && !caller.scopes.has('owner')) throw notAllowed();
+      const token = findGrantingToken(caller);
+
+      // A key that is made at a loopback address would have the scope `owner`.
+      const url = origins.publicUrls.find((each) => !isLoopbackHost(new URL(each).hostname));
+      if (url === undefined) {
+        const detail = 'a phone cannot reach this collector: it has no public-url';
+        throw new RouteError(409, 'no-public-url', detail);
+      }
+      const { path, expiresAt } = createPath({ token, creator, origin: new URL(url).origin });
+      return { address: resolveBelow(url, path), expiresAt };
+    },
+    { obeysSenders: true },
+  );
+}
+
+/** Returns the id of the token whose rights a new browser gets. Null stands for the owner. */
+function findGrantingToken(caller: Principal): string | null {
+  if (caller.needsProof === true) throw proofNeeded();
+  if (!caller.authenticated) throw notAllowed();
+  if (caller.scopes.has('owner')) return null;
+  if (caller.tokenId !== undefined) return caller.tokenId;
+  // Away from this machine, the owner token has neither the scope `owner` nor a `tokenId`.
+  throw new RouteError(
+    403,
+    'key-needed',
+    'at this address a browser needs a token. Create one with: aep token create',
+  );
+}
+
+function notAllowed(): RouteError {
+  const detail = 'only the owner, or a caller with a token, can let browsers in';
+  return new RouteError(403, 'key-needed', detail);
+}
+
+function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
+  api(ROUTES['POST /api/browser-keys'], async ({ body }, _caller, c) => {
+    const origin = origins.check(c);
+    const name = body.name.slice(0, MAX_NAME_CHARS);
+    const added = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
+    if (added !== undefined) return { id: added.id };
+
+    throw new RouteError(
+      403,
+      'invalid-code',
+      'this address was used before or has expired. Get a new one with: aep console',
+    );
+  });
+
+  api(ROUTES['POST /api/browser-keys/nonces'], () => ({ nonce: browserKeys.createNonce() }));
+
+  api(ROUTES['POST /api/browser-keys/{id}/tokens'], async ({ id, body }, _caller, c) => {
+    const origin = origins.check(c);
+    const { nonce, signature } = body;
+    const token = await browserKeys.signIn({ id, nonce, origin, signature });
+    if (token !== undefined) return { token };
+
+    // The two errors differ because a browser deletes its key after `unknown-key`. It must keep the
+    // key if only the nonce has expired, as after a restart.
+    if (browserKeys.list().some((known) => known.id === id)) {
+      throw new RouteError(
+        403,
+        'invalid-signature',
+        'the nonce has expired, or the signature is wrong. Sign a new nonce',
+      );
+    }
+    throw new RouteError(
+      403,
+      'unknown-key',
+      'the collector does not know this key. Get a new address with: aep console',
+    );
+  });
+}
+
+function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
+  api(ROUTES['GET /api/browser-keys'], () => ({
+    browserKeys: browserKeys.list().map(viewBrowserKey),
+  }));
+
+  api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
+    const removed = await browserKeys.remove([id]);
+    if (removed > 0) return {};
+    throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
+  });
+}
+
+/** `token` is the id of a token, not its secret. */
+function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
+  const { id, name, origin, token, createdAt, usedAt } = browserKey;
+  return { id, name, origin, token, createdAt, usedAt };
+}
+
+/**
+ * Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that
+ * token was removed.
+ */
+function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
+  const name = `${BROWSER}${id}`;
+  if (token !== null) {
+    const rights = access.findPrincipal(token);
+    return rights && { ...rights, name, sender: rights.name };
+  }
+
+  // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope
+  // `owner` depends on the origin at which the browser key was made.
+  const scopes = new Set<Scope>(SCOPES);
+  if (isLoopbackHost(new URL(origin).hostname)) scopes.add('owner');
+  return { name, sender: OWNER, scopes, authenticated: true };
+}

@@ -1,0 +1,187 @@
+// Imports Events as NDJSON, for `aep import FILE` and uplinks. For the
+// past sessions of agents, see `@aepkit/plugin-live`. An uplink sends the history of another
+// collector to this one. We store the offset that it has reached in a checkpoint.
+import { AsyncLocalStorage } from 'node:async_hooks';
+
+import { type Principal, senderOf, toKeylessSender } from '@aepkit/access';
+import { ROUTES } from '@aepkit/api';
+import { type AddRoute, invalidParameter } from '@aepkit/api/server';
+import { httpBinding } from '@aepkit/binding-http';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import { type Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import type { BatchLimits, Host } from '@aepkit/plugin';
+import { RouteError } from '@aepkit/utils/http';
+import { Hono } from 'hono';
+
+/**
+ * Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector
+ * `id` after the offset `after`, up to and including `through`.
+ */
+export const UPLINK_HEADER = 'aep-uplink';
+
+/**
+ * Request header of an uplink, with any value: the Events came to its collector without a key. They
+ * then get no more trust here than there.
+ */
+export const KEYLESS_HEADER = 'aep-keyless';
+
+/**
+ * Response header for an uplink: the indexes of the Events that were not stored, with commas
+ * between them. Their sessions belong to other senders, and must not block all that follows. A move
+ * of sessions resets the offset of the uplink, which then sends them again.
+ */
+export const LEFT_OUT_HEADER = 'aep-left-out';
+
+/** What passes between an HTTP request and the ingest of its Events. */
+interface ImportRequest {
+  /** The uplink header. */
+  readonly uplink: string | undefined;
+  readonly isKeyless: boolean;
+  duplicates: number;
+  /** See {@link LEFT_OUT_HEADER}. */
+  readonly leftOut: number[];
+}
+
+/**
+ * Adds `POST /api/import/events` for Events from another log, and `GET /api/uplinks/{id}`. Commands
+ * among the Events are stored and shown, but not sent to agents.
+ */
+export function importRoutes(
+  host: Host,
+  { api, history, limits }: { api: AddRoute; history: History; limits: BatchLimits },
+): void {
+  // The HTTP binding reads the body, and knows nothing about uplinks. `requests` carries the uplink
+  // header to `ingest`, and the count of duplicates back.
+  const requests = new AsyncLocalStorage<ImportRequest>();
+
+  const hub: Pick<Hub, 'ingest' | 'info'> = {
+    info: () => host.hub.info(),
+    async ingest(events, { principal }) {
+      checkCommands(events, principal);
+      const request = requests.getStore();
+      const range =
+        request?.uplink === undefined ? undefined : parseUplinkRange(request.uplink, principal);
+      if (range !== undefined) await checkNoneMissing(history, range);
+
+      const from = request?.isKeyless === true ? toKeyless(principal) : principal;
+      const leftOut = range === undefined ? undefined : request?.leftOut;
+      const receipt = await ingestOwn(host.hub, events, { principal: from, via: 'link' }, leftOut);
+      // Store the offset after the Events, so that no backup has the offset without them.
+      if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
+
+      const duplicates = receipt.admissions.filter((admission) => admission === 'duplicate');
+      if (request !== undefined) request.duplicates = duplicates.length;
+      return receipt;
+    },
+  };
+
+  const app = new Hono();
+  app.use('/events', async (c, next) => {
+    const isKeyless = c.req.header(KEYLESS_HEADER) !== undefined;
+    const uplink = c.req.header(UPLINK_HEADER);
+    const request: ImportRequest = { uplink, isKeyless, duplicates: 0, leftOut: [] };
+    await requests.run(request, next);
+    if (c.res.status !== 202) return;
+    c.res.headers.set('aep-duplicates', String(request.duplicates));
+    if (request.leftOut.length > 0) c.res.headers.set(LEFT_OUT_HEADER, request.leftOut.join());
+  });
+  const binding = httpBinding({
+    ...limits,
+    hub,
+    access: host.access,
+    endpoints: (path) => host.endpoints(path),
+    onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
+  });
+  app.route('/', binding);
+  host.mount('/api/import', app);
+
+  api(ROUTES['GET /api/uplinks/{id}'], async ({ id }, caller) => {
+    if (id === host.id) {
+      throw invalidParameter('the uplink leads to its own collector. Set it to another one');
+    }
+    const offset = await history.checkpoint(checkpointName(id, caller));
+    return { offset: offset ?? 0 };
+  });
+}
+
+/**
+ * Stores a batch. With `leftOut`, it stores the Events of the sender's own sessions even if others
+ * are taken, and adds the indexes of those to that list.
+ */
+async function ingestOwn(
+  hub: Hub,
+  events: readonly WireEvent[],
+  from: Ingress,
+  leftOut: number[] | undefined,
+): Promise<IngestReceipt> {
+  try {
+    return await hub.ingest(events, from);
+  } catch (error) {
+    const isTaken = error instanceof HubError && error.code === 'session-taken';
+    if (!isTaken || leftOut === undefined) throw error;
+
+    const taken = new Set<string | undefined>(error.sessions);
+    const own: WireEvent[] = [];
+    for (const [index, wire] of events.entries()) {
+      if (taken.has(wire.event.session)) leftOut.push(index);
+      else own.push(wire);
+    }
+    return await hub.ingest(own, from);
+  }
+}
+
+function toKeyless(caller: Principal): Principal {
+  return { ...caller, sender: toKeylessSender(senderOf(caller)) };
+}
+
+/**
+ * A token needs the scope `control` to import commands. Otherwise its owner could forge who has
+ * given a command to an agent. Callers without a token are not checked. They get here only from
+ * this machine, and the history rejects their commands for the sessions of others.
+ */
+function checkCommands(events: readonly WireEvent[], sender: Principal): void {
+  if (!sender.authenticated || sender.scopes.has('control')) return;
+
+  const index = events.findIndex(({ event }) => isCommand(event.type));
+  if (index >= 0) {
+    throw new HubError('command-refused', 'a recorded command needs the scope control', { index });
+  }
+}
+
+/** The offsets in the log of another collector that a batch covers. */
+interface UplinkRange {
+  /** Name of the checkpoint with the offset that has arrived. */
+  readonly checkpoint: string;
+  readonly after: number;
+  readonly through: number;
+}
+
+/** Parses the uplink header: the id of the sending collector, and two offsets. */
+function parseUplinkRange(header: string, sender: Principal): UplinkRange {
+  const parts = /^(?<id>\w{26}) (?<after>\d{1,15}) (?<through>\d{1,15})$/.exec(header)?.groups;
+  if (parts?.id === undefined) {
+    throw invalidParameter(`${UPLINK_HEADER} must be an id and two offsets`);
+  }
+  return {
+    checkpoint: checkpointName(parts.id, sender),
+    after: Number(parts.after),
+    through: Number(parts.through),
+  };
+}
+
+async function checkNoneMissing(history: History, range: UplinkRange): Promise<void> {
+  const arrived = (await history.checkpoint(range.checkpoint)) ?? 0;
+  if (range.after > arrived) {
+    throw new RouteError(409, 'events-missing', 'earlier Events are missing here. Send them first');
+  }
+}
+
+/**
+ * Returns the name of the checkpoint for an uplink. It includes the name of the token, so that no
+ * sender can change the offset of another. If `rescueHistory` loses Events, it removes the
+ * checkpoints that begin with `received from `, so that the uplinks start again.
+ */
+function checkpointName(id: string, { name }: Principal): string {
+  return `received from ${id} ${name}`;
+}

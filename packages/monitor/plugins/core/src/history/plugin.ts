@@ -1,0 +1,85 @@
+import type { AddRoute } from '@aepkit/api/server';
+import { type HistoryReader } from '@aepkit/history';
+import { definePlugin, defineService, toBatchLimits } from '@aepkit/plugin';
+import { API } from '../api/index.js';
+import { HISTORY, mapHistoryError } from '@aepkit/storage';
+
+import { afterCatchingUp } from './catch-up.js';
+import { changeRoutes } from './change-routes.js';
+import { chartRoutes } from './chart-routes.js';
+import { conversationRoutes } from './conversation/conversation-routes.js';
+import { decideRequest, type GivenDecision } from './decisions.js';
+import { deletionRoutes } from './deletion-routes.js';
+import { exportRoute } from './export-route.js';
+import { findRoutes } from './find-routes.js';
+import { importRoutes } from './import-routes.js';
+import { addLimitedRoutes, type People } from './limited-history.js';
+import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
+import { PRICE_SETTINGS } from './own-prices.js';
+import { createPrices, type Prices } from './prices.js';
+import { requestRoutes } from './request-routes.js';
+import { rowRoutes } from './row-routes.js';
+import { moveRoute, sendersRoute } from './sender-routes.js';
+import { sessionRoutes } from './session-routes.js';
+import { trendRoutes } from './trend-routes.js';
+
+/** Longest wait of a request for turns, calls and the search, in milliseconds. */
+const CATCH_UP_MS = 5000;
+
+/** Answers the question of an agent, as a click in the page does. */
+export type Decide = (given: Omit<GivenDecision, 'history' | 'hub'>) => Promise<unknown>;
+
+/**
+ * See {@link Decide}. It rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
+ * `not-shown`, `ambiguous` or `not-accepted`.
+ */
+export const DECISIONS = defineService<Decide>('@aepkit/plugin-core/decisions');
+
+/** Estimates the cost of tokens, with the setting `prices`. */
+export const PRICES = defineService<Prices>('@aepkit/plugin-core/prices');
+
+/** Adds the routes that read and change the history. Each file beside this one serves a subject. */
+export const historyApiPlugin = definePlugin({
+  name: 'history-api',
+  settings: PRICE_SETTINGS,
+  needs: { api: API, history: HISTORY },
+  provides: [DECISIONS, PRICES],
+  setup(host, values, { api, history }) {
+    const { hub } = host;
+    host.mapErrors(mapHistoryError);
+    host.provide(DECISIONS, (given) => decideRequest({ ...given, history, hub }));
+    const prices = createPrices(values.prices);
+    host.provide(PRICES, prices);
+
+    // Only a database that several collectors share has `sync`. Requests do not wait there: another
+    // collector may derive the rows, at its own pace.
+    const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
+    const readPeople = (): People => host.access.people();
+    addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
+      readingRoutes(add, limited, prices);
+      requestRoutes(add, limited, hub);
+    });
+    addLimitedRoutes(api, { history, readPeople }, (add, limited) => {
+      markRoute(add, limited);
+      exportRoute(add, limited);
+    });
+    sendersRoute(api, history, readPeople);
+
+    deletionRoutes(api, history);
+    markSeenRoute(api, history);
+    moveRoute(api, history, readPeople);
+    importRoutes(host, { api, history, limits: toBatchLimits(values) });
+    return changeRoutes(api, history, readPeople);
+  },
+});
+
+/** Adds the routes that also work on a data folder without a collector. */
+export function readingRoutes(api: AddRoute, history: HistoryReader, prices: Prices): void {
+  sessionRoutes(api, history);
+  rowRoutes(api, history);
+  conversationRoutes(api, history);
+  findRoutes(api, history);
+  trendRoutes(api, history, prices);
+  chartRoutes(api, history);
+  seenRoute(api, history);
+}

@@ -1,0 +1,150 @@
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { localUrl } from '@aepkit/access/owner-token';
+import {
+  definePlugin,
+  defineService,
+  type Empty,
+  optional,
+  type Plugin,
+  RouteError,
+} from '@aepkit/plugin';
+import type { Context } from 'hono';
+import { getMimeType } from 'hono/utils/mime';
+
+/**
+ * Text of agents can be hostile, so the page runs only its own scripts, and connects only to the
+ * collector.
+ */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "worker-src 'self'",
+  "manifest-src 'self'",
+  "style-src 'self'",
+  "font-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'self'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+].join('; ');
+
+const HEADERS = {
+  'content-security-policy': POLICY,
+  // A site that opens the page in a window must not keep control of that window.
+  'cross-origin-opener-policy': 'same-origin',
+  'cache-control': 'no-cache',
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  vary: 'accept-encoding',
+};
+
+/**
+ * Paths at which the page starts, with their files. It chooses its view by the path. A proxy can
+ * put the page below any path, so each file leads to the root with a relative `<base>`.
+ */
+const VIEWS = {
+  '/': 'index.html',
+  '/find': 'index.html',
+  '/trends': 'index.html',
+  '/settings': 'index.html',
+  '/s/:key': 'nested.html',
+};
+/** A name has no second dot and no other folder, so no request can leave the folder of the page. */
+const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
+const WORKER = 'service-worker.js';
+const METHODS = ['GET', 'HEAD'];
+
+/**
+ * Returns what the user types for `aep`, such as `npx @aepkit/cli`. The page shows it in advice.
+ */
+export const COMMAND_NAME = defineService<() => Promise<string>>(
+  '@aepkit/plugin-core/command-name',
+);
+
+/** Creates the plugin that serves the built page in a folder. Its routes need no token. */
+export function createPagePlugin(folder: string): Plugin<Empty> {
+  return definePlugin({
+    name: 'page',
+    needs: { commandName: optional(COMMAND_NAME) },
+    setup(host, _values, { commandName }) {
+      let own: URL | undefined;
+      for (const [path, file] of Object.entries(VIEWS)) {
+        host.route(
+          path,
+          METHODS,
+          'open',
+          async (c) =>
+            redirectToAddress(c, own) ?? serveFile(c, folder, file, await commandName?.()),
+        );
+      }
+      host.route('/assets/:name', METHODS, 'open', (c) =>
+        serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
+      );
+      // A worker counts for the folder of its script, so this one cannot be in `assets`.
+      host.route(`/${WORKER}`, METHODS, 'open', (c) => serveFile(c, folder, WORKER), {
+        isServiceWorker: true,
+      });
+      return {
+        start(url) {
+          own = new URL(localUrl(url));
+        },
+      };
+    },
+  });
+}
+
+/**
+ * Another user may listen on the same port of another loopback address. `localhost` can lead there,
+ * so the page could send its requests to that user. A redirect from `localhost` to our IP address
+ * prevents that. With HTTPS, the certificate does.
+ */
+function redirectToAddress(c: Context, own: URL | undefined): Response | undefined {
+  const url = new URL(c.req.url);
+  if (own?.protocol !== 'http:' || url.host !== `localhost:${own.port}`) return undefined;
+  url.hostname = own.hostname;
+  return new Response(null, { status: 302, headers: { location: url.href } });
+}
+
+/**
+ * Returns a file of the page. Throws RouteError `not-found`.
+ *
+ * @param command the command that runs `aep`, for an HTML file
+ */
+async function serveFile(
+  c: Context,
+  folder: string,
+  name: string,
+  command = 'aep',
+): Promise<Response> {
+  const type = FILE_NAME.test(name) ? getMimeType(name) : undefined;
+  const path = join(folder, name);
+  if (type === undefined || !existsSync(path)) {
+    throw new RouteError(404, 'not-found', 'nothing is served under this path');
+  }
+
+  // The build has compressed the larger files.
+  const accepted = c.req.header('accept-encoding')?.split(/, */) ?? [];
+  const encoding = ['br', 'gzip'].find(
+    (each) => command === 'aep' && accepted.includes(each) && existsSync(`${path}.${each}`),
+  );
+  const stored = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+  const bytes = command === 'aep' ? stored : withCommand(stored, command);
+
+  const etag = `"${hash('sha256', bytes, 'base64url')}"`;
+  const headers: Record<string, string> = { ...HEADERS, 'content-type': type, etag };
+  if (encoding !== undefined) headers['content-encoding'] = encoding;
+  if (c.req.header('if-none-match') === etag) return new Response(null, { status: 304, headers });
+  return new Response(bytes, { headers });
+}
+
+/** The script of the page reads `data-aep` of the root element. */
+function withCommand(page: Buffer, command: string): Buffer<ArrayBuffer> {
+  const value = command.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
+  return Buffer.from(page.toString().replace('<html', () => `<html data-aep="${value}"`));
+}

@@ -1,0 +1,125 @@
+import { OWNER } from '@aepkit/access';
+import { BRAKE, type BrakeReason, describeBrakeReason } from '@aepkit/activity';
+import type { HistoryReader } from '@aepkit/history';
+import type { Prices } from '@aepkit/plugin-core';
+import type { LiveSessions, SessionName } from '../hooks/index.js';
+import type { Pauses } from '../steering/index.js';
+import { BoundedMap } from '@aepkit/utils';
+
+import { checkCost, findLoop, type OpenTurn, sumSince, sumTurn } from './rules.js';
+import type { BrakeValues } from './settings.js';
+
+/** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
+const ANSWER_MS = 600_000;
+/** Turns for which an answer "Go on" is remembered. */
+const MAX_TURNS = 1000;
+
+/** Failures and cost that a person has accepted for a turn. */
+interface Allowance {
+  /** Failures up to the call with this number are known to them. */
+  afterCall: number;
+  usd: number;
+}
+
+/** A reason to ask, and what "Go on" changes. */
+interface Finding {
+  readonly reason: BrakeReason;
+  readonly onGoOn: () => void;
+}
+
+/** Parts of a {@link Brake}. */
+export interface BrakeParts {
+  readonly history: Pick<HistoryReader, 'sessions' | 'rows' | 'usage'>;
+  readonly live: Pick<LiveSessions, 'find'>;
+  readonly pauses: Pauses;
+  readonly prices: Prices;
+}
+
+/** Checks the rules for a session, and asks if one applies. A restart forgets the answers. */
+export class Brake {
+  /** The settings in force. */
+  values: BrakeValues;
+  readonly #parts: BrakeParts;
+  readonly #allowances = new BoundedMap<Allowance>(MAX_TURNS);
+  /** Cost that a person has accepted for the day that began at `since`. */
+  #day = { since: 0, usd: 0 };
+
+  constructor(parts: BrakeParts, values: BrakeValues) {
+    this.#parts = parts;
+    this.values = values;
+  }
+
+  /** Rejects with errors of the history. */
+  async check(name: SessionName): Promise<void> {
+    const { history, live, pauses } = this.#parts;
+    const session = live.find(name);
+    // Without numbers, a question would have no payload, and nobody could answer it.
+    if (session?.allowsNumbers !== true || !pauses.canAsk(name)) return;
+    const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
+    const summary = summaries.find(({ agent }) => agent === name.agent);
+    const turn = summary?.activity?.recentTurns.findLast(({ outcome }) => outcome === 'working');
+    if (summary === undefined || turn === undefined || turn.run === null) return;
+
+    const { sessionId } = summary;
+    const open = { sessionId, turn, findCommandDigest: session.findCommandDigest };
+    const key = `${sessionId} ${turn.run}`;
+    const allowance = this.#allowances.get(key) ?? { afterCall: 0, usd: 0 };
+    this.#allowances.set(key, allowance);
+    const finding =
+      (await this.#checkFailures(open, allowance)) ??
+      (await this.#checkTurnCost(open, allowance)) ??
+      (await this.#checkDayCost());
+    if (finding === undefined) return;
+
+    const { reason, onGoOn } = finding;
+    const prompt = `${describeBrakeReason(reason)} Go on, or stop?`;
+    const data = { [BRAKE]: reason };
+    pauses.ask(name, turn.run, { subject: BRAKE, prompt, data, waitMs: ANSWER_MS, onGoOn });
+  }
+
+  async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
+    const limit = this.values['brake-failures'];
+    if (limit === 0 || open.turn.failedCalls < limit) return undefined;
+    const loop = await findLoop(this.#parts.history, open, allowance.afterCall);
+    if (loop === undefined || loop.newTimes < limit) return undefined;
+    const { tool, times, lastCall } = loop;
+    return {
+      reason: { rule: 'failures', tool, times, next: times + limit },
+      onGoOn() {
+        allowance.afterCall = lastCall;
+      },
+    };
+  }
+
+  async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
+    const limit = this.values['brake-turn-usd'];
+    if (limit === 0) return undefined;
+    const usd = await sumTurn(this.#parts.history, open, await this.#parts.prices());
+    const reason = checkCost('turn-cost', usd, { limit, allowed: allowance.usd });
+    if (reason === undefined) return undefined;
+    return {
+      reason,
+      onGoOn() {
+        allowance.usd = reason.next;
+      },
+    };
+  }
+
+  async #checkDayCost(): Promise<Finding | undefined> {
+    const limit = this.values['brake-day-usd'];
+    if (limit === 0) return undefined;
+    const since = new Date().setHours(0, 0, 0, 0);
+    if (this.#day.since !== since) this.#day = { since, usd: 0 };
+    const day = this.#day;
+    const usd = await sumSince(this.#parts.history, since, await this.#parts.prices());
+    const reason = checkCost('day-cost', usd, { limit, allowed: day.usd });
+    if (reason === undefined) return undefined;
+    return {
+      reason,
+      // Several agents can ask about the same day.
+      onGoOn() {
+        day.usd = Math.max(day.usd, reason.next);
+      },
+    };
+  }
+}

@@ -1,0 +1,105 @@
+// To follow one hook call, start in `route.ts`.
+import { AGENTS } from '@aepkit/agents';
+import { type CommandSettings, redactorOptions } from '@aepkit/hook-client/protocol';
+import type { Installation } from '@aepkit/installation';
+import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { REDACTOR_OPTIONS } from '@aepkit/plugin-redact';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+
+import { PluginListeners } from './agent-plugins.js';
+import { agentsRoute } from './agents-route.js';
+import { commandRoutes } from './command-routes.js';
+import { mapHookError } from './errors.js';
+import { HookServer } from './hook-server.js';
+import { previewRoute } from './previews.js';
+import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
+import { approvalTimes, loadCapture } from './setting-values.js';
+import { hookSettings, type HookValues } from './settings.js';
+import { setupRoutes } from './setup-routes.js';
+import { TRACE_STEPS } from './trace-steps.js';
+import { importRoutes } from './transcripts/import-routes.js';
+
+/** The program that runs the collector. */
+export interface Program {
+  /** File with the whole hook command, for `installHooks` in `@aepkit/agents/hooks`. */
+  readonly hookCommand: string;
+  readonly installation: Installation;
+  /** Returns program and arguments with which hooks start the collector. */
+  readonly startCommand: () => Promise<CommandSettings['start']>;
+}
+
+/** Without a {@link Program}, the page cannot connect agents, and hooks start no collector. */
+export const PROGRAM = defineService<Program>('@aepkit/plugin-live/program');
+
+/** Takes the hook calls and transcripts of agents, and adds the routes that connect agents. */
+export const hooksPlugin = definePlugin({
+  name: 'hooks',
+  settings: hookSettings,
+  needs: {
+    api: API,
+    history: HISTORY,
+    data: DATA_FOLDER,
+    program: optional(PROGRAM),
+  },
+  provides: [
+    REDACTOR_OPTIONS,
+    TRACE_STEPS,
+    LIVE_SESSIONS,
+    HOOK_SOCKET,
+    HOOK_CONTROL,
+    AGENT_PLUGINS,
+  ],
+  check(values) {
+    loadCapture(values);
+    approvalTimes(values.hold, [...AGENTS.keys()]);
+  },
+  async setup(host, values, { api, history, data, program }) {
+    // One process has to number all hook calls of a session, so collectors that share a database
+    // accept no hook calls.
+    if (values.store !== undefined) {
+      const redaction = redactorOptions(values);
+      host.provide(REDACTOR_OPTIONS, () => redaction);
+      agentsRoute(api);
+      previewRoute(api);
+      host.provide(TRACE_STEPS, undefined);
+      host.provide(LIVE_SESSIONS, {
+        find: () => undefined,
+        list: () => [],
+        onGauges: () => undefined,
+      });
+      host.provide(HOOK_SOCKET, () => undefined);
+      host.provide(HOOK_CONTROL, undefined);
+      host.provide(AGENT_PLUGINS, new PluginListeners());
+      return undefined;
+    }
+
+    const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+    const startCommand = program?.startCommand;
+    const limits = toBatchLimits(values);
+    const server = new HookServer({ host, history, data, limits, agents, startCommand }, values);
+    await server.load();
+
+    const settings = (): HookValues => server.values;
+    setupRoutes({ api, data, program });
+    commandRoutes(api, program?.installation);
+    importRoutes(api, server.imports, settings);
+    agentsRoute(api, server);
+    previewRoute(api, server.previews);
+    host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
+    host.route('/hooks/:agent', ['POST'], 'emit', server.take);
+    host.mapErrors(mapHookError);
+    host.provide(REDACTOR_OPTIONS, () => server.redaction);
+    host.provide(TRACE_STEPS, server.traces);
+    host.provide(LIVE_SESSIONS, server.liveSessions);
+    host.provide(HOOK_CONTROL, server.control);
+    host.provide(AGENT_PLUGINS, server.listeners);
+    host.provide(HOOK_SOCKET, (path, handle) => void server.socketRoutes.set(path, handle));
+
+    return {
+      start: (url) => server.start(url),
+      reload: (changed) => server.reload(changed),
+      stop: () => server.stop(),
+    };
+  },
+});

@@ -1,0 +1,70 @@
+// Entry `@aepkit/plugin-live/settings`. It loads little, because commands read these settings,
+// too.
+import { boolean, choice, folder, list, string } from '@aepkit/config';
+import { spoolFolder } from '@aepkit/config/folders';
+import type { PluginValues } from '@aepkit/plugin';
+
+/** Settings for capture levels and redaction. Hook commands obey them, too. */
+export const captureSettings = {
+  capture: choice({
+    values: ['default', 'none', 'metadata', 'redacted', 'full'],
+    default: 'default',
+    live: true,
+    editable: true,
+    help: 'How much of a hook call is stored. `redacted` is text without secrets. `default` is names and numbers, with readable permission prompts and folder names. `metadata` leaves those out, too.',
+  }),
+  'capture-category': list({
+    live: true,
+    help: 'Other capture levels for some categories of Events, such as `tool=redacted,attention=metadata`.',
+  }),
+  'redact-env': list({
+    live: true,
+    help: 'Names of environment variables with secret values. `redacted` removes these values.',
+  }),
+  'redact-file': string({
+    live: true,
+    help: 'File with secret values, one per line. `redacted` removes them. The file is read at the start.',
+  }),
+  'redact-prefix': list({
+    live: true,
+    help: 'Prefixes of your own tokens, such as `acme_`. `redacted` removes tokens that start with one.',
+  }),
+  'redact-home': list({
+    live: true,
+    help: 'Home folders in unusual places. `redacted` shortens them to `~`, as it does with `/home/…`, `/Users/…` and your own.',
+  }),
+  'redact-pii': boolean({
+    default: true,
+    live: true,
+    help: 'Whether `redacted` removes e-mail addresses and phone numbers.',
+  }),
+};
+
+/** Settings of the plugin. */
+export const hookSettings = {
+  spool: folder(() => spoolFolder() ?? 'off', {
+    help: 'Folder where hooks with `AEP_URL` leave their calls while no collector runs. `off`: calls are not collected from there. Other hooks use the data folder.',
+  }),
+  ...captureSettings,
+  autostart: boolean({
+    flag: false,
+    default: false,
+    live: true,
+    editable: true,
+    help: 'Whether hooks of your agents start the collector in the background if none runs. They never do so in CI.',
+  }),
+  'keep-importing': boolean({
+    flag: false,
+    default: true,
+    live: true,
+    editable: true,
+    help: 'Whether the collector repeats your imports in the background, so that sessions without hooks appear, too.',
+  }),
+  hold: list({
+    defaultText: '3600',
+    help: 'Longest time that a question of an agent waits for your answer in aepkit, in seconds, or for one agent: `AGENT=55`. 0 turns it off.',
+  }),
+};
+
+/** Values of {@link hookSettings}. */
+export type HookValues = PluginValues<typeof hookSettings>;

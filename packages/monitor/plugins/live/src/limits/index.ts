@@ -1,0 +1,70 @@
+import { mayAccessSender, OWNER } from '@aepkit/access';
+import type { Gauges } from '@aepkit/adapter-kit';
+import { ROUTES } from '@aepkit/api';
+import { definePlugin, optional } from '@aepkit/plugin';
+import { API, createPrices, PRICES } from '@aepkit/plugin-core';
+import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
+import { NOTIFY } from '@aepkit/plugin-notify';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { coalesced } from '@aepkit/utils';
+
+import { loadGauges, saveGauges } from './gauge-file.js';
+import { GaugeStore } from './gauge-store.js';
+import { statusLineRoute } from './status-line.js';
+import { createWarning, viewLimits } from './views.js';
+
+/**
+ * Keeps the usage limits, the context and the cache that agents report, warns at 80 % and 100 % of
+ * a limit, and serves `GET /api/limits`.
+ */
+export const limitsPlugin = definePlugin({
+  name: 'limits',
+  needs: {
+    api: API,
+    history: HISTORY,
+    data: DATA_FOLDER,
+    live: LIVE_SESSIONS,
+    addToSocket: HOOK_SOCKET,
+    notify: optional(NOTIFY),
+    prices: optional(PRICES),
+  },
+  async setup(
+    host,
+    _values,
+    { api, history, data, live, addToSocket, notify, prices = createPrices() },
+  ) {
+    const store = new GaugeStore(await loadGauges(data), (agent, limit) => {
+      void createWarning(agent, limit).then(notify);
+    });
+
+    const save = coalesced(async () => {
+      const { agents, sessions: all } = store.state;
+      // A person may delete a session that has ended, so its id stays out of the file.
+      const sessions = all.filter((name) => live.find(name) !== undefined);
+      await saveGauges(data, { agents, sessions }).catch((error: unknown) => {
+        host.log.warn({ err: error }, 'cannot save the limits: a restart will lose them');
+      });
+    });
+    const add = (name: SessionName, gauges: Gauges): void => {
+      if (store.add(name, gauges)) void save();
+    };
+
+    live.onGauges(add);
+    const addIfAllowed = (name: SessionName, gauges: Gauges): void => {
+      if (live.find(name)?.allowsNumbers === true) add(name, gauges);
+    };
+    addToSocket('/status-line/:agent', statusLineRoute(history, addIfAllowed));
+
+    api(
+      ROUTES['GET /api/limits'],
+      (_input, caller) =>
+        viewLimits(
+          mayAccessSender(caller, OWNER) ? store.state : { agents: [], sessions: [] },
+          prices,
+        ),
+      { obeysSenders: true },
+    );
+    // The last save drops the sessions that have ended since their figures came.
+    return { close: () => (store.state.sessions.length > 0 ? save() : undefined) };
+  },
+});

@@ -1,0 +1,57 @@
+// Takes the input of a status line from `status-line.sh` of `@aepkit/agents`, and returns our part
+// of that line.
+import { isKeyless } from '@aepkit/access';
+import { computeStatus } from '@aepkit/activity';
+import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
+import { AGENTS } from '@aepkit/agents';
+import { bodyReader } from '@aepkit/binding-http';
+import type { HistoryReader } from '@aepkit/history';
+import { RouteError, type RouteHandler } from '@aepkit/plugin';
+import type { SessionName } from '../hooks/index.js';
+import { ignoreErrors } from '@aepkit/utils';
+
+const MAX_INPUT_BYTES = 65_536;
+/** Only the sessions of this many of the latest open questions are counted. */
+const MAX_QUESTIONS = 50;
+
+/** Creates the handler of `POST /status-line/{agent}`. It passes the figures to `onGauges`. */
+export function statusLineRoute(
+  history: HistoryReader,
+  onGauges: (name: SessionName, gauges: Gauges) => void,
+): RouteHandler {
+  const bodies = bodyReader({ maxBodyBytes: MAX_INPUT_BYTES });
+  return async (c, caller) => {
+    const agent = c.req.param('agent') ?? '';
+    const input = await bodies.take(c, caller, (bytes) => ignoreErrors(() => parsePayload(bytes)));
+    const report = (await AGENTS.get(agent)?.())?.readStatusLine?.(input);
+    if (report === undefined) {
+      throw new RouteError(400, 'invalid-payload', 'send the input of a status line, as JSON');
+    }
+
+    const name = { agent, session: report.session };
+    onGauges(name, report.gauges);
+    const count = await countOthersAsking(history, name);
+    return c.text(describeAsking(count, c.req.query('dated') !== undefined));
+  };
+}
+
+async function countOthersAsking(history: HistoryReader, own: SessionName): Promise<number> {
+  const query = { outcomes: ['open'], order: 'descending', limit: MAX_QUESTIONS } as const;
+  const sessionIds = new Set((await history.rows('requests', query)).map((row) => row.sessionId));
+  const found = await Promise.all(
+    Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
+  );
+  const asking = found.flat().filter(({ agent, session, sender, activity }) => {
+    const isOwn = agent === own.agent && session === own.session;
+    if (isOwn || activity === undefined || isKeyless(sender)) return false;
+    return computeStatus(activity, Date.now()).state === 'asks-you';
+  });
+  return asking.length;
+}
+
+/** @param isDated adds the time, for a line that can stay on the screen after it is out of date */
+function describeAsking(count: number, isDated: boolean): string {
+  if (count === 0) return '';
+  const text = count === 1 ? '1 other agent asks you' : `${count} other agents ask you`;
+  return isDated ? `${text} (${new Date().toTimeString().slice(0, 5)})` : text;
+}

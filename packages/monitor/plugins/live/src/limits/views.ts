@@ -1,0 +1,73 @@
+// The figures for the API and for notifications.
+import { formatReset, formatWindow, roundPercent } from '@aepkit/activity';
+import type { PromptCache, UsageLimit } from '@aepkit/adapter-kit';
+import { AGENTS } from '@aepkit/agents';
+import type { AgentLimits, Limits, SessionGauges } from '@aepkit/api';
+import type { Prices } from '@aepkit/plugin-core';
+import type { Notice } from '@aepkit/plugin-notify';
+
+import type { AgentEntry, GaugeState, SessionEntry } from './gauge-store.js';
+
+/** Returns the response of `GET /api/limits`. */
+export async function viewLimits(
+  { agents, sessions }: GaugeState,
+  prices: Prices,
+): Promise<Limits> {
+  return {
+    now: Date.now(),
+    agents: await Promise.all(agents.map(viewAgent)),
+    sessions: await Promise.all(sessions.map((entry) => viewSession(entry, prices))),
+  };
+}
+
+async function viewAgent({ agent, updatedAt, limits }: AgentEntry): Promise<AgentLimits> {
+  return {
+    agent,
+    title: await findTitle(agent),
+    updatedAt,
+    limits: limits.map(({ windowMs, usedPercent, resetsAt }) => ({
+      windowMs,
+      usedPercent,
+      resetsAt,
+    })),
+  };
+}
+
+async function viewSession(
+  { agent, session, gauges }: SessionEntry,
+  prices: Prices,
+): Promise<SessionGauges> {
+  const { contextPercent = null, cache } = gauges;
+  return { agent, session, contextPercent, cache: cache ? await viewCache(cache, prices) : null };
+}
+
+/** After the end of the cache, the same tokens are written to it instead of read from it. */
+async function viewCache(cache: PromptCache, prices: Prices): Promise<SessionGauges['cache']> {
+  const { endsAt, lastsAnHour, tokens, model } = cache;
+  const estimate = await prices();
+  const request = { model, time: Date.now(), requests: 1, inputTokens: tokens, outputTokens: 0 };
+  const warm = estimate({ ...request, cacheReadTokens: tokens });
+  const cacheWrite1hTokens = lastsAnHour ? tokens : 0;
+  const cold = estimate({ ...request, cacheWriteTokens: tokens, cacheWrite1hTokens });
+  const extraUsd = warm === undefined || cold === undefined ? null : cold - warm;
+  return { endsAt, tokens, extraUsd };
+}
+
+/** Returns the notification for a limit that is nearly or fully used. */
+export async function createWarning(agent: string, limit: UsageLimit): Promise<Notice> {
+  const title = await findTitle(agent);
+  const percent = roundPercent(limit.usedPercent);
+  const window = formatWindow(limit.windowMs);
+  const name = window === 'Week' ? 'weekly limit' : `limit for ${window}`;
+  const reset = formatReset(limit.resetsAt, Date.now());
+  return {
+    reason: 'limit',
+    agent,
+    title: percent === 100 ? `${title}: limit reached` : `${title}: ${percent} % of a limit`,
+    text: `${title} has used ${percent} % of its ${name}. It resets at ${reset}.`,
+  };
+}
+
+async function findTitle(agent: string): Promise<string> {
+  return (await AGENTS.get(agent)?.())?.hookSettings.title ?? agent;
+}

@@ -1,0 +1,63 @@
+import { hash } from 'node:crypto';
+import { readFile, rm } from 'node:fs/promises';
+
+import type { Principal } from '@aepkit/access';
+import { createOwnerToken, localUrl } from '@aepkit/access/owner-token';
+import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
+import { definePlugin, json } from '@aepkit/plugin';
+import { hookFolders } from '../hooks/index.js';
+import { DATA_FOLDER } from '@aepkit/storage';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
+
+/**
+ * The caller with the agent key. It is a sender of its own, so it cannot add to the sessions of
+ * hooks, or get their answers. No configured token can have a name with a colon.
+ */
+const LOCAL_AGENTS: Principal = Object.freeze({
+  name: 'local:agents',
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+});
+
+/**
+ * Lets the programs of this user send Events and ask questions without a configured token. It
+ * writes the key that `createLocalEmitter` of `@aepkit/emitter/local` reads.
+ */
+export const localAgentsPlugin = definePlugin({
+  name: 'local-agents',
+  needs: { data: DATA_FOLDER },
+  setup(host, _values, { data }) {
+    const token = createOwnerToken();
+    const digest = hash('sha256', token);
+    const files: string[] = [];
+
+    host.access.addTokens((given) => (hash('sha256', given) === digest ? LOCAL_AGENTS : undefined));
+    // This needs no token: a proof does not help to guess 256 random bits.
+    host.route(PROOF_PATH, ['GET'], 'open', (c) => {
+      const proof = createProof(token, c.req.query('nonce') ?? '');
+      return json({ proof }, 200, { 'cache-control': 'no-store' });
+    });
+
+    return {
+      async start(url) {
+        const key: AgentKey = { url: localUrl(url), token };
+        for (const folder of hookFolders(data, url)) {
+          try {
+            makeFolder(folder);
+            await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);
+            files.push(agentKeyFile(folder));
+          } catch (error) {
+            host.log.warn({ err: error }, 'cannot write the agent key: own agents need a token');
+          }
+        }
+      },
+      async stop() {
+        for (const file of files) {
+          // In the default folder, another collector may have replaced it.
+          const text = await readFile(file, 'utf8').catch(() => '');
+          if (text.includes(token)) await rm(file, { force: true });
+        }
+      },
+    };
+  },
+});

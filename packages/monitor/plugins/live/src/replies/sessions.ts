@@ -1,0 +1,56 @@
+// Reads the state of a session for the queue.
+import { OWNER } from '@aepkit/access';
+import { computeStatus, type Turn } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import type { HistoryReader } from '@aepkit/history';
+import type { SessionName } from '../hooks/index.js';
+
+import type { ObstacleCode } from './obstacles.js';
+import type { Recipient } from './ways.js';
+
+/** A session at one moment. */
+export interface SessionState extends Recipient {
+  /** Name of its agent for people. */
+  readonly title: string;
+  /** Number of its latest turn. */
+  readonly turn: number;
+  /** Its latest turns, oldest first. */
+  readonly recentTurns: readonly Pick<Turn, 'number' | 'outcome' | 'prompt'>[];
+  /** Whether a person has asked its latest turn to stop. That turn can still finish. */
+  readonly wasStopped: boolean;
+  /** Why it does not take a reply, whatever ways its agent has. */
+  readonly obstacle: ObstacleCode | undefined;
+}
+
+/** Returns the state of a session. Undefined if the history does not have it. */
+export async function readSession(
+  history: HistoryReader,
+  sessionId: number,
+): Promise<SessionState | undefined> {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary?.activity === undefined) return undefined;
+  const { activity, sender } = summary;
+  const name: SessionName = { agent: summary.agent, session: summary.session };
+  const agent = await AGENTS.get(name.agent)?.();
+  const { state, inferred } = computeStatus(activity, Date.now());
+
+  const findObstacle = (): ObstacleCode | undefined => {
+    if (state === 'ended') return 'ended';
+    if (agent?.replies === undefined) return 'unsupported';
+    // Another sender could use the id of a session of the owner.
+    if (sender !== OWNER) return 'elsewhere';
+    return state === 'asks-you' ? 'asks-you' : undefined;
+  };
+  return {
+    name,
+    title: agent?.hookSettings.title ?? 'This agent',
+    replies: agent?.replies ?? {},
+    turn: activity.turns,
+    recentTurns: activity.recentTurns,
+    // A long call makes a session quiet, but its turn is still open.
+    isWorking: state === 'working' || (state === 'quiet' && inferred),
+    isInterrupted: activity.recentTurns.at(-1)?.outcome === 'cancelled',
+    wasStopped: activity.phase?.name === 'cancelling' && activity.phase.turn === activity.turns,
+    obstacle: findObstacle(),
+  };
+}

@@ -1,0 +1,121 @@
+// Finds the way by which a reply reaches an agent now. The adapters declare which ways there are.
+import { execFile } from 'node:child_process';
+import { homedir } from 'node:os';
+
+import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
+import { agentEnvironment } from '@aepkit/agents';
+import type { Reply } from '@aepkit/api';
+import type { Log } from '@aepkit/plugin';
+import type { AgentPlugins, LiveSessions, SessionName } from '../hooks/index.js';
+import type { FindTerminal, SessionPane } from '../terminal/index.js';
+
+import type { ObstacleCode } from './obstacles.js';
+import { readInput, type SeenInput, typePrompt } from './typing.js';
+
+const MAX_COMMAND_MS = 20_000;
+/** An id that no command takes for a flag. */
+const PLAIN_ID = /^\w[\w.-]*$/;
+
+/** A way into a session. */
+export interface Way {
+  readonly kind: Reply['kind'];
+  /** Whether the agent needs some seconds to notice a reply. */
+  readonly isSlow?: boolean;
+  /** Matches a reply that would be a command on this way. */
+  readonly commands?: RegExp;
+  /** Returns false if the agent has certainly not got the text. Rejects if nobody knows. */
+  readonly send: (text: string) => Promise<boolean>;
+}
+
+/** A session that gets a reply. */
+export interface Recipient {
+  readonly name: SessionName;
+  readonly replies: Replies;
+  /** Whether a turn is open. The reply then waits, so the input line does not matter yet. */
+  readonly isWorking: boolean;
+  /** Whether its latest turn was cancelled. */
+  readonly isInterrupted: boolean;
+}
+
+/** Parts of {@link findWay}. */
+export interface WayParts {
+  readonly live: Pick<LiveSessions, 'find'>;
+  readonly plugins: AgentPlugins;
+  readonly findTerminal: FindTerminal;
+  readonly log: Log;
+}
+
+/**
+ * Returns the best way, or why there is none. Never rejects.
+ *
+ * @param kind the kind that the person has chosen. A prompt must never become a note
+ */
+export async function findWay(
+  parts: WayParts,
+  recipient: Recipient,
+  kind?: Way['kind'],
+): Promise<Way | ObstacleCode> {
+  const { name, replies } = recipient;
+  if (parts.live.find(name) === undefined && !parts.plugins.isListening(name)) return 'elsewhere';
+
+  const prompt = kind === 'note' ? 'no-way' : await findPromptWay(parts, recipient);
+  if (typeof prompt !== 'string' || kind === 'prompt') return prompt;
+  if (replies.note === undefined || !parts.plugins.isListening(name)) return prompt;
+  return { kind: 'note', send: (text) => parts.plugins.send(name, { type: 'note', text }) };
+}
+
+async function findPromptWay(parts: WayParts, recipient: Recipient): Promise<Way | ObstacleCode> {
+  const { name, replies } = recipient;
+  const { plugin, command, terminal } = replies;
+  if (plugin === true && parts.plugins.isListening(name)) {
+    return { kind: 'prompt', send: (text) => parts.plugins.send(name, { type: 'prompt', text }) };
+  }
+  if (command !== undefined && PLAIN_ID.test(name.session)) {
+    if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
+    const send: Way['send'] = (text) => runCommand(command(name.session, text), parts.log);
+    return { kind: 'prompt', isSlow: true, send };
+  }
+  return terminal === undefined ? 'no-way' : await findTerminalWay(parts, recipient, terminal);
+}
+
+async function findTerminalWay(
+  { findTerminal }: WayParts,
+  { name, isWorking }: Recipient,
+  input: TerminalInput,
+): Promise<Way | ObstacleCode> {
+  const read = async (pane: SessionPane | undefined): Promise<SeenInput | undefined> => {
+    const seen = pane && (await readInput(pane, input).catch(() => undefined));
+    // Only this says that the input line is that of this session, and that no turn has started.
+    return pane?.readState() === 'idle' ? seen : undefined;
+  };
+
+  const pane = await findTerminal(name);
+  if (pane === undefined) return 'no-way';
+  const state = isWorking ? 'empty' : (await read(pane))?.state;
+  if (state !== 'empty') return state === 'filled' ? 'draft' : 'no-input';
+  return {
+    kind: 'prompt',
+    commands: input.commands,
+    send: (text) => typePrompt(text, input, async () => await read(await findTerminal(name))),
+  };
+}
+
+/** The message of an error has the whole command line, and so the reply. It must not be logged. */
+function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {
+  // The folder of the collector can be a project, with settings or programs of its own.
+  const place = { cwd: homedir(), env: agentEnvironment() };
+  const options = { ...place, timeout: MAX_COMMAND_MS, killSignal: 'SIGKILL' } as const;
+  return new Promise<boolean>((resolve, reject) => {
+    execFile(program, args, options, (error) => {
+      if (error === null) resolve(true);
+      else if (error.signal) reject(new Error(`${program} was ended by ${error.signal}`));
+      else {
+        log.warn(
+          { program, code: error.code },
+          'the command for a reply has failed. With ENOENT, it is not on the PATH of the collector',
+        );
+        resolve(false);
+      }
+    }).stdin?.end();
+  });
+}

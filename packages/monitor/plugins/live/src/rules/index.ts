@@ -1,0 +1,59 @@
+import { mayAccessSender, OWNER } from '@aepkit/access';
+import { AGENTS } from '@aepkit/agents';
+import { allowCommand, createRule, findAllowRules, textDiff } from '@aepkit/agents/hooks';
+import { type OftenAllowed, ROUTES } from '@aepkit/api';
+import { mayReadContent } from '@aepkit/api/server';
+import { definePlugin } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { HISTORY } from '@aepkit/storage';
+
+import { findHabits, type Habit } from './often-allowed.js';
+
+const MAX_ROWS = 10;
+
+/** Serves `GET /api/allowed`, and the routes under `/api/rules` that change an agent's settings. */
+export const rulesPlugin = definePlugin({
+  name: 'rules',
+  needs: { api: API, history: HISTORY },
+  setup(_host, _values, { api, history }) {
+    api(
+      ROUTES['GET /api/allowed'],
+      async (selection, caller) => {
+        // Even the counts would say something about commands and folders.
+        const maySee = mayReadContent(caller) && mayAccessSender(caller, OWNER);
+        const habits = maySee ? await findHabits(history, selection) : [];
+        const rows: OftenAllowed[] = [];
+        for (const habit of habits) {
+          if (rows.length === MAX_ROWS) break;
+          if (!(await isSettled(habit))) rows.push(await viewHabit(habit));
+        }
+        return { rows };
+      },
+      { obeysSenders: true },
+    );
+
+    api(ROUTES['GET /api/rules/{agent}'], async ({ agent, command = '' }) => {
+      const change = await allowCommand(agent, command, { dryRun: true });
+      return { file: change.file, diff: textDiff(change) };
+    });
+
+    api(ROUTES['POST /api/rules/{agent}'], async ({ agent, body }) => {
+      const { file } = await allowCommand(agent, body.command);
+      return { file };
+    });
+  },
+});
+
+/** Returns whether the agent has a rule for it by now. */
+async function isSettled({ agent, text, hasRule }: Habit): Promise<boolean> {
+  const rules = AGENTS.has(agent) ? await findAllowRules(agent) : [];
+  return hasRule || rules.some(({ command }) => command === text);
+}
+
+async function viewHabit({ hasRule: _hasRule, ...habit }: Habit): Promise<OftenAllowed> {
+  const agent = await AGENTS.get(habit.agent)?.();
+  const allow = agent?.hookSettings.permissions?.allow;
+  if (agent === undefined || allow?.tool !== habit.tool) return { ...habit, offer: null };
+  const rule = createRule(agent, habit.text);
+  return { ...habit, offer: rule === undefined ? null : { rule, effect: allow.effect } };
+}

@@ -1,0 +1,117 @@
+// Decides the commands of AEP-0004 §5. An ack only says that the collector is going to try.
+import { type Agent, findAbilities } from '@aepkit/agents';
+import { checkAnswer, RESPOND } from '@aepkit/client/control';
+import {
+  type CommandHandler,
+  type CommandVerdict,
+  type ReceivedCommand,
+  rejectCommand,
+  type SessionName,
+} from '../hooks/index.js';
+
+import type { Cause } from './steered-turn.js';
+import type { Steerer } from './steerer.js';
+import type { Ways } from './ways.js';
+
+/** Types of the commands, by their word in the API. */
+export const COMMAND_TYPES = {
+  stop: 'control.cancel',
+  pause: 'control.pause',
+  resume: 'control.resume',
+} as const;
+
+/** Parts of {@link createCommandHandler}. */
+export interface CommandParts {
+  readonly agents: ReadonlyMap<string, Agent>;
+  readonly steerer: Steerer;
+  readonly ways: Ways;
+}
+
+/** A command for a session with an open turn. */
+interface TurnCommand extends ReceivedCommand {
+  readonly name: SessionName;
+  readonly run: string;
+  readonly cause: Cause;
+}
+
+/** Creates the handler of cancel, pause and resume, and of the answer to a pause that asks. */
+export function createCommandHandler({ agents, steerer, ways }: CommandParts): CommandHandler {
+  const cancel = async (received: TurnCommand) => {
+    const { name, run, cause } = received;
+    const way = await ways.findStop(name);
+    if (way === undefined) {
+      return rejectCommand(received, 'unsupported', 'only its own terminal can stop this session');
+    }
+    return accept(received, () => steerer.stop(name, run, way, cause));
+  };
+
+  const pause = (received: TurnCommand): CommandVerdict => {
+    const { name, run, cause } = received;
+    if (!ways.canPause(name)) {
+      return rejectCommand(received, 'unsupported', 'this session cannot wait for a person');
+    }
+    return accept(received, () => steerer.pause(name, run, cause));
+  };
+
+  const answer = async (received: TurnCommand) => {
+    const { command, name, run, cause } = received;
+    // Look at the turn after the wait: its time may run out meanwhile.
+    const way = await ways.findStop(name);
+    if (steerer.find(name)?.phase !== 'paused') {
+      return rejectCommand(received, 'invalid', 'the agent no longer asks this');
+    }
+    const options = ['go-on', 'stop', 'deny-call'].map((id) => ({ id, label: id }));
+    const checked = checkAnswer({ data: { kind: 'other', options } }, command.data?.answer);
+    const option = checked.type === 'invalid' ? undefined : checked.answer.option;
+    if (option === undefined) {
+      return rejectCommand(received, 'invalid', 'choose one of the options of the question');
+    }
+    if (option === 'go-on') return accept(received, () => steerer.resume(name, run, cause));
+    // If the way to stop has gone since the question, denying the call is all that is left.
+    const chosen = option === 'stop' ? way : undefined;
+    return accept(received, () => steerer.stop(name, run, chosen, cause));
+  };
+
+  return {
+    accepts(name) {
+      const agent = agents.get(name);
+      const { stops = false, pauses = false } = agent === undefined ? {} : findAbilities(agent);
+      return [
+        ...(stops ? [COMMAND_TYPES.stop] : []),
+        ...(pauses ? [COMMAND_TYPES.pause, COMMAND_TYPES.resume, RESPOND] : []),
+      ];
+    },
+
+    decide(received) {
+      const { command, adapter } = received;
+      const name = { agent: adapter.agent, session: command.session ?? '' };
+      const request = steerer.find(name)?.request;
+      if (command.type === RESPOND && (request === undefined || command.subject !== request)) {
+        return undefined;
+      }
+
+      const run = adapter.openRun(name.session);
+      if (run === undefined) return rejectCommand(received, 'refused', 'the agent is not working');
+      if (!isForRun(received, run)) {
+        return rejectCommand(received, 'invalid', 'the command does not name the open turn');
+      }
+      const cause = { id: command.id, by: command.agent };
+      const forTurn = { ...received, name, run, cause };
+      if (command.type === RESPOND) return answer(forTurn);
+      if (command.type === COMMAND_TYPES.stop) return cancel(forTurn);
+      if (command.type === COMMAND_TYPES.pause) return pause(forTurn);
+      return accept(received, () => steerer.resume(name, run, cause));
+    },
+  };
+}
+
+/** A late command must not hit the next turn. No hook can end a session, so that means its turn. */
+function isForRun({ command: { type, run, data } }: ReceivedCommand, open: string): boolean {
+  if (type !== COMMAND_TYPES.stop) return run === undefined || run === open;
+  return data?.scope === 'session' || (data?.scope === 'run' && run === open);
+}
+
+function accept({ command, adapter }: ReceivedCommand, onStored: () => void): CommandVerdict {
+  const draft = { type: 'control.accepted', cause: command.id };
+  return { events: [adapter.createEvent(command.session ?? '', draft)], onStored };
+}

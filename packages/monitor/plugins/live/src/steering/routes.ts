@@ -1,0 +1,91 @@
+// The commands for the page, which has no WebSocket. They take the same way as any other command.
+import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { type Abilities, ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import type { CommandOutcome } from '@aepkit/client/control';
+import { parseAccepts } from '@aepkit/envelope/wire';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { callbackSink, type Hub } from '@aepkit/hub';
+import { RouteError } from '@aepkit/plugin';
+import { sendCommand } from '@aepkit/plugin-core';
+
+import { COMMAND_TYPES } from './commands.js';
+import type { Ways } from './ways.js';
+
+/** Parts of {@link commandRoutes}. */
+export interface RouteParts {
+  readonly history: HistoryReader;
+  readonly hub: Hub;
+  /** Identity of this collector. */
+  readonly instance: string;
+  readonly ways: Ways;
+}
+
+/** Adds the routes at `/api/sessions/{sessionId}/commands`. */
+export function commandRoutes(api: AddRoute, parts: RouteParts): void {
+  const { history, hub } = parts;
+  api(
+    ROUTES['GET /api/sessions/{sessionId}/commands'],
+    async ({ sessionId }, caller) =>
+      findAbilities(await findSession(history, sessionId, caller), caller, parts),
+    { obeysSenders: true },
+  );
+
+  api(
+    ROUTES['POST /api/sessions/{sessionId}/commands'],
+    async ({ sessionId, body: { command, turn } }, principal) => {
+      const { session, activity } = await findSession(history, sessionId, principal);
+      const found = activity?.recentTurns.find(({ number }) => number === turn);
+      if (found?.outcome !== 'working' || found.run === null) {
+        throw new RouteError(409, 'settled', 'this turn has ended');
+      }
+      const data = command === 'stop' ? { scope: 'run' } : {};
+      const request = { session, run: found.run, data };
+      const outcome = await sendCommand({ hub, principal, name: 'aepkit', session }, (sender) =>
+        sender.command(COMMAND_TYPES[command], request),
+      );
+      if (outcome.type === 'accepted') return { outcome };
+      throw new RouteError(409, 'not-accepted', explainFailure(outcome), {}, { outcome });
+    },
+    { obeysSenders: true },
+  );
+}
+
+async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary === undefined || !mayAccessSender(caller, summary.sender)) {
+    throw new RouteError(404, 'unknown-session', 'there is no such session');
+  }
+  return summary;
+}
+
+async function findAbilities(
+  { agent, session, sender }: SessionSummary,
+  principal: Principal,
+  { hub, instance, ways }: RouteParts,
+): Promise<Abilities> {
+  // Only a caller who can send commands makes the collector look at terminals and servers.
+  if (!principal.scopes.has('control')) return { stop: null, pause: false };
+  const connection = hub.connect({ sink: callbackSink(() => undefined), principal });
+  const entry = connection.roster()?.find((each) => each.session === session);
+  connection.close();
+
+  // For hooks, the roster has what the agent allows. Less may be possible in this session.
+  if (entry?.instance === instance && sender === OWNER) {
+    const name = { agent, session };
+    return { stop: (await ways.findStop(name))?.when ?? null, pause: ways.canPause(name) };
+  }
+  const accepts = entry?.instance === instance ? undefined : parseAccepts(entry);
+  return {
+    stop: accepts?.has(COMMAND_TYPES.stop) === true ? 'now' : null,
+    pause: accepts?.has(COMMAND_TYPES.pause) === true,
+  };
+}
+
+function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
+  if (outcome.type === 'timeout') return 'the agent has not responded. Check its terminal';
+  if (outcome.type === 'refused') {
+    return 'the agent does not take this command now. Use its terminal';
+  }
+  return 'the agent did not accept this. Its turn may have ended. Check its terminal';
+}

@@ -1,0 +1,119 @@
+// The state of a turn that is asked to stop or pause, and the Events that report it.
+import { BRAKE_OPTIONS, type PhaseName } from '@aepkit/activity';
+import { type GateVerdict, type HookAdapter, STEERING } from '@aepkit/adapter-kit';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import type { SessionName } from '../hooks/index.js';
+import { defined } from '@aepkit/utils';
+
+/** Asks "Go on, or stop?" while an agent is paused. */
+export interface PauseQuestion {
+  /** The `subject` of its request. */
+  readonly subject: string;
+  /** It is stored at every capture level, so it must have no content. */
+  readonly prompt: string;
+  /** Further members of the payload, also without content. */
+  readonly data: JsonObject;
+  /** Time for an answer in milliseconds. After it, the turn is stopped. */
+  readonly waitMs: number;
+  /** Called if a person lets the agent continue. */
+  readonly onGoOn: () => void;
+}
+
+/** The command that has changed a phase. */
+export interface Cause {
+  readonly id: string;
+  /** Name of its sender. */
+  readonly by: string;
+}
+
+/** An agent that waits at a gate. */
+export interface Waiter {
+  /** Whether the verdict `stop` ends its turn, and not only its call. */
+  readonly canEndTurn: boolean;
+  readonly release: (verdict: GateVerdict) => void;
+}
+
+/** A turn that is asked to stop or pause. With the phase `working`, that has ended. */
+export interface SteeredTurn {
+  readonly name: SessionName;
+  readonly run: string;
+  phase: PhaseName | 'working';
+  cause: Cause | undefined;
+  readonly waiters: Set<Waiter>;
+  /** End of the pause, in milliseconds since 1970. */
+  expiresAt: number;
+  cancelTimer: () => void;
+  /** When the agent was last interrupted, in milliseconds since 1970. */
+  interruptedAt: number;
+  readonly question: PauseQuestion | undefined;
+  /** Id of the request for `question`, once that is asked. */
+  request: string | undefined;
+  /** The option that was chosen, or `timeout`. Undefined if the question has just gone away. */
+  answer: string | undefined;
+}
+
+/** Creates a turn that is not steered yet. */
+export function createTurn(name: SessionName, run: string, question?: PauseQuestion): SteeredTurn {
+  return {
+    name: { agent: name.agent, session: name.session },
+    run,
+    phase: 'working',
+    cause: undefined,
+    waiters: new Set(),
+    expiresAt: 0,
+    cancelTimer: () => undefined,
+    interruptedAt: 0,
+    question,
+    request: undefined,
+    answer: undefined,
+  };
+}
+
+/** Returns the Event with the phase of a turn, unless that has ended. */
+export function reportPhase(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
+  const { name, run, phase, cause } = turn;
+  if (adapter.openRun(name.session) !== run) return [];
+  const draft = { type: 'progress.status', subject: STEERING, cause: cause?.id, data: { phase } };
+  return [adapter.createEvent(name.session, draft)];
+}
+
+/** Returns the request for the question of a paused turn, unless it was asked before. */
+export function openRequest(
+  adapter: HookAdapter,
+  turn: SteeredTurn,
+  canStop: boolean,
+): WireEvent[] {
+  const { name, run, question, expiresAt } = turn;
+  if (question === undefined || turn.request !== undefined || turn.phase !== 'paused') return [];
+  if (adapter.openRun(name.session) !== run) return [];
+
+  const { subject, prompt } = question;
+  const ids = ['go-on', canStop ? 'stop' : 'deny-call'];
+  const data = {
+    ...question.data,
+    kind: 'other',
+    prompt,
+    options: ids.map((id) => ({ id, label: BRAKE_OPTIONS.get(id) ?? id })),
+    expires_at: new Date(expiresAt).toISOString(),
+    respond_via: ['control'],
+  };
+  const draft = { type: 'attention.requested', subject, prompt, data };
+  const request = adapter.createEvent(name.session, draft);
+  turn.request = request.event.id;
+  return [request];
+}
+
+/** Returns the Events that close the request of a turn that is no longer paused. */
+export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
+  const { name, run, request, answer, cause } = turn;
+  const isOpen = adapter.requests(name.session).some(({ id }) => id === request);
+  if (!isOpen || turn.phase === 'paused') return [];
+
+  const create = (type: string, link: string | undefined, data?: JsonObject): WireEvent =>
+    adapter.createEvent(name.session, { type, subject: request, run, cause: link, data });
+  if (answer === 'timeout') return [create('attention.timeout', request)];
+  if (answer === undefined) return [create('attention.resolved', request, { resolution: 'auto' })];
+  const data = defined({ answer: { option: answer }, by: cause?.by, via: 'control' });
+  const answered = create('attention.answered', cause?.id, data);
+  return [answered, create('attention.resolved', answered.event.id, { resolution: 'answered' })];
+}

@@ -1,0 +1,249 @@
+// Moves turns through their phases:
+//
+//     working → pausing → paused → working
+//     any of these → cancelling → the end of the turn
+//
+// The phases live in memory. So if the collector ends, every agent continues.
+import { addAbortListener } from 'node:events';
+
+import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import type { Gate, GateVerdict, HookAdapter } from '@aepkit/adapter-kit';
+import type { AepEvent } from '@aepkit/envelope';
+import type { GateResponse } from '@aepkit/hook-client/protocol';
+import type { Log } from '@aepkit/plugin';
+import {
+  type GateArrival,
+  type GatePlace,
+  type HookControl,
+  type LiveSessions,
+  type SessionName,
+  toSessionKey,
+} from '../hooks/index.js';
+import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
+
+import {
+  type Cause,
+  closeRequest,
+  createTurn,
+  openRequest,
+  type PauseQuestion,
+  reportPhase,
+  type SteeredTurn,
+  type Waiter,
+} from './steered-turn.js';
+import type { StopWay, Ways } from './ways.js';
+
+/** Maximum number of turns that are steered at a time. The oldest one continues. */
+const MAX_TURNS = 256;
+/** Maximum number of calls of one turn that wait. Further ones are denied. */
+const MAX_WAITERS = 64;
+/** A pause ends this long before its hook would, in milliseconds. That leaves time to stop. */
+const STOP_MARGIN_MS = 15_000;
+/** Time in which an agent that has taken a stop can report the end itself, in milliseconds. */
+const OWN_END_MS = 1500;
+
+/** Parts of a {@link Steerer}. */
+export interface SteererParts {
+  readonly control: Pick<HookControl, 'addEvents' | 'markClosedGates'>;
+  readonly live: Pick<LiveSessions, 'find'>;
+  readonly ways: Ways;
+  readonly log: Log;
+}
+
+/** Stops, pauses and resumes turns, and keeps the gates. No method throws or rejects. */
+export class Steerer {
+  readonly #parts: SteererParts;
+  readonly #turns = new BoundedMap<SteeredTurn>(MAX_TURNS, {
+    onEvict: (turn) => void this.#finish(turn, 'go'),
+  });
+  #isClosed = false;
+
+  constructor(parts: SteererParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the turn of a session, if it is steered. */
+  find(name: SessionName): Readonly<SteeredTurn> | undefined {
+    return this.#turns.get(toSessionKey(name));
+  }
+
+  /** Lets the agent wait before its next call. A turn that stops stays so. */
+  pause(name: SessionName, run: string, cause?: Cause, question?: PauseQuestion): void {
+    if (this.#isClosed) return;
+    const turn = this.#findOrAdd(name, run, question);
+    if (turn.phase === 'working') turn.phase = 'pausing';
+    if (turn.phase !== 'cancelling') turn.cause = cause;
+    void this.#parts.ways.closeGate(name);
+    void this.#report(turn);
+  }
+
+  /** Ends a pause. A turn that stops stays so. */
+  resume(name: SessionName, run: string, cause: Cause): void {
+    const turn = this.#findOrAdd(name, run);
+    if (turn.phase === 'cancelling') return;
+    turn.cause = cause;
+    turn.answer = 'go-on';
+    turn.question?.onGoOn();
+    void this.#finish(turn, 'go');
+  }
+
+  /** Ends a turn. Without a way, it denies the calls that wait, and the agent continues. */
+  stop(name: SessionName, run: string, way: StopWay | undefined, cause?: Cause): void {
+    const turn = this.#findOrAdd(name, run);
+    turn.cause = cause;
+    turn.answer ??= way === undefined ? 'deny-call' : 'stop';
+    if (way === undefined) {
+      void this.#finish(turn, 'stop');
+      return;
+    }
+    turn.phase = 'cancelling';
+    turn.cancelTimer();
+    void this.#report(turn);
+    // A second key could reach the agent after its turn. So repeat only if the first has failed.
+    if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, way);
+  }
+
+  /** Call it for each Event that ends a turn. */
+  noteEnd({ type, agent, session = '', run }: AepEvent): void {
+    const turn = this.#turns.get(toSessionKey({ agent, session }));
+    if (turn === undefined || turn.run !== run) return;
+    // A subagent can outlive a turn that has finished. After Esc, the call must not start.
+    const isStopped = type === 'run.cancelled' || turn.phase === 'cancelling';
+    void this.#finish(turn, isStopped ? 'stop' : 'go');
+  }
+
+  isClosed(place: GatePlace): boolean {
+    const turn = this.#turns.get(toSessionKey(place));
+    const gate = turn && this.#parts.ways.findGate(place);
+    return gate !== undefined && (turn?.phase === 'cancelling' || gate.pauses === true);
+  }
+
+  async arrive(arrival: GateArrival): Promise<GateResponse> {
+    const turn = this.#turns.get(toSessionKey(arrival));
+    const gate = this.#parts.ways.findGate(arrival);
+    if (turn === undefined || gate === undefined || !this.isClosed(arrival)) {
+      return { verdict: 'go' };
+    }
+    const verdict = turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, gate, arrival);
+    if (verdict === 'go') return { verdict };
+    if (gate.stop !== undefined) this.#assumeEnd(turn);
+    return { verdict, output: gate.stop ?? gate.deny };
+  }
+
+  /** Lets all agents continue. Resolves when that is stored. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#turns.values()].map((turn) => this.#finish(turn, 'go')));
+  }
+
+  #findOrAdd(name: SessionName, run: string, question?: PauseQuestion): SteeredTurn {
+    const known = this.#turns.get(toSessionKey(name));
+    if (known?.run === run) return known;
+    if (known !== undefined) void this.#finish(known, 'go');
+    const turn = createTurn(name, run, question);
+    this.#turns.set(toSessionKey(name), turn);
+    this.#parts.control.markClosedGates(true);
+    return turn;
+  }
+
+  async #hold(turn: SteeredTurn, gate: Gate, arrival: GateArrival): Promise<GateVerdict> {
+    if (arrival.waitMs <= STOP_MARGIN_MS) {
+      // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
+      if (turn.phase === 'paused') return 'stop';
+      this.#parts.ways.markAsUnattended(arrival);
+      void this.#finish(turn, 'go');
+      return 'go';
+    }
+    if (turn.waiters.size >= MAX_WAITERS) return 'stop';
+
+    const { promise, resolve } = Promise.withResolvers<GateVerdict>();
+    const waiter: Waiter = { canEndTurn: gate.stop !== undefined, release: resolve };
+    turn.waiters.add(waiter);
+    if (turn.phase === 'pausing') this.#startPause(turn, arrival.waitMs - STOP_MARGIN_MS);
+    // The agent has ended its hook, after Esc or a timeout. So nothing holds it back any more.
+    using _listener = addAbortListener(arrival.signal, () => {
+      resolve('go');
+      const isLast = turn.waiters.delete(waiter) && turn.waiters.size === 0;
+      if (isLast && turn.phase === 'paused') void this.#finish(turn, 'go');
+    });
+    return await promise;
+  }
+
+  #startPause(turn: SteeredTurn, maxMs: number): void {
+    const ms = Math.min(maxMs, turn.question?.waitMs ?? Infinity);
+    turn.phase = 'paused';
+    turn.expiresAt = Date.now() + ms;
+    turn.cancelTimer = after(backgroundTimers, ms, () => void this.#expire(turn));
+    void this.#report(turn);
+  }
+
+  /** Nobody has allowed the call that waits. So stop the turn, or at least deny that call. */
+  async #expire(turn: SteeredTurn): Promise<void> {
+    const way = await this.#parts.ways.findStop(turn.name);
+    if (turn.phase !== 'paused') return;
+    turn.answer = 'timeout';
+    this.stop(turn.name, turn.run, way);
+  }
+
+  async #interrupt(turn: SteeredTurn, way: StopWay): Promise<void> {
+    const { ways, log } = this.#parts;
+    turn.interruptedAt = Date.now();
+    // If an output ends the turn, a key would come too late.
+    if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
+      await ways.closeGate(turn.name);
+      const isOpen = (): boolean => turn.phase === 'cancelling';
+      await way.interrupt(turn.run, isOpen).catch((error: unknown) => {
+        log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
+      });
+    }
+    release(turn, 'stop');
+  }
+
+  /**
+   * No hook reports a turn that an output has ended. If no other source shows the agent either, the
+   * hook that has taken the output is all the confirmation that there is.
+   */
+  #assumeEnd({ name, run }: SteeredTurn): void {
+    const observation = { state: 'idle', since: Date.now() } as const;
+    after(backgroundTimers, OWN_END_MS, () => {
+      if (this.#isClosed || this.#parts.live.find(name)?.observe().state !== 'unknown') return;
+      void this.#store(name, (adapter) =>
+        adapter.openRun(name.session) === run ? adapter.reconcile(name.session, observation) : [],
+      );
+    });
+  }
+
+  #finish(turn: SteeredTurn, verdict: GateVerdict): Promise<void> {
+    const key = toSessionKey(turn.name);
+    if (this.#turns.get(key) === turn) this.#turns.delete(key);
+    if (this.#turns.size === 0) this.#parts.control.markClosedGates(false);
+    turn.phase = 'working';
+    turn.cancelTimer();
+    release(turn, verdict);
+    return this.#report(turn);
+  }
+
+  /** Stores the state that a turn has at the time of the commit. So the last Event is right. */
+  #report(turn: SteeredTurn): Promise<void> {
+    return this.#store(turn.name, async (adapter: HookAdapter) => {
+      const asks = turn.phase === 'paused' && turn.question !== undefined;
+      const canStop = asks && (await this.#parts.ways.findStop(turn.name)) !== undefined;
+      return [
+        ...closeRequest(adapter, turn),
+        ...reportPhase(adapter, turn),
+        ...(asks ? openRequest(adapter, turn, canStop) : []),
+      ];
+    });
+  }
+
+  async #store(name: SessionName, create: Parameters<HookControl['addEvents']>[1]): Promise<void> {
+    await this.#parts.control.addEvents(name, create).catch((error: unknown) => {
+      this.#parts.log.error({ err: error, agent: name.agent }, 'cannot store the phase of a turn');
+    });
+  }
+}
+
+function release({ waiters }: SteeredTurn, verdict: GateVerdict): void {
+  for (const waiter of waiters) waiter.release(verdict);
+  waiters.clear();
+}

@@ -1,0 +1,139 @@
+// Finds out which of the ways that an adapter declares are open for one session now.
+import { join } from 'node:path';
+
+import type { Gate } from '@aepkit/adapter-kit';
+import { type Agent, agentFolder } from '@aepkit/agents';
+import { formatTicket } from '@aepkit/hook-client/protocol';
+import {
+  type AgentPlugins,
+  type GatePlace,
+  type LiveSessionInfo,
+  type LiveSessions,
+  type SessionName,
+  toSessionKey,
+} from '../hooks/index.js';
+import { type FindTerminal, pressKey, type SessionPane, takesKeys } from '../terminal/index.js';
+import { BoundedMap } from '@aepkit/utils';
+
+import { withServer } from './agent-server.js';
+
+/** Sessions that are remembered as unattended. */
+const MAX_UNATTENDED = 1000;
+/** The hook of the gate before which a plugin waits. */
+const PLUGIN_HOOK = '';
+
+/** A way to end a turn. */
+export interface StopWay {
+  /** `after-call`: at the next gate. The call that runs now ends first. */
+  readonly when: 'now' | 'after-call';
+  /**
+   * Asks the agent to end a turn. Only its later Events show whether it does. May reject.
+   *
+   * @param isOpen checked at the last moment, because a key or a message cannot name its turn
+   */
+  readonly interrupt: (run: string, isOpen: () => boolean) => Promise<unknown>;
+}
+
+/** Parts of {@link Ways}. */
+export interface WaysParts {
+  /** By name. */
+  readonly agents: ReadonlyMap<string, Agent>;
+  readonly live: LiveSessions;
+  readonly plugins: AgentPlugins;
+  readonly findTerminal: FindTerminal;
+}
+
+/** The ways to stop and pause the live sessions. */
+export class Ways {
+  readonly #parts: WaysParts;
+  /** By session: the process that no person attends. A person can resume it in another one. */
+  readonly #unattended = new BoundedMap<Pick<LiveSessionInfo, 'process'>>(MAX_UNATTENDED);
+
+  constructor(parts: WaysParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the gate at a hook. Undefined if the agent does not wait there. */
+  findGate({ agent, hook }: GatePlace): Gate | undefined {
+    const { plugin, gates = {} } = this.#parts.agents.get(agent)?.steering ?? {};
+    if (hook === PLUGIN_HOOK) return plugin === true ? { pauses: true } : undefined;
+    return Object.hasOwn(gates, hook) ? gates[hook] : undefined;
+  }
+
+  /** Returns whether the agent would wait before its next call. */
+  canPause(name: SessionName): boolean {
+    const { agents, live } = this.#parts;
+    const session = live.find(name);
+    if (session === undefined) return false;
+    const unattended = this.#unattended.get(toSessionKey(name));
+    if (unattended !== undefined && unattended.process === session.process) return false;
+    const gates = Object.values(agents.get(name.agent)?.steering?.gates ?? {});
+    return this.#hasPlugin(name) || gates.some(({ pauses }) => pauses === true);
+  }
+
+  /** Notes that no person attends a session. Only its hook can tell, at a closed gate. */
+  markAsUnattended(name: SessionName): void {
+    this.#unattended.set(toSessionKey(name), { process: this.#parts.live.find(name)?.process });
+  }
+
+  /** Tells a plugin to wait at its gate. A hook learns that from the response to its call. */
+  async closeGate(name: SessionName): Promise<void> {
+    if (!this.#hasPlugin(name)) return;
+    const ticket = formatTicket({ ...name, hook: PLUGIN_HOOK });
+    await this.#parts.plugins.send(name, { type: 'gate', ticket });
+  }
+
+  /** Returns the quickest way to end the turn of a session. Never rejects. */
+  async findStop(name: SessionName): Promise<StopWay | undefined> {
+    const { agents, live, plugins } = this.#parts;
+    const agent = agents.get(name.agent);
+    if (agent === undefined || live.find(name) === undefined) return undefined;
+    if (this.#hasPlugin(name)) {
+      return {
+        when: 'now',
+        interrupt: async (_run, isOpen) => isOpen() && (await plugins.send(name, { type: 'stop' })),
+      };
+    }
+
+    const interrupt = (await findServer(agent, name)) ?? (await this.#findKey(agent, name));
+    if (interrupt !== undefined) return { when: 'now', interrupt };
+    const gates = Object.values(agent.steering?.gates ?? {});
+    if (gates.every(({ stop }) => stop === undefined)) return undefined;
+    return { when: 'after-call', interrupt: () => Promise.resolve() };
+  }
+
+  async #findKey({ steering }: Agent, name: SessionName) {
+    const key = steering?.stopKey;
+    if (key === undefined) return undefined;
+    if ((await this.#findPane(name))?.readState() === undefined) return undefined;
+    return async (_run: string, isOpen: () => boolean): Promise<void> => {
+      // Look again: by now, the pane may run something else. In an idle agent, the key can open a
+      // menu.
+      const pane = await this.#findPane(name);
+      if (pane?.readState() === 'active' && isOpen()) await pressKey(pane, key);
+    };
+  }
+
+  async #findPane(name: SessionName): Promise<SessionPane | undefined> {
+    const pane = await this.#parts.findTerminal(name);
+    return pane !== undefined && (await takesKeys(pane)) ? pane : undefined;
+  }
+
+  #hasPlugin(name: SessionName): boolean {
+    const { agents, plugins } = this.#parts;
+    return agents.get(name.agent)?.steering?.plugin === true && plugins.isListening(name);
+  }
+}
+
+/** Returns how to interrupt a session, if the server of its agent runs it. */
+async function findServer({ steering, hookSettings }: Agent, { session }: SessionName) {
+  const server = steering?.server;
+  if (server === undefined) return undefined;
+  const path = join(agentFolder(hookSettings), server.socket);
+  const runs = await withServer(path, (call) => server.runs(call, session)).catch(() => false);
+  if (!runs) return undefined;
+  return (run: string): Promise<unknown> =>
+    withServer(path, async (call) => {
+      return (await server.runs(call, session)) && (await server.stop(call, session, run));
+    });
+}

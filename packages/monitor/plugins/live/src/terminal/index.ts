@@ -1,0 +1,104 @@
+import { isKeyless, mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { resumeCommand } from '@aepkit/agents';
+import { ROUTES, type Terminal } from '@aepkit/api';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { LIVE_SESSIONS, type LiveSessions, type SessionName } from '../hooks/index.js';
+import { HISTORY } from '@aepkit/storage';
+import { quoteWord } from '@aepkit/utils';
+
+import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
+
+export { pressKey, takesKeys } from './keys.js';
+export type { TmuxPane } from './tmux-pane.js';
+
+/** The tmux pane of a session. */
+export interface SessionPane extends TmuxPane {
+  /**
+   * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
+   * session, and must get no key and no text. Never throws.
+   */
+  readonly readState: () => 'idle' | 'active' | undefined;
+}
+
+/**
+ * Returns the tmux pane of a live session, if the keys of that pane go to its agent now. Each call
+ * checks that anew, so call it right before you use the pane. It never rejects.
+ */
+export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
+
+/** See {@link FindTerminal}. */
+export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/plugin-live/terminal');
+
+/**
+ * Provides {@link FIND_TERMINAL}, and adds the routes under `/api/sessions/{sessionId}/terminal`.
+ */
+export const terminalPlugin = definePlugin({
+  name: 'terminal',
+  needs: { api: API, history: HISTORY, live: LIVE_SESSIONS },
+  provides: [FIND_TERMINAL],
+  setup(host, _values, { api, history, live }) {
+    const findTerminal: FindTerminal = async (name) => {
+      const agentProcess = live.find(name)?.process;
+      const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
+      return pane && { ...pane, readState: () => readState(live, name) };
+    };
+    host.provide(FIND_TERMINAL, findTerminal);
+
+    // Another sender could use the id of a session of the owner.
+    const findOwnTerminal = async (summary: SessionSummary): Promise<TmuxPane | undefined> =>
+      summary.sender === OWNER ? await findTerminal(summary) : undefined;
+
+    api(
+      ROUTES['GET /api/sessions/{sessionId}/terminal'],
+      async ({ sessionId }, caller) => {
+        const summary = await findSession(history, sessionId, caller);
+        // Only a caller who can go there learns of the terminal, and starts `tmux`.
+        const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
+        const terminal = pane === undefined ? null : viewPane(pane);
+        return { terminal, resumeCommand: (await findResumeCommand(summary)) ?? null };
+      },
+      { obeysSenders: true },
+    );
+
+    api(
+      ROUTES['POST /api/sessions/{sessionId}/terminal/focus'],
+      async ({ sessionId }, caller) => {
+        const pane = await findOwnTerminal(await findSession(history, sessionId, caller));
+        const shown = pane && (await focusPane(pane).catch(() => undefined));
+        if (pane === undefined || shown === undefined) {
+          const advice = 'the agent does not run in a pane of tmux now. Use the resume command';
+          throw new RouteError(409, 'no-terminal', advice);
+        }
+        const attachCommand = `tmux -S ${quoteWord(pane.socket)} attach -t ${pane.id}`;
+        return { shown, attachCommand };
+      },
+      { obeysSenders: true },
+    );
+  },
+});
+
+function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPane['readState']> {
+  const state = live.find(name)?.observe().state ?? 'gone';
+  if (state === 'unknown' || state === 'gone') return undefined;
+  return state === 'idle' ? state : 'active';
+}
+
+async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary === undefined || !mayAccessSender(caller, summary.sender)) {
+    throw new RouteError(404, 'unknown-session', 'there is no such session');
+  }
+  return summary;
+}
+
+/** Any user of this machine can send without a key, and must not lead you into their folder. */
+async function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
+  if (isKeyless(sender)) return undefined;
+  return await resumeCommand({ agent, session, folder: activity?.folder ?? null });
+}
+
+function viewPane({ socket, id, name }: TmuxPane): Terminal {
+  return { name, socket, pane: id };
+}

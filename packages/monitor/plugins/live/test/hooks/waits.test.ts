@@ -1,0 +1,29 @@
+import type { Principal } from '@aepkit/access';
+import { GATE_TYPE } from '@aepkit/hook-client/protocol';
+import { Hono } from 'hono';
+import { expect, it, vi } from 'vitest';
+
+import { PluginListeners } from '../../src/hooks/agent-plugins.js';
+import { OPEN_GATES } from '../../src/hooks/gates.js';
+import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
+
+const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
+const TICKET = 'claude-code/PreToolUse/s1';
+
+it.each([
+  ['60000', 60_000],
+  ['86400000', 1_800_000],
+  ['Infinity', 1_800_000],
+  ['-1', 0],
+  ['soon', 0],
+])('a hook that offers to wait for %s ms waits %d ms at a gate', async (offer, waitMs) => {
+  const arrive = vi.fn(() => Promise.resolve({ verdict: 'go' } as const));
+  const parts = { gatekeeper: () => ({ ...OPEN_GATES, arrive }), listeners: new PluginListeners() };
+  const app = new Hono().post('/', (c) =>
+    respondAfterWait({ c, principal: OWNER, agent: 'claude-code', type: GATE_TYPE }, parts),
+  );
+
+  const headers = { 'content-length': String(TICKET.length), [WAIT_HEADER]: offer };
+  await app.request('/', { method: 'POST', body: TICKET, headers }, {});
+  expect(arrive).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ waitMs }));
+});

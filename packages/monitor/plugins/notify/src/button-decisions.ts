@@ -1,0 +1,66 @@
+// A phone shows a success as soon as ntfy or the collector has the press of a button. So a decision
+// that does not count needs a message of its own.
+import { OWNER } from '@aepkit/access';
+import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import type { History } from '@aepkit/history';
+import { RouteError } from '@aepkit/plugin';
+import type { Decide } from '@aepkit/plugin-core';
+import { backgroundTimers, delay } from '@aepkit/utils';
+
+import { createMessage, type Message } from './message.js';
+import type { ButtonAction } from './sent-log.js';
+
+/** Sender of decisions from buttons. The page shows this name as "from a notification". */
+const SENDER = 'aepkit-notification';
+const PRINCIPAL = {
+  name: SENDER,
+  sender: OWNER,
+  scopes: new Set(['observe', 'control'] as const),
+  authenticated: true,
+  // A notification shows only the stored prompt, so it cannot allow a call that needs its preview.
+  ceiling: 'redacted' as const,
+};
+/** The request of a decision is among this many of the latest ones of its session. */
+const RECENT_REQUESTS = 200;
+
+type Decision = NonNullable<ButtonAction['decision']>;
+
+/** Sends a decision to its agent. Rejects as {@link Decide} does. */
+export function sendDecision(
+  decide: Decide,
+  { sessionId, event, option }: Decision,
+): Promise<unknown> {
+  return decide({ principal: PRINCIPAL, name: SENDER, sessionId, event, decision: { option } });
+}
+
+/** Returns the message for a decision that could not be sent. */
+export function describeFailure(error: unknown): Message {
+  return createTooLate(error instanceof RouteError ? error.message : 'the collector has failed');
+}
+
+/** Gives the agent time to confirm a sent decision. Returns a message if it does not. */
+export async function checkConfirmation(
+  history: Pick<History, 'rows'>,
+  { sessionId, event }: Decision,
+  signal: AbortSignal,
+): Promise<Message | undefined> {
+  if (!(await delay(backgroundTimers, CONFIRM_WITHIN_MS, signal))) return undefined;
+  const rows = await history.rows('requests', {
+    sessionId,
+    order: 'descending',
+    limit: RECENT_REQUESTS,
+  });
+  const request = rows.find((row) => row.event === event);
+  if (request === undefined) return undefined;
+
+  if (request.outcome !== 'answered') {
+    const text = 'The agent may not have got it. Check its terminal.';
+    return createMessage('not-confirmed', 'Your answer is not confirmed', text);
+  }
+  if (request.answeredVia === 'control') return undefined;
+  return createTooLate('the question was answered in the terminal first');
+}
+
+function createTooLate(cause: string): Message {
+  return createMessage('too-late', 'Your answer did not count', `The reason: ${cause}.`);
+}

@@ -1,0 +1,94 @@
+import { ROUTES } from '@aepkit/api';
+import { ConfigError } from '@aepkit/config';
+import { definePlugin, defineService, type Host, RouteError } from '@aepkit/plugin';
+import { API, DECISIONS } from '@aepkit/plugin-core';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+
+import type { Channel } from './channel.js';
+import { checkTopicReaders } from './check-topic.js';
+import type { Notice } from './message.js';
+import { Notifier } from './notifier.js';
+import { SentLog } from './sent-log.js';
+import { checkNotifySettings, settings } from './settings.js';
+
+export { type Channel, post, type PostOptions, SendError } from './channel.js';
+export { createMessage } from './message.js';
+export type { Message, Notice } from './message.js';
+
+/** Sends a notification on all channels, unless the settings forbid that now. It never throws. */
+export const NOTIFY = defineService<(notice: Notice) => void>('@aepkit/plugin-notify');
+
+/** Lets a plugin add its own ways to reach a person. */
+export interface Channels {
+  /** Adds a function that returns the channels of a plugin. It is called for each message. */
+  add(list: () => readonly Channel[]): void;
+  /** Call it when that list has grown while the collector runs. */
+  refresh(): void;
+}
+
+/** See {@link Channels}. */
+export const CHANNELS = defineService<Channels>('@aepkit/plugin-notify/channels');
+
+/** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
+export const notifyPlugin = definePlugin({
+  name: 'notify',
+  settings,
+  needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS },
+  provides: [NOTIFY, CHANNELS],
+  check: checkNotifySettings,
+  doctor: checkTopicReaders,
+  async setup(host, values, { api, history, data, decide }) {
+    const sent = new SentLog(data, host.log);
+    await sent.load();
+    const lists: (() => readonly Channel[])[] = [];
+    const listAdded = (): readonly Channel[] => lists.flatMap((list) => list());
+    const parts = { history, decide, sent, log: host.log, listAdded };
+    let current = values;
+    let notifier = new Notifier(current, parts);
+
+    function restart(): void {
+      void notifier.close();
+      notifier = new Notifier(current, parts);
+      notifier.start();
+    }
+
+    host.provide(CHANNELS, {
+      add: (list) => void lists.push(list),
+      refresh() {
+        if (!notifier.isWatching) restart();
+      },
+    });
+    host.provide(NOTIFY, (notice) => notifier.announce(notice));
+
+    api(ROUTES['POST /api/notifications/test'], async ({ channel }) => {
+      // A person who has just edited the settings file wants to test the new settings.
+      await reloadSettings(host);
+      return { results: await notifier.test(channel) };
+    });
+    api(ROUTES['POST /api/notifications/decision'], async ({ body }) => {
+      await notifier.buttons.press(body.token);
+      return {};
+    });
+
+    return {
+      ready: () => notifier.start(),
+      reload(changed) {
+        // The buttons of sent notifications stop working, too: a person may have changed the ntfy
+        // topic because others know it.
+        sent.buttons.clear();
+        current = changed;
+        restart();
+      },
+      stop: () => notifier.close(),
+    };
+  },
+});
+
+/** Only the owner can ask for this, so the error may name files. */
+async function reloadSettings(host: Host): Promise<void> {
+  try {
+    await host.reloadSettings();
+  } catch (error) {
+    throw error instanceof ConfigError ? new RouteError(409, error.code, error.message) : error;
+  }
+}

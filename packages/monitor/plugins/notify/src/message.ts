@@ -1,0 +1,202 @@
+import {
+  BRAKE_OPTIONS,
+  describeBrakeReason,
+  formatDuration,
+  readBrakeReason,
+  readPermission,
+  readRequestText,
+  toOverview,
+  visibleText,
+} from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import { type AepEvent, createId } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import { leavesSandbox, SANDBOX_WARNING, toMarkedString } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
+import { cutText } from '@aepkit/utils';
+
+import type { Trigger } from './triggers.js';
+
+/** A notification. Webhooks and commands get it as JSON. */
+export interface Message {
+  /** The same in every attempt to deliver it. */
+  readonly id: string;
+  /**
+   * `too-late`: a decision from a button did not count. `not-confirmed`: its agent has given no
+   * sign that it did. `limit`: a usage limit is nearly or fully used.
+   */
+  readonly reason: Trigger['reason'] | 'limit' | 'test' | 'too-late' | 'not-confirmed';
+  readonly title: string;
+  /** One sentence without content, such as `Claude Code wants to use Bash.` */
+  readonly summary: string;
+  /** The summary. With `notify-text`, the command, answer or error follows it. */
+  readonly text: string;
+  readonly agent?: string;
+  readonly session?: string;
+  /** Address of the session in the page, if there is a `public-url`. */
+  readonly url?: string | undefined;
+  /** To press a button, POST its `body` to its `url`. */
+  readonly buttons: readonly {
+    readonly label: string;
+    readonly url: string;
+    readonly body: string;
+  }[];
+}
+
+/** A notification that is not about a session. Its text must not contain content. */
+export type Notice = Pick<Message, 'reason' | 'title' | 'text' | 'agent'>;
+
+/** A phone shows about this much of a notification. */
+const MAX_CHARS = 300;
+const MAX_LINES = 5;
+const MAX_NAME_CHARS = 60;
+
+/** Returns a message that is not about a session. */
+export function createMessage(reason: Message['reason'], title: string, text: string): Message {
+  return { id: createId(), reason, title, summary: text, text, buttons: [] };
+}
+
+/** Returns the message for a trigger, and the ids of the options that its buttons may choose. */
+export async function composeMessage(
+  history: Pick<History, 'event'>,
+  trigger: Trigger,
+  values: { readonly 'notify-text': boolean },
+) {
+  const { reason, activity, name } = trigger;
+  const agent = await findAgentTitle(activity.agent);
+  const session = shortenName(name ?? toOverview(activity, Date.now()).name);
+  const {
+    titleEnd,
+    action,
+    content,
+    options,
+    warning = '',
+    isPartial = false,
+    needsContent = true,
+  } = await readDetails(history, trigger);
+
+  const whole = values['notify-text'] ? content : '';
+  const beginning = cutText(whole, MAX_CHARS);
+  const mark = reason === 'asks-you' ? toMarkedString : visibleText;
+  // Codes for invisible characters make the text longer again.
+  const visible = mark(beginning);
+  const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
+  const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
+
+  const summary = `${agent} ${action}.`;
+  const text = [summary, warning, shown, isCut ? '… The page shows the rest.' : '']
+    .filter((line) => line !== '')
+    .join('\n')
+    .toWellFormed();
+  return {
+    message: {
+      ...createMessage(reason, `${session}${titleEnd}`, summary),
+      text,
+      agent: activity.agent,
+      session: activity.session,
+    },
+    // A part of a call can look harmless, so only a message with all of it gets an Allow button.
+    options: isWhole ? options : options.filter((option) => option === 'deny'),
+  };
+}
+
+async function findAgentTitle(agent: string): Promise<string> {
+  const known = await AGENTS.get(agent)?.();
+  return known?.hookSettings.title ?? shortenName(agent);
+}
+
+interface Details {
+  /** Follows the name of the session in the title. */
+  readonly titleEnd: string;
+  /** Follows the name of the agent in the summary. */
+  readonly action: string;
+  readonly content: string;
+  readonly options: readonly string[];
+  /** A sentence without content, for the line after the summary. */
+  readonly warning?: string;
+  /** Whether the call can do more than `content` shows. */
+  readonly isPartial?: boolean;
+  /** Whether a person has to see `content` to say yes. Default true. */
+  readonly needsContent?: boolean;
+}
+
+function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
+  const { startedAt, error, answer } = trigger.turn;
+  const length = formatDuration(trigger.since - startedAt);
+  if (trigger.reason === 'failed') {
+    return {
+      titleEnd: ' failed',
+      action: `stopped with an error after ${length}`,
+      content: error ?? '',
+      options: [],
+    };
+  }
+  return {
+    titleEnd: ': your turn',
+    action: `finished after ${length}`,
+    content: answer ?? '',
+    options: [],
+  };
+}
+
+function findOptionIds(options: unknown): unknown[] {
+  if (!Array.isArray(options)) return [];
+  return options.map((option) => (option as { id?: unknown } | null)?.id);
+}
+
+async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): Promise<Details> {
+  if (trigger.reason !== 'asks-you') return describeTurnEnd(trigger);
+
+  const { kind, tool, event, respondVia } = trigger.request;
+  // `trigger.request` has only the beginning of the prompt, so read the whole Event.
+  const stored = await history.event(trigger.activity.source, event);
+  const { options } = stored?.event.data ?? {};
+  const isPermission = kind === 'permission';
+  const brake = kind === 'other' ? readBrakeReason(stored?.event.data) : undefined;
+  // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
+  const isAnswerable = (isPermission || brake !== undefined) && respondVia === 'control';
+  const offered = isAnswerable ? findOptionIds(options) : [];
+  if (brake !== undefined) {
+    return {
+      titleEnd: ' is paused',
+      action: 'is paused by aepkit',
+      warning: `${describeBrakeReason(brake)} Go on, or stop?`,
+      content: '',
+      needsContent: false,
+      options: [...BRAKE_OPTIONS.keys()].filter((option) => offered.includes(option)),
+    };
+  }
+  return {
+    titleEnd: ' asks you',
+    action: isPermission ? `wants to use ${shortenName(tool ?? 'a tool')}` : 'has a question',
+    content: stored === undefined ? '' : readContent(stored.event),
+    options: ['allow', 'deny'].filter((option) => offered.includes(option)),
+    ...(isPermission && describeCall(stored?.event)),
+  };
+}
+
+/** A command must be whole, so that the caller can tell whether a notification shows all of it. */
+function readContent(request: AepEvent): string {
+  const { kind, prompt } = request.data ?? {};
+  if (kind === 'form') return readRequestText(request) ?? '';
+  return typeof prompt === 'string' ? readPermission(prompt).what : '';
+}
+
+/** Returns what the stored prompt of a permission does not say about its call. */
+function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 'isPartial'> {
+  const { data, capture } = request ?? {};
+  const hasText = capture === 'redacted' || capture === 'full';
+  return {
+    warning: leavesSandbox(data) ? SANDBOX_WARNING : '',
+    isPartial: !hasText || (shownIn(data) ?? 'prompt') !== 'prompt',
+  };
+}
+
+/**
+ * Makes a name safe to show on one short line. Any program that can send Events chooses the names
+ * of agents, sessions and tools.
+ */
+function shortenName(name: string): string {
+  return cutText(visibleText(name.replace(/\s+/g, ' ')), MAX_NAME_CHARS).toWellFormed();
+}

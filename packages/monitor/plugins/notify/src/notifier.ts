@@ -1,0 +1,254 @@
+// A trigger is a reason to notify: a question that waits, or the end of a turn. A channel is a
+// way to send, such as the push service ntfy.
+import { setMaxListeners } from 'node:events';
+
+import { BRAKE_OPTIONS } from '@aepkit/activity';
+import type { History } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
+import type { Decide } from '@aepkit/plugin-core';
+import { backgroundTimers, delay, ownString } from '@aepkit/utils';
+import { resolveBelow } from '@aepkit/utils/http';
+
+import { checkConfirmation, describeFailure, sendDecision } from './button-decisions.js';
+import { Buttons } from './buttons.js';
+import { type Channel, SendError } from './channel.js';
+import { createChannels } from './channels.js';
+import { composeMessage, createMessage, type Message, type Notice } from './message.js';
+import type { ButtonAction, SentLog } from './sent-log.js';
+import { isQuietTime, type NotifyValues } from './settings.js';
+import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
+
+const MINUTE_MS = 60_000;
+const MAX_PER_MINUTE = 20;
+/** Notifications that can wait at a time. Further ones are dropped. */
+const MAX_PENDING = 1000;
+/** Delay before each attempt to deliver a message, in milliseconds. */
+const ATTEMPTS_MS = [0, 5000, 60_000];
+
+/** Parts of the collector that {@link Notifier} needs. */
+interface NotifierParts {
+  readonly history: History;
+  readonly decide: Decide;
+  readonly sent: SentLog;
+  readonly log: Log;
+  /** Returns the channels of other plugins. */
+  readonly listAdded: () => readonly Channel[];
+}
+
+interface TestResult {
+  readonly channel: string;
+  readonly device: string | undefined;
+  readonly error: string | null;
+}
+
+/** Sends notifications with one state of the settings. */
+export class Notifier {
+  readonly buttons: Buttons;
+  readonly #values: NotifyValues;
+  readonly #parts: NotifierParts;
+  readonly #ownChannels: readonly Channel[];
+  readonly #closing = new AbortController();
+  readonly #revision: number;
+  #isWatching = false;
+  #pending = 0;
+  #sentAt: readonly number[] = [];
+
+  constructor(values: NotifyValues, parts: NotifierParts) {
+    const { signal } = this.#closing;
+    // Each notification that waits listens to this signal.
+    setMaxListeners(Infinity, signal);
+    this.#values = values;
+    this.#parts = parts;
+    this.#ownChannels = createChannels(values);
+    this.buttons = new Buttons(
+      values,
+      { ...parts, onPress: (action) => this.#press(action) },
+      signal,
+    );
+    this.#revision = parts.history.revision();
+  }
+
+  /** Whether it looks for triggers. It does not if it had no channel at its start. */
+  get isWatching(): boolean {
+    return this.#isWatching;
+  }
+
+  get #channels(): readonly Channel[] {
+    return [...this.#ownChannels, ...this.#parts.listAdded()];
+  }
+
+  /**
+   * Begins to notify. Changes since the construction count, and so do questions that still wait.
+   */
+  start(): void {
+    const { signal } = this.#closing;
+    const values = this.#values;
+    const parts = this.#parts;
+    const onError = (error: unknown): void => this.#logError(error);
+    const onTrigger = (trigger: Trigger): void => {
+      if (!values['notify-on'].includes(trigger.reason) || this.#pending >= MAX_PENDING) return;
+      if (parts.sent.questions.has(trigger.id)) return;
+      this.#pending += 1;
+      void this.#notify(trigger)
+        .catch(onError)
+        .finally(() => {
+          this.#pending -= 1;
+        });
+    };
+    if (this.#channels.length === 0) return;
+
+    this.#isWatching = true;
+    const askedSince = parts.sent.since;
+    watchTriggers(parts.history, { since: this.#revision, askedSince, signal, onTrigger, onError });
+    this.buttons.listen();
+    void parts.sent.save();
+  }
+
+  /**
+   * Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or
+   * null.
+   *
+   * @param name only the channels of this name
+   */
+  test(name?: string): Promise<TestResult[]> {
+    const channels = this.#channels.filter((each) => name === undefined || each.name === name);
+    return Promise.all(channels.map((channel) => this.#testChannel(channel)));
+  }
+
+  /** Sends a notice now, unless `notify-on` lacks its reason or the hours are quiet. */
+  announce(notice: Notice): void {
+    const values = this.#values;
+    if (!values['notify-on'].includes(notice.reason)) return;
+    if (isQuietTime(values['notify-quiet'], new Date())) return;
+    const [url] = values['public-url'].map((base) => resolveBelow(base, '/'));
+    const message = { ...createMessage(notice.reason, notice.title, notice.text), ...notice, url };
+    for (const channel of this.#channels) void this.#deliver(channel, message);
+  }
+
+  /** Drops the notifications that wait, and stops reading decisions. Never rejects. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    if (this.#isWatching) await this.#parts.sent.save();
+  }
+
+  #logError(error: unknown): void {
+    if (this.#closing.signal.aborted) return;
+    this.#parts.log.error({ err: error }, 'cannot prepare a notification');
+  }
+
+  async #testChannel(channel: Channel): Promise<TestResult> {
+    const { name, device, hasButtons = false } = channel;
+    const buttons = hasButtons ? this.buttons.create('Try this button', { channel: name }) : [];
+    const message = createMessage('test', 'aepkit', 'Notifications work.');
+    const [url] = this.#values['public-url'].map((base) => resolveBelow(base, '/'));
+    try {
+      await channel.send({ ...message, url, buttons }, this.#closing.signal);
+      return { channel: name, device, error: null };
+    } catch (error) {
+      return { channel: name, device, error: (error as Error).message };
+    }
+  }
+
+  async #notify(trigger: Trigger): Promise<void> {
+    if (await this.#repeatsQuestion(trigger)) return;
+    if (!(await this.#waitUntilDue(trigger))) return;
+    const { message, options } = await composeMessage(this.#parts.history, trigger, this.#values);
+    const [publicUrl] = this.#values['public-url'];
+    const url =
+      publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
+    await Promise.all(
+      this.#channels.map(async (channel) => {
+        const buttons = options.flatMap((option) =>
+          this.#createDecisionButton(channel, trigger, option),
+        );
+        const isSent = await this.#deliver(channel, { ...message, url, buttons }, trigger);
+        if (!isSent || trigger.reason !== 'asks-you') return;
+        this.#parts.sent.questions.set(trigger.id, true);
+        await this.#parts.sent.save();
+      }),
+    );
+  }
+
+  /** A question that moves from aepkit to the terminal gets a new request, but is no news. */
+  async #repeatsQuestion(trigger: Trigger): Promise<boolean> {
+    if (trigger.reason !== 'asks-you') return false;
+    const { history, sent } = this.#parts;
+    const stored = await history.event(trigger.activity.source, trigger.request.event);
+    const replaced = ownString(stored?.event.data, 'replaces');
+    return replaced !== undefined && sent.questions.has(toTriggerId(trigger.sessionId, replaced));
+  }
+
+  /**
+   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer,
+   * and other triggers are dropped. Returns whether to send.
+   */
+  async #waitUntilDue(trigger: Trigger): Promise<boolean> {
+    let waitMs = this.#values['notify-delay-ms'];
+    while (await this.#isStillNeededAfter(waitMs, trigger)) {
+      const now = new Date();
+      // `abs`, because the clock can be set back.
+      this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
+      if (this.#sentAt.length < MAX_PER_MINUTE && !isQuietTime(this.#values['notify-quiet'], now)) {
+        this.#sentAt = [...this.#sentAt, now.getTime()];
+        return true;
+      }
+      if (trigger.reason !== 'asks-you') break;
+      waitMs = MINUTE_MS;
+    }
+    return false;
+  }
+
+  /** Waits, and returns whether the session still needs a person for the same reason. */
+  async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
+    if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
+    return trigger === undefined || isStillNeeded(this.#parts.history, trigger);
+  }
+
+  /** Returns whether the channel has taken the message. */
+  async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<boolean> {
+    const { signal } = this.#closing;
+    for (const waitMs of ATTEMPTS_MS) {
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return false;
+      try {
+        await channel.send(message, signal);
+        return true;
+      } catch (error) {
+        if (!signal.aborted) {
+          this.#parts.log.warn(
+            { channel: channel.name },
+            `cannot send a notification: ${(error as Error).message}`,
+          );
+        }
+        if (!(error instanceof SendError && error.code === 'unavailable')) break;
+      }
+    }
+    return false;
+  }
+
+  #createDecisionButton(channel: Channel, trigger: Trigger, option: string): Message['buttons'] {
+    if (trigger.reason !== 'asks-you' || channel.hasButtons !== true) return [];
+    const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
+    const label = BRAKE_OPTIONS.get(option) ?? (option === 'allow' ? 'Allow' : 'Deny');
+    return this.buttons.create(label, { channel: channel.name, decision });
+  }
+
+  /** Carries out the action of a button. Rejects if its decision cannot be sent. */
+  async #press({ channel: name, decision }: ButtonAction): Promise<void> {
+    const { decide, history } = this.#parts;
+    const channel = this.#channels.find((each) => each.name === name);
+    const report = async (message: Message | undefined): Promise<void> => {
+      if (channel !== undefined && message !== undefined) await this.#deliver(channel, message);
+    };
+    if (decision === undefined) return report(createMessage('test', 'aepkit', 'Buttons work.'));
+
+    try {
+      await sendDecision(decide, decision);
+    } catch (error) {
+      void report(describeFailure(error));
+      throw error;
+    }
+    checkConfirmation(history, decision, this.#closing.signal)
+      .then(report)
+      .catch((error: unknown) => this.#logError(error));
+  }
+}

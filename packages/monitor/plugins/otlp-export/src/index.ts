@@ -1,0 +1,92 @@
+import { formatCount } from '@aepkit/activity';
+import { type OtlpExportState, ROUTES } from '@aepkit/api';
+import { createClient } from '@aepkit/api/client';
+import { nodeFetch } from '@aepkit/api/node';
+import { definePlugin, type Finding, type Host, optional } from '@aepkit/plugin';
+import { API, RETENTION } from '@aepkit/plugin-core';
+import { HISTORY } from '@aepkit/storage';
+
+import type { Exporter } from './exporter.js';
+import { loadExports, settings } from './settings.js';
+
+/** Sends the history to an OpenTelemetry receiver, and adds `GET /api/otlp-export`. */
+export const otlpExportPlugin = definePlugin({
+  name: 'otlp-export',
+  settings,
+  needs: { api: API, history: HISTORY, retention: optional(RETENTION) },
+  async check(values) {
+    await loadExports(values);
+  },
+  async setup(host, values, { api, history, retention }) {
+    const exporters: Exporter[] = [];
+    for (const each of await loadExports(values)) {
+      // Few collectors export, and protobufjs is slow to load.
+      const { Exporter } = await import('./exporter.js');
+      const exporter = new Exporter({ settings: each, history, log: host.log });
+      retention?.keepAfter(() => exporter.readOffset());
+      exporters.push(exporter);
+    }
+
+    const readStates = (): OtlpExportState[] => exporters.map(({ state }) => state);
+    api(ROUTES['GET /api/otlp-export'], () => ({ signals: readStates() }));
+    if (exporters.length === 0) return undefined;
+    addMetrics(host, readStates);
+
+    return {
+      async start() {
+        for (const exporter of exporters) await exporter.load();
+      },
+      ready() {
+        for (const exporter of exporters) exporter.start();
+      },
+      async stop() {
+        await Promise.all(exporters.map((exporter) => exporter.stop(values['shutdown-ms'])));
+      },
+    };
+  },
+  async *doctor(_values, { collector }) {
+    if (collector === undefined) return;
+    const api = createClient({ ...collector, fetch: nodeFetch });
+    const { signals } = await api.call('GET /api/otlp-export');
+    for (const state of signals) yield* examine(state);
+  },
+});
+
+function addMetrics(host: Host, readStates: () => readonly OtlpExportState[]): void {
+  const add = (name: string, help: string, read: (state: OtlpExportState) => number): void =>
+    host.metric({
+      name: `aep_otlp_export_${name}`,
+      help,
+      label: 'signal',
+      read: () => Object.fromEntries(readStates().map((state) => [state.signal, read(state)])),
+    });
+  add('waiting_events', 'Events that are not exported yet.', ({ waiting }) => waiting);
+  add('sent_total', 'Spans or log records that the receiver has accepted.', ({ sent }) => sent);
+  add('rejected_total', 'Spans or log records that it has rejected.', ({ rejected }) => rejected);
+  add('failing', '1 if the last attempt has failed.', ({ error }) => Number(error !== null));
+}
+
+function* examine(state: OtlpExportState): Generator<Finding> {
+  const { signal, url, waiting, sent, rejected, error } = state;
+  const item = signal === 'traces' ? 'span' : 'log record';
+  const left = `${formatCount(waiting, 'Event')} to export`;
+  if (rejected > 0) {
+    yield {
+      level: 'warning',
+      text: `${url} has rejected ${formatCount(rejected, item)} since the start`,
+      remedy: 'The log of the collector has its reasons. They are not sent again.',
+    };
+  }
+  if (error !== null) {
+    yield {
+      level: 'problem',
+      text: `cannot export to ${url}: ${error} (${left})`,
+      remedy:
+        'Check that the receiver runs, and the settings otlp-export and otlp-headers-file. Events wait until then.',
+    };
+  } else if (sent === 0) {
+    yield { level: 'ok', text: `nothing was exported to ${url} since the start, ${left}` };
+  } else {
+    yield { level: 'ok', text: `${url} has accepted ${formatCount(sent, item)}, ${left}` };
+  }
+}

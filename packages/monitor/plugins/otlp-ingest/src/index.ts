@@ -1,0 +1,50 @@
+import { definePlugin, RouteError } from '@aepkit/plugin';
+import { TRACE_STEPS } from '@aepkit/plugin-live';
+
+import type { Receiver } from './receiver.js';
+
+/**
+ * Receives traces by OTLP over HTTP, at `POST /v1/traces`, and stores their turns as sessions. It
+ * accepts and discards logs and metrics, because SDKs send all three to the same address.
+ */
+export const otlpIngestPlugin = definePlugin({
+  name: 'otlp-ingest',
+  needs: { steps: TRACE_STEPS },
+  setup(host, values, { steps }) {
+    let receiver: Receiver | undefined;
+
+    // Few collectors get traces, and protobufjs is slow to load.
+    async function loadReceiver(): Promise<Receiver> {
+      if (steps === undefined) {
+        const message =
+          'collectors that share a database take no traces. Send them to a collector with an uplink';
+        throw new RouteError(404, 'not-found', message);
+      }
+      const { Receiver } = await import('./receiver.js');
+      receiver ??= new Receiver({ steps, log: host.log, maxBodyBytes: values['max-body-bytes'] });
+      return receiver;
+    }
+
+    host.route('/v1/traces', ['POST'], 'emit', async (c, caller) =>
+      (await loadReceiver()).takeTraces(c, caller),
+    );
+    for (const path of ['/v1/logs', '/v1/metrics']) {
+      host.route(path, ['POST'], 'emit', async (c, caller) =>
+        (await loadReceiver()).discard(c, caller),
+      );
+    }
+    host.metric({
+      name: 'aep_otlp_spans_received_total',
+      help: 'Spans that came by OTLP: used, ignored because they are not about an agent, or rejected.',
+      label: 'result',
+      read: () => receiver?.counts,
+    });
+    host.metric({
+      name: 'aep_otlp_steps_lost_total',
+      help: 'Parts of accepted traces that could not be stored. The log says why.',
+      read: () => receiver?.traces.lostSteps,
+    });
+
+    return { stop: () => receiver?.traces.close() };
+  },
+});

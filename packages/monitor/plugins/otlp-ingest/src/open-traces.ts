@@ -1,0 +1,96 @@
+import { type Principal, senderOf } from '@aepkit/access';
+import {
+  type AgentSpan,
+  type DueTrace,
+  readTrace,
+  TraceBuffer,
+  type TraceTurn,
+} from '@aepkit/otlp/genai';
+import { type Log, RouteError } from '@aepkit/plugin';
+import type { TraceSteps } from '@aepkit/plugin-live';
+import { delay, systemTimers } from '@aepkit/utils';
+
+const LOOK_MS = 250;
+/** Time after a failure of the history in which senders are asked to keep their spans. */
+const PAUSE_MS = 5000;
+const WARN_EVERY_MS = 60_000;
+
+/** Keeps spans in memory until their trace is due, and then stores its turns. */
+export class OpenTraces {
+  /** Number of steps that were accepted, and then could not be stored. */
+  lostSteps = 0;
+  readonly #buffer = new TraceBuffer<Principal>(senderOf);
+  readonly #steps: TraceSteps;
+  readonly #log: Log;
+  readonly #closing = new AbortController();
+  readonly #watching: Promise<void>;
+  #failedAt = -Infinity;
+  #warnedAt = -Infinity;
+
+  constructor(steps: TraceSteps, log: Log) {
+    this.#steps = steps;
+    this.#log = log;
+    this.#watching = this.#watch();
+  }
+
+  /**
+   * Takes spans. If that pushes traces out of the buffer, the caller waits until they are stored.
+   * Rejects with RouteError 503 if spans cannot be stored now.
+   */
+  async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
+    if (this.#closing.signal.aborted || performance.now() - this.#failedAt < PAUSE_MS) {
+      const message = 'the collector cannot store spans now. Send them again later';
+      throw new RouteError(503, 'unavailable', message, { 'retry-after': String(PAUSE_MS / 1000) });
+    }
+    await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
+  }
+
+  /** Stores all traces as they are. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#watching;
+    await this.#storeAll(this.#buffer.takeDue(Infinity));
+  }
+
+  async #watch(): Promise<void> {
+    while (await delay(systemTimers, LOOK_MS, this.#closing.signal)) {
+      await this.#storeAll(this.#buffer.takeDue(Date.now()));
+    }
+  }
+
+  /** Never rejects. */
+  async #storeAll(traces: readonly DueTrace<Principal>[]): Promise<void> {
+    for (const trace of traces) {
+      for (const turn of readTrace(trace.spans, trace)) await this.#store(turn, trace);
+    }
+  }
+
+  /** Each trace is due once more when it is complete. So only a failure at that time is a loss. */
+  async #store(turn: TraceTurn, { caller, isComplete }: DueTrace<Principal>): Promise<void> {
+    try {
+      if (await this.#isRepeated(turn, caller)) return;
+      const errors = await this.#steps.store(turn, caller);
+      if (errors[0] !== undefined) this.#warn(turn, errors[0]);
+      if (isComplete) this.lostSteps += errors.length;
+    } catch (error) {
+      this.#failedAt = performance.now();
+      this.#warn(turn, error);
+      if (isComplete) this.lostSteps += turn.steps.length;
+    }
+  }
+
+  /** Spans that are sent again after their trace has left the buffer look like a new turn. */
+  async #isRepeated({ agent, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
+    if (looseSteps === undefined) return false;
+    for (const step of looseSteps) {
+      if (!(await this.#steps.has(agent, step, caller))) return false;
+    }
+    return true;
+  }
+
+  #warn({ agent }: TraceTurn, error: unknown): void {
+    if (performance.now() - this.#warnedAt < WARN_EVERY_MS) return;
+    this.#warnedAt = performance.now();
+    this.#log.warn({ agent, err: error }, 'a trace cannot be stored completely');
+  }
+}

@@ -1,0 +1,90 @@
+import { localUrl } from '@aepkit/access/owner-token';
+import { ROUTES } from '@aepkit/api';
+import { ConfigError } from '@aepkit/config';
+import { definePlugin, type Finding, RouteError } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { DATA_FOLDER } from '@aepkit/storage';
+import { serial } from '@aepkit/utils';
+
+import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
+import { closeTunnel, readTunnel, writeTunnel } from './tunnel-file.js';
+
+/** Serves the collector in the tailnet of its owner, with the routes at `/api/tailscale`. */
+export const tailscalePlugin = definePlugin({
+  name: 'tailscale',
+  needs: { api: API, data: DATA_FOLDER },
+  doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
+  setup(host, values, { api, data }) {
+    const inOrder = serial();
+    let publicUrls = values['public-url'];
+    let target = '';
+
+    /** Puts `added` first, because links and codes use the first address. */
+    async function replaceUrl(removed: string | undefined, added?: string): Promise<void> {
+      const others = publicUrls.filter((url) => url !== removed && url !== added);
+      const urls = added === undefined ? others : [added, ...others];
+      if (urls.join() === publicUrls.join()) return;
+      await host.changeSettings({ 'public-url': urls.length === 0 ? null : urls });
+    }
+
+    async function close(): Promise<void> {
+      // Without the setting, the collector rejects the tunnel, even if Tailscale cannot end it now.
+      await replaceUrl((await readTunnel(data))?.url);
+      await closeTunnel(data);
+    }
+
+    async function open(): Promise<void> {
+      const old = await readTunnel(data);
+      if (old?.target === target && (await isServed(old))) return replaceUrl(undefined, old.url);
+
+      await close();
+      const tunnel = { url: await findFreeUrl(), target };
+      // The setting comes first. It makes every caller need a key, before others can connect.
+      await replaceUrl(undefined, tunnel.url);
+      await writeTunnel(data, tunnel);
+      try {
+        await serve(tunnel);
+      } catch (error) {
+        await close();
+        throw error;
+      }
+    }
+
+    async function describe(): Promise<{ installed: boolean; url: string | null }> {
+      return { installed: await isInstalled(), url: (await readTunnel(data))?.url ?? null };
+    }
+
+    api(ROUTES['GET /api/tailscale'], describe);
+    api(ROUTES['PUT /api/tailscale'], () => inOrder(open).then(describe, throwForCaller));
+    api(ROUTES['DELETE /api/tailscale'], () => inOrder(close).then(describe, throwForCaller));
+
+    return {
+      start(url) {
+        target = new URL(localUrl(url)).origin;
+      },
+      reload(changed) {
+        publicUrls = changed['public-url'];
+      },
+    };
+  },
+});
+
+function throwForCaller(error: unknown): never {
+  const isKnown = error instanceof TailscaleError || error instanceof ConfigError;
+  throw isKnown ? new RouteError(409, error.code, error.message) : error;
+}
+
+async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerator<Finding> {
+  const tunnel = data === undefined ? undefined : await readTunnel(data);
+  if (tunnel === undefined || collectorUrl === undefined) return;
+  const target = new URL(collectorUrl).origin;
+  if (await isServed({ url: tunnel.url, target }).catch(() => false)) {
+    yield { level: 'ok', text: `Tailscale serves aepkit at ${tunnel.url}` };
+    return;
+  }
+  yield {
+    level: 'warning',
+    text: `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
+    remedy: 'Run: aep console --phone',
+  };
+}

@@ -1,0 +1,129 @@
+// An uplink sends the history of this collector to the central collector of a team.
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+
+import type { WireEvent } from '@aepkit/envelope';
+import { KEYLESS_HEADER, LEFT_OUT_HEADER, UPLINK_HEADER } from '@aepkit/plugin-core';
+import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
+import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
+
+import type { UplinkSettings } from './settings.js';
+
+const TIMEOUT_MS = 60_000;
+const MAX_DETAIL_CHARS = 200;
+
+/**
+ * The central collector has not responded as expected.
+ *
+ * - `events-rejected`: because of their size or content.
+ * - `request-rejected`: for another reason.
+ * - `not-a-collector`: another program has this URL.
+ */
+export class CentralError extends CodedError<
+  'events-rejected' | 'request-rejected' | 'not-a-collector'
+> {
+  override readonly name = 'CentralError';
+  /** Delay that the central collector asks for, in milliseconds. */
+  readonly retryAfterMs: number;
+
+  constructor(code: CentralError['code'], message: string, retryAfterMs = 0) {
+    super(code, message);
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+type ResponseBody = Readonly<Record<string, unknown>>;
+
+interface RequestOptions extends Pick<RequestInit, 'method' | 'body'> {
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+const ADVICE: Readonly<Record<number, string>> = {
+  401: 'Check the token in uplink-token-file',
+  403: 'The token needs the scope emit, for all agents',
+  404: 'Check the URL, and update the collector there',
+};
+
+/**
+ * Creates a client for the collector that an uplink sends to. Its methods reject with
+ * {@link CentralError}, or with the error of `fetch`.
+ *
+ * @param id identity of this collector
+ * @param closing aborts all requests when the uplink closes
+ */
+export function createCentralClient(
+  { url, token }: UplinkSettings,
+  id: string,
+  closing: AbortSignal,
+) {
+  function request(
+    path: string,
+    expectedStatus: number,
+    { headers, ...init }: RequestOptions = {},
+  ): Promise<{ body: ResponseBody; headers: Headers }> {
+    return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
+      const response = await fetch(url + path, {
+        ...init,
+        headers: { ...headers, ...bearer(token) },
+        redirect: 'error',
+        signal,
+      });
+      const body = await responseObject(response);
+      if (response.status === expectedStatus) return { body, headers: response.headers };
+      throw toCentralError(response, body, token);
+    });
+  }
+
+  return {
+    /** Returns the offset in our log up to which the central collector has all Events. */
+    async offset(): Promise<number> {
+      const { offset } = (await request(`api/uplinks/${id}`, 200)).body;
+      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
+        throw new CentralError('not-a-collector', 'it is not a collector. Check the URL');
+      }
+      return offset;
+    },
+
+    /**
+     * Sends the Events between two offsets. Resolves with those that the central collector has
+     * stored. It leaves out the sessions of other senders.
+     */
+    async send(
+      events: readonly WireEvent[],
+      { after, through, isKeyless }: { after: number; through: number; isKeyless: boolean },
+    ): Promise<readonly WireEvent[]> {
+      const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
+      const headers = {
+        'aep-version': '0.1',
+        'content-type': 'application/x-ndjson',
+        'content-encoding': 'gzip',
+        [UPLINK_HEADER]: `${id} ${after} ${through}`,
+        ...(isKeyless ? { [KEYLESS_HEADER]: 'true' } : {}),
+      };
+      const response = await request('api/import/events', 202, { method: 'POST', body, headers });
+      const leftOut = new Set(response.headers.get(LEFT_OUT_HEADER)?.split(','));
+      return events.filter((_, index) => !leftOut.has(String(index)));
+    },
+  };
+}
+
+function toCentralError(
+  response: Response,
+  body: ResponseBody,
+  token: string | undefined,
+): CentralError {
+  const { status } = response;
+  const reason = typeof body.detail === 'string' ? body.detail : response.statusText;
+  // The reason is logged, and a server may quote the request.
+  const safeReason = token === undefined ? reason : reason.replaceAll(token, '[token]');
+  const detail = safeReason.slice(0, MAX_DETAIL_CHARS);
+
+  // The central collector names an invalid Event by its index. Any other 400 is about the request,
+  // so the same Events are tried again.
+  const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
+  return new CentralError(
+    isAboutEvents ? 'events-rejected' : 'request-rejected',
+    `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
+    parseRetryAfter(response.headers.get('retry-after')) ?? 0,
+  );
+}

@@ -1,0 +1,84 @@
+import { formatCount } from '@aepkit/activity';
+import { ROUTES } from '@aepkit/api';
+import { createClient } from '@aepkit/api/client';
+import { nodeFetch } from '@aepkit/api/node';
+import { definePlugin, optional } from '@aepkit/plugin';
+import { API, RETENTION } from '@aepkit/plugin-core';
+import { HISTORY } from '@aepkit/storage';
+
+import type { RemoteDecisions } from './remote-decisions.js';
+import { readSentOffset, UplinkSender } from './sender.js';
+import { loadUplink, settings } from './settings.js';
+
+/** Sends the history to the central collector of a team, and adds `GET /api/uplink`. */
+export const uplinkPlugin = definePlugin({
+  name: 'uplink',
+  settings,
+  needs: { api: API, history: HISTORY, retention: optional(RETENTION) },
+  async check(values) {
+    await loadUplink(values);
+  },
+  async setup({ id, hub, log }, values, { api, history, retention }) {
+    const uplink = await loadUplink(values);
+    let sender: UplinkSender | undefined;
+    let decisions: RemoteDecisions | undefined;
+
+    api(ROUTES['GET /api/uplink'], async ({ check }) => {
+      const state = check === undefined ? sender?.state : await sender?.check();
+      return { uplink: state ?? null };
+    });
+    if (uplink === undefined) return undefined;
+
+    retention?.keepAfter(() => readSentOffset(history, uplink));
+    // Few collectors need this file, and its WebSocket client is slow to load.
+    const remote = uplink.acceptsDecisions ? await import('./remote-decisions.js') : undefined;
+    const questions = (await remote?.readSentQuestions(history, uplink)) ?? [];
+    return {
+      ready() {
+        if (remote !== undefined) decisions = new remote.RemoteDecisions(uplink, { id, hub, log });
+        decisions?.sent(questions);
+        sender = new UplinkSender({
+          settings: uplink,
+          id,
+          history,
+          log,
+          onSent: (events) => decisions?.sent(events),
+        });
+        log.info(
+          { uplink: uplink.url, capture: uplink.capture },
+          'this collector sends its history to another one',
+        );
+      },
+      async stop() {
+        // Wait for the last Events, because the machine of a CI job has no next start.
+        await sender?.drain(values['shutdown-ms']);
+        await Promise.all([sender?.close(), decisions?.close()]);
+      },
+    };
+  },
+  async *doctor(_values, { collector }) {
+    if (collector === undefined) return;
+    const api = createClient({ ...collector, fetch: nodeFetch });
+    const { uplink } = await api.call('GET /api/uplink', { check: 'now' });
+    if (uplink === null) return;
+
+    if (uplink.leftOut > 0) {
+      yield {
+        level: 'problem',
+        text: `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
+        remedy: 'Ask its owner to run: aep token move OLD NEW. The uplink then sends them again.',
+      };
+    }
+    const left = `${formatCount(uplink.waiting, 'Event')} to send`;
+    if (uplink.error === null) {
+      yield { level: 'ok', text: `${uplink.url} answers, ${left}` };
+      return;
+    }
+    yield {
+      level: 'problem',
+      text: `cannot send to ${uplink.url}: ${uplink.error} (${left})`,
+      remedy:
+        'Check that the central collector runs, and the settings uplink and uplink-token-file. Events wait until then.',
+    };
+  },
+});

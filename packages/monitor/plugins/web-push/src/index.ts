@@ -1,0 +1,113 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { honoRequestInfo, isLocal, type Principal } from '@aepkit/access';
+import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
+import { list } from '@aepkit/config';
+import { definePlugin, RouteError } from '@aepkit/plugin';
+import { API, OWNER_BROWSERS } from '@aepkit/plugin-core';
+import { type Channel, CHANNELS, createMessage, SendError } from '@aepkit/plugin-notify';
+import { DATA_FOLDER } from '@aepkit/storage';
+import type { PushSubscription } from 'web-push';
+
+import { checkPushServices, isPushService, PUSH_SERVICES } from './push-services.js';
+import { sendPush } from './send.js';
+import { Subscriptions } from './subscriptions.js';
+
+/** Sends notifications to the phones of the owner, and adds the routes under `/api/push`. */
+export const webPushPlugin = definePlugin({
+  name: 'web-push',
+  settings: {
+    'push-services': list({
+      default: PUSH_SERVICES,
+      defaultText: 'those of Chrome, Firefox, Safari and Edge',
+      flag: false,
+      help: 'Origins of the push services that may get notifications for your phone, such as `https://*.push.example`.',
+    }),
+  },
+  needs: { api: API, data: DATA_FOLDER, browsers: OWNER_BROWSERS, channels: CHANNELS },
+  check: (values) => checkPushServices(values['push-services']),
+  async setup({ log }, { 'push-services': services }, { api, data, browsers, channels }) {
+    const subscriptions = new Subscriptions(data);
+    const { all } = subscriptions;
+    await subscriptions.load(log);
+
+    function createChannel(browser: BrowserKeyInfo, subscription: PushSubscription): Channel {
+      const send: Channel['send'] = async (message, signal) => {
+        const vapid = await subscriptions.findVapid();
+        try {
+          await sendPush({ subscription, vapid, origin: browser.origin }, message, signal);
+        } catch (error) {
+          const isGone = error instanceof SendError && error.code === 'gone';
+          if (isGone && all.get(browser.id) === subscription) await unsubscribe(browser.id);
+          throw error;
+        }
+      };
+      return { name: 'push', device: browser.name, send };
+    }
+
+    async function unsubscribe(id: string): Promise<void> {
+      if (all.delete(id)) await subscriptions.save();
+    }
+
+    /** Notifications are about the sessions of all people, so a browser of a token gets none. */
+    function findBrowser(caller: Principal): BrowserKeyInfo {
+      const browser = browsers.find(caller);
+      if (browser !== undefined) return browser;
+      throw new RouteError(403, 'no-push', 'only a phone of the owner can get notifications');
+    }
+
+    // A phone gets nothing from the moment when its key is removed.
+    channels.add(() =>
+      [...all].flatMap(([id, subscription]) => {
+        const browser = browsers.get(id);
+        const isUsable = browser !== undefined && isPushService(subscription.endpoint, services);
+        return isUsable ? [createChannel(browser, subscription)] : [];
+      }),
+    );
+
+    api(ROUTES['GET /api/push'], async (_input, caller, c) => {
+      findBrowser(caller);
+      // The endpoint would take the service worker of such a browser for a foreign one.
+      if (isLocal(honoRequestInfo(c))) {
+        const detail = 'push needs a public-url whose proxy passes the Host header on';
+        throw new RouteError(403, 'no-push', detail);
+      }
+      return { publicKey: (await subscriptions.findVapid()).publicKey };
+    });
+
+    api(ROUTES['PUT /api/push'], async ({ body: { endpoint, keys } }, caller, c) => {
+      const browser = findBrowser(caller);
+      if (!isPushService(endpoint, services)) {
+        const origin = URL.parse(endpoint)?.origin ?? 'this address';
+        const detail = `aepkit does not send to ${origin}. Add it to push-services`;
+        throw new RouteError(400, 'push-failed', detail);
+      }
+      const subscription = { endpoint, keys: { p256dh: keys.p256dh, auth: keys.auth } };
+      if (isDeepStrictEqual(all.get(browser.id), subscription)) return {};
+
+      const message = createMessage('test', 'aepkit', 'Notifications work.');
+      await createChannel(browser, subscription)
+        .send(message, c.req.raw.signal)
+        .catch((error: unknown) => {
+          throw new RouteError(400, 'push-failed', (error as Error).message);
+        });
+
+      // A phone that was paired again has a new key, but the same subscription.
+      for (const [id, other] of all) {
+        if (other.endpoint === endpoint || browsers.get(id) === undefined) all.delete(id);
+      }
+      all.set(browser.id, subscription);
+      await subscriptions.save();
+      channels.refresh();
+      return {};
+    });
+
+    api(ROUTES['DELETE /api/push'], async (_input, caller) => {
+      await unsubscribe(findBrowser(caller).id);
+      return {};
+    });
+
+    api(ROUTES['GET /api/push/browsers'], () => ({ ids: [...all.keys()] }));
+    return undefined;
+  },
+});

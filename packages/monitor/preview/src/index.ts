@@ -1,0 +1,13 @@
+export { markText, type Segment, toMarkedString } from './mark-text.js';
+export {
+  BLOCK_TYPES,
+  describeObstacle,
+  OBSTACLES,
+  PLAIN_SECRET_NOTE,
+  SANDBOX_WARNING,
+} from './preview.js';
+export { ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
+export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox } from './shown-in.js';
+
+export type { Block, BlockType, Obstacle, Preview } from './preview.js';
+export type { Rule } from './rule.js';

@@ -1,2 +1,0 @@
-export { pageAddress } from './page-address.js';
-export { browserKeysPlugin, OWNER_BROWSERS, type OwnerBrowsers } from './plugin.js';

@@ -1,0 +1,22 @@
+// Nobody should allow what they can't see, so whatever hides part of a request has to say so. The
+// member holds no content, and survives at the capture level `metadata`.
+import { own } from '@aepkit/utils';
+
+/** Member of `attention.requested` with a {@link ShownIn}. */
+export const SHOWN_IN = 'aepkit.shown_in';
+
+/**
+ * The first place that shows everything that a call can do: the `prompt` of its Event, a
+ * preview that the collector serves, or only the agent's terminal.
+ */
+export type ShownIn = 'prompt' | 'preview' | 'terminal';
+
+/**
+ * Returns where a request is shown completely. Undefined if its payload does not say so, as with
+ * other emitters. An unknown value counts as `terminal`.
+ */
+export function shownIn(payload: unknown): ShownIn | undefined {
+  const place = own(payload, SHOWN_IN);
+  if (place === undefined || place === 'prompt' || place === 'preview') return place;
+  return 'terminal';
+}
