@@ -1,4 +1,3 @@
-// The example of docs/protocols.md, with the built `aep`.
 import { connect } from '@aepkit/client';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';

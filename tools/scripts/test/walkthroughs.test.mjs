@@ -1,0 +1,97 @@
+// Runs the terminal sessions in the README and the tour as a reader would, against the build.
+import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { delimiter, dirname, join } from 'node:path';
+
+import { launch, tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished } from 'vitest';
+
+const ROOT = join(import.meta.dirname, '../../..');
+
+needs('sh');
+
+const readPage = (path) => readFile(join(ROOT, path), 'utf8');
+
+const codeBlocks = (page, language) =>
+  page.match(new RegExp(`(?<=^\`\`\`${language}\n)[^]*?(?=^\`\`\`$)`, 'gm')) ?? [];
+
+/** Returns each `$ command` in the page's `console` blocks, with the output shown below it. */
+function findSteps(page) {
+  const [, ...steps] = codeBlocks(page, 'console').join('').split(/^\$ /m);
+  return steps.map((step) => {
+    const [command, ...output] = step.trimEnd().split('\n');
+    return { command, output: output.join('\n') };
+  });
+}
+
+/** In the output shown, `…` stands for the rest of a path or line, and a clock time for any time. */
+function toPattern(output) {
+  return output
+    .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+    .replaceAll('…', '.*')
+    .replace(/^\d\d:\d\d:\d\d/gm, '[\\d:]{8}');
+}
+
+/** Creates a folder with the sample Events, and an environment with nothing but `aep` and Node. */
+async function createWorkspace() {
+  const home = await tempDir();
+  onTestFinished(home.remove);
+  await mkdir(home.file('bin'));
+  await symlink(join(ROOT, 'apps/cli/bin/aep.js'), home.file('bin/aep'));
+  await cp(join(ROOT, 'docs/examples/events.jsonl'), home.file('events.jsonl'));
+  const PATH = [home.file('bin'), dirname(process.execPath), process.env.PATH].join(delimiter);
+  return { folder: home.path, variables: [`HOME=${home.path}`, `PATH=${PATH}`] };
+}
+
+/** Runs the steps in order. Servers take a free port, which replaces theirs in later steps. */
+async function follow(steps, { folder, variables }) {
+  const ports = new Map();
+  const withPorts = (text) =>
+    text.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
+  const run = (command) =>
+    launch('env', {
+      args: ['-i', ...variables, 'sh', '-c', `exec ${command} 2>&1`],
+      cwd: folder,
+      input: '',
+    });
+
+  for (const { command, output } of steps) {
+    if (command.startsWith('export ')) {
+      variables.push(withPorts(command.slice('export '.length)));
+    } else if (command.endsWith(' &')) {
+      const port = /(?<=--port )\d+/.exec(command)?.[0];
+      const server = run(command.slice(0, -2).replace(`--port ${port}`, '--port 0'));
+      onTestFinished(() => server.stop());
+      // Log lines are JSON, and the page leaves them out.
+      const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
+      ports.set(port, /127\.0\.0\.1:(\d+)/.exec(greeting)?.[1]);
+      expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
+    } else {
+      const { code, stdout } = await run(command).exit;
+      expect.soft(stdout.trimEnd(), command).toMatch(new RegExp(`^${toPattern(output)}$`));
+      expect(code, command).toBe(0);
+    }
+  }
+}
+
+it('the program in the README prints what the README shows', async () => {
+  const page = await readPage('README.md');
+  const [program] = codeBlocks(page, 'js');
+  const workspace = await createWorkspace();
+  const modules = join(workspace.folder, 'node_modules/@aepkit');
+  await mkdir(modules, { recursive: true });
+  for (const name of program.match(/(?<=from '@aepkit\/)[\w-]+/g)) {
+    await symlink(join(ROOT, 'packages', name), join(modules, name));
+  }
+  await writeFile(join(workspace.folder, 'calls.mjs'), program);
+
+  const steps = findSteps(page);
+  expect(steps).not.toEqual([]);
+  await follow(steps, workspace);
+});
+
+it('every command in the tour prints what the tour shows', async () => {
+  const steps = findSteps(await readPage('docs/tour.md'));
+  expect(steps).not.toEqual([]);
+  await follow(steps, await createWorkspace());
+});
