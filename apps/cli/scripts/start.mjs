@@ -1,64 +1,67 @@
-// Runs `npm start`: installs and builds what the `aep` command needs, starts the collector and
-// opens the page. The output of install and build is hidden.
+// `npm start`: installs and builds whatever is out of date, starts the collector and opens the
+// page. This file and its imports must run on Node 20, without any dependency.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const isWindows = process.platform === 'win32';
+import { withProgress } from './progress.mjs';
+import { buildStep, installStep, runUnlessCurrent } from './stamp.mjs';
 
-/**
- * Runs a script of the workspace. Its messages are for developers, so they are shown only if it
- * fails.
- */
-async function prepare(script, ...args) {
-  // On Windows, `npm` is a `.cmd` file, which only a shell runs.
-  const child = spawn(['npm', 'run', script, '--', ...args].join(' '), {
-    cwd: ROOT,
-    shell: true,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const QUIET = { cwd: ROOT, stdio: ['ignore', 'pipe', 'pipe'] };
+
+/** Returns the workspace's own Node, which is installed on the common platforms. */
+function findNode() {
+  const { platform, arch } = process;
+  const file = platform === 'win32' ? 'node.exe' : 'node';
+  const own = join(ROOT, `node_modules/node24-${platform}-${arch}/bin`, file);
+  return existsSync(own) ? own : process.execPath;
+}
+
+/** Waits for a program. Its output is for developers, so it only appears in the error. */
+async function succeed(child) {
   const output = [];
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (chunk) => output.push(chunk));
   }
   const [code] = await once(child, 'close');
-  if (code === 0) return;
-  process.stderr.write(Buffer.concat(output));
-  console.error(
-    `\naepkit cannot start: npm run ${script} has failed. Fix the error above, then run npm start again`,
-  );
-  process.exit(code ?? 1);
+  if (code !== 0) throw new Error(Buffer.concat(output).toString());
 }
 
-const timer = setTimeout(
-  () => console.error('Preparing aepkit. The first time, this takes about a minute.'),
-  2000,
-);
-// Install everything. With `--filter`, pnpm 12.21 waits a minute before its first download.
-await prepare('setup');
-await prepare('build', '--filter=@aepkit/cli', '--output-logs=errors-only');
-clearTimeout(timer);
+function install() {
+  const { packageManager } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  // Install everything. With `--filter`, pnpm 12.21 waits a minute before its first download.
+  const command = `npx --yes --prefer-offline ${packageManager} install --frozen-lockfile`;
+  // On Windows, `npx` is a `.cmd` file, which only a shell runs.
+  return succeed(spawn(command, { ...QUIET, shell: true }));
+}
 
-// The workspace brings its own Node for the common platforms.
-const ownNode = join(
-  ROOT,
-  `node_modules/node24-${process.platform}-${process.arch}/bin/node${isWindows ? '.exe' : ''}`,
-);
-const node = existsSync(ownNode) ? ownNode : process.execPath;
-const child = spawn(
-  node,
-  ['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)],
-  {
-    cwd: ROOT,
-    stdio: 'inherit',
-  },
-);
-// The terminal sends Ctrl-C to the collector too. So this script ignores it, and waits until the
-// collector has ended.
-process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
-child.on('close', (code) => {
-  process.exitCode = code ?? 1;
-});
+function build() {
+  return succeed(spawn(findNode(), ['apps/cli/scripts/quick-build.mjs'], QUIET));
+}
+
+function prepare(step, label, work) {
+  return runUnlessCurrent(step, () => withProgress(process.stderr, label, work));
+}
+
+function startCollector() {
+  const args = ['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)];
+  const child = spawn(findNode(), args, { cwd: ROOT, stdio: 'inherit' });
+  // The terminal sends Ctrl-C to the collector too, so ignore it and wait for the collector to exit.
+  process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
+  child.on('close', (code) => {
+    process.exitCode = code ?? 1;
+  });
+}
+
+try {
+  await prepare(installStep(ROOT), 'Installing dependencies', install);
+  await prepare(buildStep(ROOT), 'Building aepkit', build);
+  startCollector();
+} catch (error) {
+  console.error(`\n${error.message.trim()}\n`);
+  console.error("aepkit couldn't start. Fix the error above, then run npm start again.");
+  process.exitCode = 1;
+}

@@ -12,6 +12,11 @@ export function findPackage(file) {
   return { folder, manifest: JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) };
 }
 
+/** Returns the folder and the manifest of a dependency of the package in `folder`. */
+export function findDependency(folder, name) {
+  return findPackage(realpathSync(join(folder, 'node_modules', name, 'package.json')));
+}
+
 /**
  * Returns the CLI and our packages that it depends on, directly or not, by name. The `route` of a
  * package lists the dependencies that lead to it, and ends with its own name. That of the CLI is
@@ -24,8 +29,7 @@ export function findOwnPackages() {
   for (const { folder, manifest, route } of packages.values()) {
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
       if (!range.startsWith('workspace:') || packages.has(name)) continue;
-      const file = realpathSync(join(folder, 'node_modules', name, 'package.json'));
-      packages.set(name, { ...findPackage(file), route: [...route, name] });
+      packages.set(name, { ...findDependency(folder, name), route: [...route, name] });
     }
   }
   return packages;

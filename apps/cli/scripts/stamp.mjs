@@ -1,0 +1,106 @@
+// Decides whether `npm start` can skip a step. This runs on Node 20, before anything is installed.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** What a package holds besides the inputs of its build. Anything else counts as an input. */
+const NOT_INPUTS = new Set(['dist', 'node_modules', 'recordings', 'slow', 'test']);
+
+/**
+ * Runs `work`, unless the step's inputs and outputs are exactly as its last successful run left
+ * them. The stamp covers the outputs too, because turbo and pnpm write to the same folders without
+ * knowing about it.
+ *
+ * @param step the result of {@link installStep} or {@link buildStep}
+ */
+export async function runUnlessCurrent({ stampFile, hashInputs, hashOutputs }, work) {
+  // Hashed before the work starts, so that a file saved in the meantime counts as changed.
+  const inputs = hashInputs();
+  const stamp = () => `${inputs} ${hashOutputs()}\n`;
+  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp()) return;
+
+  rmSync(stampFile, { force: true });
+  await work();
+  mkdirSync(dirname(stampFile), { recursive: true });
+  writeFileSync(stampFile, stamp());
+}
+
+/** Describes what `pnpm install` reads and writes in the clone at `root`. */
+export function installStep(root) {
+  return {
+    stampFile: join(root, 'node_modules/.cache/aepkit/install.stamp'),
+    // An installation contains native programs and absolute paths.
+    hashInputs: () => hashFiles(listInstallInputs(root), [root, process.platform, process.arch]),
+    hashOutputs() {
+      const modules = [root, ...findPackages(root)].map((folder) => join(folder, 'node_modules'));
+      const links = modules.flatMap(listDependencies).filter((path) => existsSync(path));
+      // pnpm's record of the versions that it installed last.
+      return hashFiles([join(root, 'node_modules/.pnpm/lock.yaml')], links);
+    },
+  };
+}
+
+/** Describes what the build reads and writes in the clone at `root`. */
+export function buildStep(root) {
+  return {
+    stampFile: join(root, 'node_modules/.cache/aepkit/build.stamp'),
+    hashInputs() {
+      const configs = list(root).filter(({ name }) => name.startsWith('tsconfig'));
+      const sources = findPackages(root)
+        .flatMap(list)
+        .filter(({ name }) => !NOT_INPUTS.has(name));
+      return hashFiles([...listInstallInputs(root), ...[...configs, ...sources].flatMap(walk)]);
+    },
+    hashOutputs() {
+      const outputs = findPackages(root).flatMap((folder) => list(join(folder, 'dist')));
+      return hashFiles(outputs.flatMap(walk));
+    },
+  };
+}
+
+function listInstallInputs(root) {
+  return [
+    ...['pnpm-lock.yaml', 'pnpm-workspace.yaml'].map((name) => join(root, name)),
+    ...[root, ...findPackages(root)].map((folder) => join(folder, 'package.json')),
+  ];
+}
+
+function listDependencies(modules) {
+  return list(modules)
+    .flatMap((entry) => (entry.name.startsWith('@') ? list(entry.path) : entry))
+    .map(({ path }) => path);
+}
+
+/** Returns the folders below `folder` that have a package.json. */
+function findPackages(folder) {
+  return list(folder)
+    .filter(({ name, isFolder }) => isFolder && name !== 'node_modules')
+    .flatMap(({ path }) => (existsSync(join(path, 'package.json')) ? path : findPackages(path)));
+}
+
+function walk({ path, isFolder }) {
+  return isFolder ? list(path).flatMap(walk) : [path];
+}
+
+/** Lists a folder in a stable order, without hidden entries. A missing folder is empty. */
+function list(folder) {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('.'))
+    .map((entry) => ({
+      name: entry.name,
+      path: join(folder, entry.name),
+      isFolder: entry.isDirectory(),
+    }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Hashes the paths and contents of files, and any other `facts`. Timestamps can lie. */
+function hashFiles(paths, facts = []) {
+  const hash = createHash('sha256').update(JSON.stringify(facts));
+  for (const path of paths.filter((each) => existsSync(each))) {
+    const contents = readFileSync(path);
+    hash.update(`\0${path}\0${contents.length}\0`).update(contents);
+  }
+  return hash.digest('hex');
+}
