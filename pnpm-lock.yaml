@@ -960,6 +960,9 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../plugin
+      '@aepkit/replay-buffer':
+        specifier: workspace:^
+        version: link:../replay-buffer
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -985,9 +988,6 @@ importers:
       '@aepkit/binding-ws':
         specifier: workspace:*
         version: link:../binding-ws
-      '@aepkit/replay-buffer':
-        specifier: workspace:*
-        version: link:../replay-buffer
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
