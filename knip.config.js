@@ -68,11 +68,20 @@ export default {
     'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({
-      ignoreDependencies: ['@pydantic/genai-prices', 'hono', 'pg', 'string-width', 'web-push'],
+      ignoreDependencies: [
+        '@aepkit/weida',
+        '@aepkit/weida-codec',
+        '@pydantic/genai-prices',
+        'hono',
+        'pg',
+        'web-push',
+      ],
     }),
     // Browsers load it by its address.
     'apps/console': workspace({ entry: ['src/public/service-worker.js!'] }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    // Loaded with `createRequire`, and only for text outside ASCII.
+    'packages/commands': workspace({ ignoreDependencies: ['string-width'] }),
     // Optional peers, each for one entry.
     'packages/emitter': workspace({
       ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],

@@ -57,84 +57,33 @@ importers:
 
   apps/cli:
     dependencies:
-      '@aepkit/access':
-        specifier: workspace:^
-        version: link:../../packages/access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../packages/monitor/activity
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/monitor/agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../packages/monitor/api
-      '@aepkit/attr-match':
-        specifier: workspace:^
-        version: link:../../packages/attr-match
-      '@aepkit/binding-jsonl':
-        specifier: workspace:^
-        version: link:../../packages/binding-jsonl
-      '@aepkit/client':
-        specifier: workspace:^
-        version: link:../../packages/client
-      '@aepkit/client-weida':
-        specifier: workspace:^
-        version: link:../../packages/client-weida
-      '@aepkit/cloudevents':
-        specifier: workspace:^
-        version: link:../../packages/cloudevents
       '@aepkit/collector':
         specifier: workspace:^
         version: link:../collector
+      '@aepkit/commands':
+        specifier: workspace:^
+        version: link:../../packages/commands
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
-      '@aepkit/conformance':
-        specifier: workspace:^
-        version: link:../../conformance
       '@aepkit/console':
         specifier: workspace:^
         version: link:../console
-      '@aepkit/emitter':
-        specifier: workspace:^
-        version: link:../../packages/emitter
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
-      '@aepkit/envelope':
-        specifier: workspace:^
-        version: link:../../packages/envelope
       '@aepkit/hook-client':
         specifier: workspace:^
         version: link:../../packages/monitor/hook-client
-      '@aepkit/identity':
+      '@aepkit/monitor-commands':
         specifier: workspace:^
-        version: link:../../packages/identity
-      '@aepkit/installation':
-        specifier: workspace:^
-        version: link:../../packages/monitor/installation
-      '@aepkit/mcp':
-        specifier: workspace:^
-        version: link:../../packages/monitor/mcp
-      '@aepkit/otlp':
-        specifier: workspace:^
-        version: link:../../packages/monitor/otlp
-      '@aepkit/plugin':
-        specifier: workspace:^
-        version: link:../../packages/plugin
+        version: link:../../packages/monitor/commands
       '@aepkit/plugin-core':
         specifier: workspace:^
         version: link:../../packages/monitor/plugins/core
-      '@aepkit/plugin-live':
-        specifier: workspace:^
-        version: link:../../packages/monitor/plugins/live
-      '@aepkit/plugin-tailscale':
-        specifier: workspace:^
-        version: link:../../packages/monitor/plugins/tailscale
-      '@aepkit/preview':
-        specifier: workspace:^
-        version: link:../../packages/monitor/preview
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
@@ -144,24 +93,12 @@ importers:
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../packages/monitor/storage
-      '@aepkit/subscription-model':
-        specifier: workspace:^
-        version: link:../../packages/subscription-model
-      '@aepkit/taxonomy':
-        specifier: workspace:^
-        version: link:../../packages/taxonomy
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../packages/utils
       '@aepkit/weida':
         specifier: workspace:^
         version: link:../../packages/weida
       '@aepkit/weida-codec':
         specifier: workspace:^
         version: link:../../packages/weida-codec
-      '@clack/prompts':
-        specifier: 1.9.0
-        version: 1.9.0
       '@commander-js/extra-typings':
         specifier: 15.1.0
         version: 15.1.0(commander@15.1.0)
@@ -177,28 +114,58 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
-      string-width:
-        specifier: 9.0.0
-        version: 9.0.0
-      uqr:
-        specifier: 0.1.3
-        version: 0.1.3
       web-push:
         specifier: 4.0.0
         version: 4.0.0
     devDependencies:
+      '@aepkit/access':
+        specifier: workspace:*
+        version: link:../../packages/access
+      '@aepkit/activity':
+        specifier: workspace:*
+        version: link:../../packages/monitor/activity
       '@aepkit/adapters':
         specifier: workspace:*
         version: link:../../packages/monitor/adapters
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/monitor/api
+      '@aepkit/binding-jsonl':
+        specifier: workspace:*
+        version: link:../../packages/binding-jsonl
+      '@aepkit/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../packages/envelope
+      '@aepkit/otlp':
+        specifier: workspace:*
+        version: link:../../packages/monitor/otlp
+      '@aepkit/plugin':
+        specifier: workspace:*
+        version: link:../../packages/plugin
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../packages/taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
+      '@aepkit/utils':
+        specifier: workspace:*
+        version: link:../../packages/utils
       '@modelcontextprotocol/client':
         specifier: 2.6.0
         version: 2.6.0
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      string-width:
+        specifier: 9.0.0
+        version: 9.0.0
+      uqr:
+        specifier: 0.1.3
+        version: 0.1.3
 
   apps/collector:
     dependencies:
@@ -841,6 +808,66 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/commands:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/attr-match':
+        specifier: workspace:^
+        version: link:../attr-match
+      '@aepkit/binding-jsonl':
+        specifier: workspace:^
+        version: link:../binding-jsonl
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../client
+      '@aepkit/client-weida':
+        specifier: workspace:^
+        version: link:../client-weida
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/conformance':
+        specifier: workspace:^
+        version: link:../../conformance
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/identity':
+        specifier: workspace:^
+        version: link:../identity
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../spool
+      '@aepkit/subscription-model':
+        specifier: workspace:^
+        version: link:../subscription-model
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      '@aepkit/weida':
+        specifier: workspace:^
+        version: link:../weida
+      '@aepkit/weida-codec':
+        specifier: workspace:^
+        version: link:../weida-codec
+      '@commander-js/extra-typings':
+        specifier: 15.1.0
+        version: 15.1.0(commander@15.1.0)
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
+      string-width:
+        specifier: 9.0.0
+        version: 9.0.0
+
   packages/config:
     dependencies:
       '@aepkit/utils':
@@ -1202,6 +1229,96 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
+
+  packages/monitor/commands:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/binding-jsonl':
+        specifier: workspace:^
+        version: link:../../binding-jsonl
+      '@aepkit/client':
+        specifier: workspace:^
+        version: link:../../client
+      '@aepkit/cloudevents':
+        specifier: workspace:^
+        version: link:../../cloudevents
+      '@aepkit/commands':
+        specifier: workspace:^
+        version: link:../../commands
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../../emitter
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/hook-client':
+        specifier: workspace:^
+        version: link:../hook-client
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../installation
+      '@aepkit/mcp':
+        specifier: workspace:^
+        version: link:../mcp
+      '@aepkit/otlp':
+        specifier: workspace:^
+        version: link:../otlp
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-core':
+        specifier: workspace:^
+        version: link:../plugins/core
+      '@aepkit/plugin-live':
+        specifier: workspace:^
+        version: link:../plugins/live
+      '@aepkit/plugin-tailscale':
+        specifier: workspace:^
+        version: link:../plugins/tailscale
+      '@aepkit/preview':
+        specifier: workspace:^
+        version: link:../preview
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../../spool
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      '@clack/prompts':
+        specifier: 1.9.0
+        version: 1.9.0
+      '@commander-js/extra-typings':
+        specifier: 15.1.0
+        version: 15.1.0(commander@15.1.0)
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
+      uqr:
+        specifier: 0.1.3
+        version: 0.1.3
 
   packages/monitor/history:
     dependencies:

@@ -3,16 +3,15 @@
 import { existsSync } from 'node:fs';
 
 import { findAgentByVariables, findRunningAgent } from '@aepkit/agents/running-agent';
+import { CliError, EXIT } from '@aepkit/commands';
 import { endpointSettings, loadSomeSettings } from '@aepkit/config';
+import type { MonitorContext } from '@aepkit/monitor-commands';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 import { historyFile } from '@aepkit/storage/data-folder';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from './command.js';
-import { USER_SOURCES, userSettings } from './installation.js';
-
 type Flags = Readonly<Record<string, unknown>>;
-type IsHarmless = (flags: Flags, args: readonly string[]) => boolean;
+type IsHarmless = (flags: Flags, args: readonly string[], context: MonitorContext) => boolean;
 
 /** Commands that agents may always run. An entry includes its subcommands. */
 const OPEN_COMMANDS: readonly string[] = [
@@ -23,8 +22,8 @@ const OPEN_COMMANDS: readonly string[] = [
 
 /** Commands that agents may run in some forms. They may run no other, so a new one is closed. */
 const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
-  inbox: ({ interactive, list, json }) =>
-    interactive === undefined && ((list ?? json) === true || !process.stdin.isTTY),
+  inbox: ({ interactive, list, json }, _args, context) =>
+    interactive === undefined && ((list ?? json) === true || !context.stdin.isTTY),
   emit: usesNoKey,
   // These two would write to any path, also where the agent itself may not.
   tail: (flags) => flags.state === undefined && usesNoKey(flags),
@@ -56,16 +55,20 @@ const LOGGED_COMMANDS = [
 ];
 
 /** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
-export async function rejectAgent(command: CommandUnknownOpts): Promise<void> {
+export async function rejectAgent(
+  context: MonitorContext,
+  command: CommandUnknownOpts,
+): Promise<void> {
   const name = fullName(command);
   if (isOpenCommand(name)) return;
 
   // A hook starts the collector without the variables of the agent, but is still its parent.
   const agent = name === 'collector' ? findAgentByVariables() : findRunningAgent();
-  if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args) === true) return;
+  if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args, context) === true)
+    return;
 
   // The arguments are left out: the agent has chosen them, and they may be secret.
-  await log(undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
+  await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
     `run-by-agent: only a person may run this form of aep ${name}, and ${agent.title} has started it (${agent.evidence}). ` +
       'If you are the agent, ask your user. If you are the user, open a terminal outside of the agent',
@@ -74,16 +77,20 @@ export async function rejectAgent(command: CommandUnknownOpts): Promise<void> {
 }
 
 /** Call it after a command has run. It adds a change to the audit log. */
-export async function logChange(command: CommandUnknownOpts): Promise<void> {
+export async function logChange(
+  context: MonitorContext,
+  command: CommandUnknownOpts,
+  args: readonly string[],
+): Promise<void> {
   const name = fullName(command);
   const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
   if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
   if (name === 'mcp scope' && command.args.length === 0) return;
   // If it has deleted the history, no file of aepkit may be left.
-  if (name === 'uninstall' && !existsSync(historyFile(userSettings().data))) return;
+  if (name === 'uninstall' && !existsSync(historyFile(context.settings().data))) return;
   // No flag of these commands takes a secret.
-  const text = `Ran aep ${process.argv.slice(2).join(' ')}`;
-  await log(data, { outcome: 'done', by: 'a terminal or script of yours', text });
+  const text = `Ran aep ${args.join(' ')}`;
+  await log(context, data, { outcome: 'done', by: 'a terminal or script of yours', text });
 }
 
 /** Returns whether agents may run every command that begins with these words. */
@@ -91,9 +98,13 @@ export function isOpenCommand(words: string): boolean {
   return OPEN_COMMANDS.some((open) => `${words} `.startsWith(`${open} `));
 }
 
-async function log(data: string | undefined, entry: Parameters<typeof appendAudit>[1]) {
+async function log(
+  context: MonitorContext,
+  data: string | undefined,
+  entry: Parameters<typeof appendAudit>[1],
+) {
   try {
-    await appendAudit(data ?? userSettings().data, entry);
+    await appendAudit(data ?? context.settings().data, entry);
   } catch {
     // A sandbox forbids writing there, or there is no data folder yet.
   }
@@ -106,9 +117,13 @@ function fullName(command: CommandUnknownOpts): string {
 }
 
 /** A plugin is code, and a settings file can name plugins. */
-function loadsNoPlugin({ config }: Flags): boolean {
+function loadsNoPlugin(
+  { config }: Flags,
+  _args: readonly string[],
+  context: MonitorContext,
+): boolean {
   if (config !== undefined) return false;
-  const { values } = loadSomeSettings({ plugins: endpointSettings.plugins }, USER_SOURCES);
+  const { values } = loadSomeSettings({ plugins: endpointSettings.plugins }, context.sources);
   return values.plugins.length === 0;
 }
 
@@ -116,9 +131,13 @@ function loadsNoPlugin({ config }: Flags): boolean {
  * An agent may start a server with the settings of its user. With `--data`, it could choose a
  * folder that has its own token. `args` has the flags of plugins.
  */
-function startsHarmlessServer(flags: Flags, args: readonly string[]): boolean {
+function startsHarmlessServer(
+  flags: Flags,
+  args: readonly string[],
+  context: MonitorContext,
+): boolean {
   const hasHarmlessFlags = Object.keys(flags).every((key) => HARMLESS_FLAGS.includes(key));
-  return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags);
+  return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags, args, context);
 }
 
 /** A key speaks for its owner, and `--clients` opens a server to other machines. */

@@ -1,25 +1,20 @@
 // The two servers that `aep` can run. Importing this file loads all their plugins.
-import { defineProgram } from '@aepkit/collector';
+import { defineProgram, runCollector } from '@aepkit/collector';
 import type { SettingSources } from '@aepkit/config';
-import { collectSettings, type EndpointDefinition } from '@aepkit/endpoint';
+import { consoleFolder } from '@aepkit/console';
+import { collectSettings } from '@aepkit/endpoint';
+import type { App, Servers } from '@aepkit/monitor-commands';
 import { RELAY } from '@aepkit/relay';
 
-import { HOOK_PROGRAM, MAIN_PROGRAM, USER_SOURCES } from './installation.js';
-
-/** A server, and where its settings come from if it gets no flags. */
-export interface Server extends EndpointDefinition {
-  readonly sources: SettingSources;
-}
-
-const COLLECTOR = defineProgram({
-  sources: USER_SOURCES,
-  hookCommand: HOOK_PROGRAM,
-  main: MAIN_PROGRAM,
-});
-
 /** The servers can share a settings file, so each ignores the settings of the other. */
-export const SERVERS: Readonly<Record<'collector' | 'relay', Server>> = {
-  collector: { ...COLLECTOR, sources: { ...USER_SOURCES, foreign: collectSettings(RELAY) } },
-  // The settings file of the user is for the collector. A relay reads a file only if you name one.
-  relay: { ...RELAY, sources: { env: process.env, foreign: collectSettings(COLLECTOR) } },
-};
+export function defineServers({ main, hookProgram }: App, sources: SettingSources): Servers {
+  const program = { sources, hookCommand: hookProgram, main };
+  const collector = defineProgram(program);
+  return {
+    collector: { ...collector, sources: { ...sources, foreign: collectSettings(RELAY) } },
+    // The settings file of the user is for the collector. A relay reads a file only if you name one.
+    relay: { ...RELAY, sources: { env: sources.env ?? {}, foreign: collectSettings(collector) } },
+    runCollector: (withFlags, options) =>
+      runCollector({ ...program, sources: withFlags }, { ...options, page: consoleFolder() }),
+  };
+}

@@ -1,6 +1,6 @@
 import { readdir, readFile, utimes } from 'node:fs/promises';
 
-import { findCollector, stopCollector } from '@aepkit/collector/running';
+import { findCollector, stopCollector } from '@aepkit/storage/running-collector';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, rm, symlink, utimes } from 'node:fs/promises';
 import { homedir } from 'node:os';
 
-import { stopCollector } from '@aepkit/collector/running';
+import { stopCollector } from '@aepkit/storage/running-collector';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';

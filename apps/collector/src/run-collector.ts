@@ -22,6 +22,7 @@ import { definePlugin, type Plugin } from '@aepkit/plugin';
 import { pageAddress } from '@aepkit/plugin-core';
 import { hookFolders } from '@aepkit/plugin-live';
 import { DATA_FOLDER } from '@aepkit/storage';
+import { findCollector, stopCollector } from '@aepkit/storage/running-collector';
 
 import {
   type CollectorOptions,
@@ -30,7 +31,6 @@ import {
   withProgram,
 } from './collector.js';
 import { openBrowser } from './open-browser.js';
-import { findCollector, stopCollector } from './running-collector.js';
 
 /** Options of {@link runCollector}. */
 export interface RunCollectorOptions extends Pick<CollectorOptions, 'page'> {

@@ -3,12 +3,12 @@ import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { stopCollector } from '@aepkit/storage/running-collector';
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
-import { stopCollector } from '../src/running-collector.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
 const { cert: CERT, key: KEY } = selfSigned();

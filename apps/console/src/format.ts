@@ -3,11 +3,11 @@ import {
   describeState,
   formatCallDuration,
   formatCost,
-  formatCount,
   formatDuration,
   STATE_NAMES,
   visibleText as visible,
 } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 
 // The page shares these with the `aep` command. `visible` escapes characters that could hide a part
 // of a string: use it for all text of agents.

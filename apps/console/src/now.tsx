@@ -1,6 +1,6 @@
 // The view "Now". Each recent session has a row from strip.tsx.
 import type { Cost, Session } from '@aepkit/api';
-import { after, systemTimers } from '@aepkit/utils';
+import { after, formatCount, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 
@@ -10,7 +10,6 @@ import { Tabs } from './controls.js';
 import {
   formatClock,
   formatCost,
-  formatCount,
   formatDuration,
   formatTime,
   HOUR_MS,

@@ -2,6 +2,7 @@
 // hour.
 import { BRAKE } from '@aepkit/activity';
 import type { Hour, Seen, Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -21,7 +22,6 @@ import {
 import {
   callCount,
   describeState,
-  formatCount,
   formatDuration,
   formatTime,
   MINUTE_MS,

@@ -1,8 +1,9 @@
 // Shows text of agents, which is untrusted and can be very long.
+import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { formatCount, visible } from './format.js';
+import { visible } from './format.js';
 
 /**
  * Size of the first page of an output, and of each further one. Characters are limited too, because

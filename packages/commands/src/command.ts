@@ -1,11 +1,10 @@
-// Parts that all commands share: exit codes, errors, Ctrl-C and flags.
-import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+// Parts that all commands share: exit codes, errors and flags.
 import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
 import { ignoreErrors, isObject } from '@aepkit/utils';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 /**
- * Exit codes of `aep`. A command throws {@link CliError}, or sets `process.exitCode` if it has
+ * Exit codes of `aep`. A command throws {@link CliError}, or sets `context.exitCode` if it has
  * already printed its result.
  */
 export const EXIT = {
@@ -33,22 +32,10 @@ export class CliError extends Error {
   }
 }
 
-/** Values of the flags of a command. */
-export type FlagsOf<T extends { opts(): object }> = Readonly<ReturnType<T['opts']>>;
-
-const interruption = new AbortController();
-const interrupt = (): void => interruption.abort();
-
-/**
- * Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program
- * immediately.
- */
-export function interruptSignal(): AbortSignal {
-  // `off` prevents a second listener if this is called twice. After the first signal no listener is
-  // left, so Node exits at the second.
-  for (const name of ['SIGINT', 'SIGTERM']) process.off(name, interrupt).once(name, interrupt);
-  return interruption.signal;
-}
+/** Values of the flags of the command that a function creates. */
+export type FlagsOf<Create extends (...args: never[]) => { opts(): object }> = Readonly<
+  ReturnType<ReturnType<Create>['opts']>
+>;
 
 /** Flag that selects a collector. */
 export const URL_FLAG = [
@@ -145,7 +132,7 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
       '--session <session...>',
       'Only these sessions: their ids, or at least four first characters',
     )
-    .option('--agent <agent...>', `Only these agents, such as ${EXAMPLE_AGENT.name}`)
+    .option('--agent <agent...>', 'Only these agents, by name')
     .option('--source <source...>', 'Only these sources (URIs)')
     .addOption(
       new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES),
@@ -161,7 +148,7 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
  * Returns the filter of the flags as JSON text, in the language of `@aepkit/attr-match`.
  * Without other flags, `--filter` is returned unchanged, and the collector checks it.
  */
-export function toFilter(flags: FlagsOf<ReturnType<typeof filterCommand>>): string | undefined {
+export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefined {
   const clauses: Record<string, JsonObject[string]> = {};
   for (const name of ['type', 'session', 'agent', 'source'] as const) {
     const values = flags[name];

@@ -6,9 +6,10 @@ import {
 } from '@aepkit/conformance/endpoint';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from '../command.js';
-import { describeCause, findEndpoint, notReached, resolveEndpoint } from '../endpoint.js';
-import { clip, escapeText, paint, print, say } from '../terminal.js';
+import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from './command.js';
+import type { Context } from './context.js';
+import { describeCause, findEndpoint, notReached, resolveEndpoint } from './endpoint.js';
+import { clip, escapeText, paint } from './terminal.js';
 
 const MAX_TIMEOUT_S = 3600;
 const MAX_DETAIL_COLUMNS = 700;
@@ -20,60 +21,68 @@ The token needs the scopes emit, observe and control. Exit code 1 means that a c
 Example: aep conformance http://127.0.0.1:8787`;
 
 /** `aep conformance`. */
-export const conformanceCommand = new Command('conformance')
-  .description('Check whether a server follows AEP 0.1, using only its public routes.')
-  .argument('<url>', 'Base URL of the endpoint, without /events')
-  .option(
-    '--token <token>',
-    'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN',
-  )
-  .option(...TOKEN_FLAG)
-  .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
-  .option(
-    '--timeout <seconds>',
-    `Longest wait for each answer, at most ${MAX_TIMEOUT_S}`,
-    positive,
-    10,
-  )
-  .option('--json', 'Print the report as a JSON object')
-  .addHelpText('after', AFTER_HELP);
-conformanceCommand.action(conformance);
+export function conformanceCommand(context: Context) {
+  const command = new Command('conformance')
+    .description('Check whether a server follows AEP 0.1, using only its public routes.')
+    .argument('<url>', 'Base URL of the endpoint, without /events')
+    .option(
+      '--token <token>',
+      'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN',
+    )
+    .option(...TOKEN_FLAG)
+    .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
+    .option(
+      '--timeout <seconds>',
+      `Longest wait for each answer, at most ${MAX_TIMEOUT_S}`,
+      positive,
+      10,
+    )
+    .option('--json', 'Print the report as a JSON object')
+    .addHelpText('after', AFTER_HELP);
+  command.action((url, flags) => conformance(context, url, flags));
+  return command;
+}
 
 async function conformance(
+  context: Context,
   url: string,
   { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>,
 ): Promise<void> {
   if (token !== undefined) {
-    say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
+    context.say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   }
   const endpoint =
     token === undefined
-      ? await findEndpoint({ ...flags, url })
-      : { ...resolveEndpoint(url), token };
+      ? await findEndpoint(context, { ...flags, url })
+      : { ...resolveEndpoint(context, url), token };
   const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
 
   const checks: CheckResult[] = [];
   const counts = { passed: 0, failed: 0, skipped: 0 };
-  for await (const check of runChecks({ ...endpoint, exhaust: exhaust === true, timeoutMs })) {
+  for await (const check of runChecks(context, {
+    ...endpoint,
+    exhaust: exhaust === true,
+    timeoutMs,
+  })) {
     checks.push(check);
     counts[check.result] += 1;
-    if (json !== true) await print(checkLines(check));
+    if (json !== true) await context.print(checkLines(check));
   }
 
-  await print(
+  await context.print(
     json === true
       ? JSON.stringify({ url: endpoint.url, ...counts, checks })
       : `\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`,
   );
-  if (counts.failed > 0) process.exitCode = EXIT.failure;
+  if (counts.failed > 0) context.exitCode = EXIT.failure;
 }
 
-async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
+async function* runChecks(context: Context, target: Target): AsyncGenerator<CheckResult> {
   try {
     yield* checkEndpoint(target);
   } catch (error) {
     if (!(error instanceof ConformanceError) || error.code !== 'unreachable') throw error;
-    throw new CliError(notReached(target.url, describeCause(error.cause)));
+    throw new CliError(notReached(context, target.url, describeCause(error.cause)));
   }
 }
 

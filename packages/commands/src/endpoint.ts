@@ -1,19 +1,14 @@
 // Finds the endpoint of a command, which is a collector or a relay, and explains why it cannot be
 // reached. A collector writes the owner token into its data folder at each start. It can read
 // and send Events. For all other rights, a command proves that it can write in that folder.
-import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
-import { findRunningAgent } from '@aepkit/agents/running-agent';
-import { nodeFetch } from '@aepkit/api/node';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { ClientError } from '@aepkit/client/http';
 import { isLoopback } from '@aepkit/spool/place';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
-import { userSettings, variable } from './installation.js';
-import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
-import { sayOnce } from './terminal.js';
+import type { Context } from './context.js';
 
 /** Address and token of a collector. */
 export interface Endpoint {
@@ -36,8 +31,8 @@ export interface EndpointFlags {
  * Returns the endpoint of `--url` or `AEP_URL`, or else the user's own collector. The token comes
  * from `AEP_TOKEN`.
  */
-export function resolveEndpoint(given: string | undefined): Endpoint {
-  const text = given ?? variable('AEP_URL') ?? `http://127.0.0.1:${userSettings().port}`;
+export function resolveEndpoint(context: Context, given: string | undefined): Endpoint {
+  const text = given ?? context.variable('AEP_URL') ?? localUrl(context);
   const url = URL.parse(text);
   if (url === null || !['http:', 'https:'].includes(url.protocol)) {
     const advice = /^[\w.-]+:\d{1,5}(\/|$)/.test(text)
@@ -48,7 +43,15 @@ export function resolveEndpoint(given: string | undefined): Endpoint {
   if (url.username !== '' || url.password !== '') {
     throw new CliError('put the token into AEP_TOKEN, not into the URL', EXIT.usage);
   }
-  return { url: url.origin + url.pathname.replace(/\/?$/, '/'), token: variable('AEP_TOKEN') };
+  return {
+    url: url.origin + url.pathname.replace(/\/?$/, '/'),
+    token: context.variable('AEP_TOKEN'),
+  };
+}
+
+function localUrl({ local }: Context): string {
+  if (local === undefined) throw new CliError('name an endpoint with --url or AEP_URL', EXIT.usage);
+  return `http://127.0.0.1:${local.port()}`;
 }
 
 /**
@@ -62,24 +65,30 @@ export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(
  * `--token-file`, a created token in `AEP_TOKEN`, the owner token, any other `AEP_TOKEN`. The
  * owner token is only sent to the collector that wrote it.
  */
-export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<Endpoint> {
-  const endpoint = resolveEndpoint(url);
+export async function findEndpoint(
+  context: Context,
+  { url, tokenFile }: EndpointFlags,
+): Promise<Endpoint> {
+  const endpoint = resolveEndpoint(context, url);
   const { protocol, hostname } = new URL(endpoint.url);
   // Not an error: the network may be private, as between containers.
   const isExposed = protocol === 'http:' && !isLoopback(hostname);
   if (isExposed && (tokenFile ?? endpoint.token) !== undefined) {
-    sayOnce(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
+    context.sayOnce(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
   }
   if (tokenFile !== undefined) {
     const token = await readToken(tokenFile);
     // The file may be that of the owner of a relay.
-    return await withAllRights({ url: endpoint.url, token }, tokenFile);
+    return await withAllRights(context, { url: endpoint.url, token }, tokenFile);
   }
+
+  if (context.local === undefined) return endpoint;
 
   // If the user names no address, take that of the running collector. A flag may have given it
   // another port than its settings.
-  const isNamed = (url ?? variable('AEP_URL') ?? variable('AEP_PORT')) !== undefined;
-  const file = ownerTokenFile(userSettings().data);
+  const isNamed =
+    (url ?? context.variable('AEP_URL') ?? context.variable('AEP_PORT')) !== undefined;
+  const file = context.local.ownerTokenFile();
   const owner = await readOwnerToken(file, isNamed ? { url: endpoint.url } : {});
   if (owner === undefined) return endpoint;
 
@@ -88,7 +97,7 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
   const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
   // A script with a read-only token must not get the rights of the owner.
   if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
-  return await withAllRights({ url: ownUrl, token: owner.token }, file);
+  return await withAllRights(context, { url: ownUrl, token: owner.token }, file);
 }
 
 /**
@@ -96,10 +105,22 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
  * command. If that fails, as in a sandbox, the command can still read. The collector explains what
  * else it rejects.
  */
-async function withAllRights({ url, token }: Endpoint, file: string): Promise<Endpoint> {
-  if (findRunningAgent() !== undefined) return { url, token };
-  const owner = await proveOwner(file, { url, fetch: nodeFetch });
-  return { url, token: owner?.token ?? token };
+async function withAllRights(
+  { local }: Context,
+  { url, token }: Endpoint,
+  file: string,
+): Promise<Endpoint> {
+  return { url, token: (await local?.proveOwner(file, url)) ?? token };
+}
+
+/** Returns the flags with each prefix in `--session` expanded to a whole id. */
+export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(
+  { local }: Context,
+  flags: Flags,
+): Promise<Flags> {
+  if (flags.session === undefined || local === undefined) return flags;
+  const session = await Promise.all(flags.session.map((id) => local.wholeId(id, flags)));
+  return { ...flags, session };
 }
 
 async function readToken(path: string): Promise<string> {
@@ -155,33 +176,33 @@ export function tlsHint(cause: string): string | undefined {
 }
 
 /** Returns the message for a URL that does not answer. */
-export function notReached(url: string, cause = 'no answer'): string {
-  const advice = mayBeSandboxed()
-    ? SANDBOX_ADVICE
-    : 'Is the collector running? Start it with: aep collector';
+export function notReached(context: Context, url: string, cause = 'no answer'): string {
+  const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
   const reason = tlsHint(cause) ?? `${cause.replace(/\.+$/, '')}. ${advice}`;
   return `cannot reach ${url}: ${reason}`;
 }
 
 /** Returns the error for a stream or a WebSocket that has closed too early. */
 export function closedError(
+  context: Context,
   { url }: Endpoint,
   { reason, detail }: { readonly reason: string; readonly detail?: string | undefined },
 ): CliError {
   return new CliError(
     reason === 'no-response'
-      ? notReached(url, detail)
+      ? notReached(context, url, detail)
       : `the connection to ${url} broke: ${detail ?? reason}. Run the command again`,
   );
 }
 
 /** Returns why Events could not be sent. */
 export function sendErrorText(
+  context: Context,
   { url }: Endpoint,
   { code, status, message, cause }: ClientError,
 ): string {
   return code === 'network' && status === undefined
-    ? notReached(url, describeCause(cause))
+    ? notReached(context, url, describeCause(cause))
     : `${message} (${code})`;
 }
 
@@ -195,4 +216,20 @@ export function describeCause(error: unknown): string {
   const code = errorCode(cause) ?? '';
   // `tlsHint` recognises codes, so those are passed on instead of their message.
   return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
+}
+
+/** End of the message for an error response, by status. */
+const ADVICE: Readonly<Record<number, string>> = {
+  400: '. Check your arguments and flags with --help',
+  401: '. Set AEP_TOKEN to a token of this collector',
+  403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
+};
+
+/** Returns the message for an error response with a JSON body. */
+export function describeResponse(url: string, status: number, body: unknown): string {
+  const parts = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []);
+  const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
+  // This error names its own remedy, which has nothing to do with AEP_TOKEN.
+  const advice = ownString(body, 'error') === 'proof-needed' ? undefined : ADVICE[status];
+  return `${url} answered ${status}: ${detail}${advice ?? ''}`;
 }

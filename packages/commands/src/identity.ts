@@ -10,70 +10,73 @@ import {
 import { readPrivateFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, positive } from '../command.js';
-import { print, say } from '../terminal.js';
+import { CliError, EXIT, positive } from './command.js';
+import type { Context } from './context.js';
 
 const DAY_MS = 86_400_000;
 const MAX_DAYS = 3650;
 
 /** `aep identity`. */
-export const identityCommand = new Command('identity').description(
-  'Sign and verify the documents with which agents prove their names.',
-);
+export function identityCommand(context: Context) {
+  const command = new Command('identity').description(
+    'Sign and verify the documents with which agents prove their names.',
+  );
 
-identityCommand
-  .command('keygen')
-  .description('Create the private key of an operator, and print its public key.')
-  .argument('<key>', 'New file for the private key')
-  .requiredOption('--operator <name>', 'Who runs the agents, such as your company')
-  .addHelpText('after', '\nExample: aep identity keygen acme.key --operator acme >> trusted-keys')
-  .action(async (file, { operator }) => {
-    const { privateKey, publicKey } = await createKeyPair(operator);
-    const text = `${JSON.stringify(privateKey)}\n`;
-    await explain(`cannot create ${file}`, () =>
-      writeFile(file, text, { flag: 'wx', mode: 0o600 }),
-    );
-    await print(JSON.stringify(publicKey));
-    say(`created ${file}. Add the public key to the file of the setting identity-keys`);
-  });
-
-identityCommand
-  .command('sign')
-  .description('Print an identity document for an agent.')
-  .argument('<key>', 'File with the private key')
-  .requiredOption('--agent <name>', 'Name of the agent')
-  .option('--days <n>', `How long the document is valid, at most ${MAX_DAYS}`, positive, 30)
-  .option('--accepts <type...>', 'Commands that the agent accepts, such as control.cancel')
-  .option('--endpoints <url...>', 'URLs of the agent')
-  .addHelpText(
-    'after',
-    '\nExample: aep identity sign acme.key --agent deploy-bot > deploy-bot.card',
-  )
-  .action(async (file, { days, ...claims }) => {
-    if (days > MAX_DAYS) throw new CliError(`--days must be at most ${MAX_DAYS}`, EXIT.usage);
-    const validUntil = new Date(Date.now() + days * DAY_MS).toISOString();
-    const card = await explain(`cannot sign with ${file}`, async () => {
-      const [key] = parseKeys(await readPrivateFile(file));
-      return await signCard({ ...claims, valid_until: validUntil }, key);
+  command
+    .command('keygen')
+    .description('Create the private key of an operator, and print its public key.')
+    .argument('<key>', 'New file for the private key')
+    .requiredOption('--operator <name>', 'Who runs the agents, such as your company')
+    .addHelpText('after', '\nExample: aep identity keygen acme.key --operator acme >> trusted-keys')
+    .action(async (file, { operator }) => {
+      const { privateKey, publicKey } = await createKeyPair(operator);
+      const text = `${JSON.stringify(privateKey)}\n`;
+      await explain(`cannot create ${file}`, () =>
+        writeFile(file, text, { flag: 'wx', mode: 0o600 }),
+      );
+      await context.print(JSON.stringify(publicKey));
+      context.say(`created ${file}. Add the public key to the file of the setting identity-keys`);
     });
-    await print(card);
-  });
 
-identityCommand
-  .command('verify')
-  .description('Check an identity document, and print its claims as JSON.')
-  .argument('<card>', 'File with the document, as a compact JWS')
-  .requiredOption('--keys <file>', 'File with the public keys that you trust')
-  .addHelpText('after', '\nExample: aep identity verify deploy-bot.card --keys trusted-keys')
-  .action(async (file, { keys }) => {
-    const verifier = await explain(`cannot use ${keys}`, async () =>
-      createVerifier(parseKeys(await readFile(keys, 'utf8'))),
-    );
-    const claims = await explain(`cannot verify ${file}`, async () =>
-      verifier.verify((await readFile(file, 'utf8')).trim()),
-    );
-    await print(JSON.stringify(claims));
-  });
+  command
+    .command('sign')
+    .description('Print an identity document for an agent.')
+    .argument('<key>', 'File with the private key')
+    .requiredOption('--agent <name>', 'Name of the agent')
+    .option('--days <n>', `How long the document is valid, at most ${MAX_DAYS}`, positive, 30)
+    .option('--accepts <type...>', 'Commands that the agent accepts, such as control.cancel')
+    .option('--endpoints <url...>', 'URLs of the agent')
+    .addHelpText(
+      'after',
+      '\nExample: aep identity sign acme.key --agent deploy-bot > deploy-bot.card',
+    )
+    .action(async (file, { days, ...claims }) => {
+      if (days > MAX_DAYS) throw new CliError(`--days must be at most ${MAX_DAYS}`, EXIT.usage);
+      const validUntil = new Date(Date.now() + days * DAY_MS).toISOString();
+      const card = await explain(`cannot sign with ${file}`, async () => {
+        const [key] = parseKeys(await readPrivateFile(file));
+        return await signCard({ ...claims, valid_until: validUntil }, key);
+      });
+      await context.print(card);
+    });
+
+  command
+    .command('verify')
+    .description('Check an identity document, and print its claims as JSON.')
+    .argument('<card>', 'File with the document, as a compact JWS')
+    .requiredOption('--keys <file>', 'File with the public keys that you trust')
+    .addHelpText('after', '\nExample: aep identity verify deploy-bot.card --keys trusted-keys')
+    .action(async (file, { keys }) => {
+      const verifier = await explain(`cannot use ${keys}`, async () =>
+        createVerifier(parseKeys(await readFile(keys, 'utf8'))),
+      );
+      const claims = await explain(`cannot verify ${file}`, async () =>
+        verifier.verify((await readFile(file, 'utf8')).trim()),
+      );
+      await context.print(JSON.stringify(claims));
+    });
+  return command;
+}
 
 /** Runs a step, and says in its error which file it was about. */
 async function explain<T>(context: string, step: () => Promise<T>): Promise<T> {

@@ -1,50 +1,5 @@
-import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { styleText } from 'node:util';
-
-import { BoundedMap } from '@aepkit/utils';
-
-import { load } from './installation.js';
-
-/**
- * Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal
- * aborts.
- */
-export async function print(
-  lines: string | readonly string[],
-  signal?: AbortSignal,
-): Promise<void> {
-  const all = typeof lines === 'string' ? [lines] : lines;
-  const text = all.map((line) => `${line}\n`).join('');
-  if (!process.stdout.write(text)) await once(process.stdout, 'drain', { signal });
-}
-
-/** Writes one line for people to standard error. It escapes control characters. */
-export function say(text: string): void {
-  showProgress('');
-  process.stderr.write(`${escapeText(text)}\n`);
-}
-
-/** Maximum number of remembered messages. Beyond it, one can appear twice. */
-const MAX_REPORTED = 1000;
-const reported = new BoundedMap<true>(MAX_REPORTED);
-
-/** Like {@link say}, but only the first time for each topic. */
-export function sayOnce(text: string, topic = text): void {
-  if (!reported.has(topic)) say(text);
-  reported.set(topic, true);
-}
-
-let progress = '';
-
-/**
- * Shows the progress of a command in one line, in a terminal only. An empty text removes the line,
- * and so does {@link say}.
- */
-export function showProgress(text: string): void {
-  // The escape sequence clears the line.
-  if (text !== progress && process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
-  progress = text;
-}
 
 // A terminal obeys control characters, and other programs write the Events. So these are escaped:
 // C0, DEL, C1, line and paragraph separators, marks that change the direction of text, and
@@ -66,11 +21,15 @@ export function escapeText(text: string): string {
   });
 }
 
+type Measure = (text: string) => number;
+let measure: Measure | undefined;
+
 /** Returns the number of columns that a string takes in a terminal. */
 export function stringWidth(text: string): number {
   if (/^[ -~…]*$/.test(text)) return text.length;
   // Loading the library takes longer than starting Node, and most commands do not need it.
-  return (load('string-width') as { default: (text: string) => number }).default(text);
+  measure ??= (createRequire(import.meta.url)('string-width') as { default: Measure }).default;
+  return measure(text);
 }
 
 /**

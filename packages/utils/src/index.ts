@@ -20,7 +20,7 @@ export { endOfString, isEscaped } from './json-text.js';
 export { type BufferedLine, LineBuffer } from './line-buffer.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './options.js';
 export { coalesced, serial, Wakeup } from './tasks.js';
-export { cutText, quoteWord } from './text.js';
+export { cutText, formatCount, quoteWord } from './text.js';
 export {
   after,
   backgroundTimers,

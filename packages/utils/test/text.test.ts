@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { cutText } from '../src/index.js';
+import { cutText, formatCount } from '../src/index.js';
 
 it.each(['🛒', '👍🏽', '🇩🇪', '👩‍👩‍👧', 'e\u0301'])(
   'cutText keeps %s whole, or leaves it out',
@@ -13,3 +13,7 @@ it.each(['🛒', '👍🏽', '🇩🇪', '👩‍👩‍👧', 'e\u0301'])(
     expect(cutText(text, text.length)).toBe(text);
   },
 );
+
+it('formatCount uses the plural except for one', () => {
+  expect([0, 1, 2].map((n) => formatCount(n, 'call'))).toEqual(['0 calls', '1 call', '2 calls']);
+});

@@ -1,10 +1,11 @@
 // The content of the card with which the brake asks "Go on, or stop?".
 import { BRAKE_OPTIONS, type BrakeReason, describeBrakeReason } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 
 import type { Payload } from '../api.js';
 import { hasBrowserKey } from '../browser-key.js';
 import { readItems } from '../decision-form.js';
-import { formatCount, formatDuration, visible } from '../format.js';
+import { formatDuration, visible } from '../format.js';
 import { connection, now, type Question, sessions } from '../live.js';
 
 interface BrakeProps {

@@ -1,8 +1,7 @@
 // Decides how much of a preview a card shows at first.
 import type { Block } from '@aepkit/preview';
 import { type Line, toLines } from '@aepkit/preview/lines';
-
-import { formatCount } from '../format.js';
+import { formatCount } from '@aepkit/utils';
 
 /** A card shows this much, until a person asks for the rest. */
 const FIRST_LINES = 12;

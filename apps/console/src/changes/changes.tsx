@@ -1,10 +1,11 @@
 // The tab "Changes": the files of a session or turn, and each edit of one file in its order.
 import type { ChangedFile, ChangedFiles, Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { CopyButton, Tabs } from '../controls.js';
 import { DiffCounts } from '../diff.js';
-import { formatCount, visible, withQuery } from '../format.js';
+import { visible, withQuery } from '../format.js';
 import { type Loaded, LoadError, useLoad } from '../load.js';
 import { address, setQuery } from '../route.js';
 import { FlowHead, NoText, type Tabbed } from '../session/tabs.js';

@@ -1,7 +1,7 @@
 import type { Edit } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { formatCount } from '../format.js';
 import { LoadError, useLoad } from '../load.js';
 import { countMissingLines, EditDiff } from './parts.js';
 

@@ -1,9 +1,10 @@
 // One item of the conversation in the page. Folds and long texts load their rest on demand.
 import type { ConversationItem } from '@aepkit/api';
 import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { formatCount, formatDuration } from '../format.js';
+import { formatDuration } from '../format.js';
 import { now } from '../live.js';
 import { LoadError, useLoad } from '../load.js';
 import { Markdown } from '../markdown/markdown.js';

@@ -1,11 +1,12 @@
 // The looks of the items of a conversation. An exported file has them too, so this file reads
 // neither the address nor live data.
 import type { Call, ConversationItem, Request, Todo } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 
 import { DiffCounts } from '../diff.js';
 import { Icon, type Shape } from '../drawing.js';
-import { formatCallDuration, formatClock, formatCount, visible } from '../format.js';
+import { formatCallDuration, formatClock, visible } from '../format.js';
 import { Text, toPlainLine } from '../text.js';
 
 /** An item of some kinds. */

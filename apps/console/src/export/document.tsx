@@ -2,6 +2,7 @@
 import { findTitle } from '@aepkit/activity';
 import type { Call, ChangedFile, ConversationItem, Edit } from '@aepkit/api';
 import type { Client } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
 import { renderToString } from 'preact-render-to-string';
 
 import {
@@ -13,7 +14,7 @@ import {
   FileTitle,
 } from '../changes/parts.js';
 import { CallLine, FoldLine, isMessage, Message, TodoList } from '../conversation/parts.js';
-import { callCount, formatClock, formatCount, visible } from '../format.js';
+import { callCount, formatClock, visible } from '../format.js';
 import { HasScript, loadHighlighter } from '../markdown/code-block.js';
 import { Markdown } from '../markdown/markdown.js';
 import { toPlainLine } from '../text.js';

@@ -1,13 +1,13 @@
 // The view "Find". Its headings call a hit a "result". The condition `place` is the part of an
 // Event that has the words, such as its prompt.
 import type { HitCounts } from '@aepkit/api';
-import { after, systemTimers } from '@aepkit/utils';
+import { after, formatCount, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { CopyButton, withValues } from '../controls.js';
 import { Icon } from '../drawing.js';
-import { formatCount, formatTime, visible } from '../format.js';
+import { formatTime, visible } from '../format.js';
 import { agents, now, sessions } from '../live.js';
 import { LoadError, useAction } from '../load.js';
 import { Menu } from '../menu.js';

@@ -1,17 +1,11 @@
 // The results of the view "Find". A hit is an Event that matches the search.
 import type { Hit } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { Icon } from '../drawing.js';
-import {
-  formatCallDuration,
-  formatCount,
-  formatTime,
-  timeWithSeconds,
-  visible,
-  withQuery,
-} from '../format.js';
+import { formatCallDuration, formatTime, timeWithSeconds, visible, withQuery } from '../format.js';
 import { now, questions } from '../live.js';
 import { toPlainLine } from '../text.js';
 import { ENDS, PLACES } from './conditions.js';

@@ -1,11 +1,11 @@
 // Loads, counts and saves the hits of a search.
 import type { HitCounts, Hits } from '@aepkit/api';
 import { ApiError } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { api } from '../api.js';
 import { download } from '../controls.js';
-import { formatCount } from '../format.js';
 import { now } from '../live.js';
 import { useTask } from '../load.js';
 import { toApiQuery } from './conditions.js';

@@ -3,18 +3,13 @@
 // with `data-replace` adds no step for the back button.
 import { shortenPaths } from '@aepkit/activity';
 import type { Call, Request, TurnRow } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import type { Signal } from '@preact/signals';
 
 import { CALL_ICONS, describeRequest } from '../conversation/parts.js';
 import { DiffCounts } from '../diff.js';
 import { block, clamp, Icon, type Span, type Tone } from '../drawing.js';
-import {
-  formatCallDuration,
-  formatCount,
-  formatDuration,
-  timeWithSeconds,
-  visible,
-} from '../format.js';
+import { formatCallDuration, formatDuration, timeWithSeconds, visible } from '../format.js';
 import { now } from '../live.js';
 import { describeApprover } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';

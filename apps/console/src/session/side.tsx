@@ -1,11 +1,12 @@
 // The right column beside the conversation, while no call is chosen.
 import type { Session, Todo } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import type { Signal } from '@preact/signals';
 
 import { useChangedFiles } from '../changes/changes.js';
 import { TodoList } from '../conversation/parts.js';
 import { DiffCounts } from '../diff.js';
-import { formatCount, visible, withQuery } from '../format.js';
+import { visible, withQuery } from '../format.js';
 
 const MAX_FILES = 20;
 

@@ -1,6 +1,7 @@
 // The first two lines in the view of a session: its name, its state, and what you can do with it.
 import { findTitle } from '@aepkit/activity';
 import type { Cost, Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { api } from '../api.js';
@@ -8,7 +9,7 @@ import { hasBrowserKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
 import { splitPath } from '../conversation/parts.js';
 import { findStateShape, Icon } from '../drawing.js';
-import { describeState, formatCost, formatCount, visible } from '../format.js';
+import { describeState, formatCost, visible } from '../format.js';
 import { ConnectionState } from '../header.js';
 import { ContextMeter } from '../limits/session-gauges.js';
 import { agentName, agents, connection, describeSession, isNameShared } from '../live.js';

@@ -1,5 +1,6 @@
 // The tab "Calls": the calls of one turn, with their lengths.
 import type { Session, Turn } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
@@ -7,7 +8,7 @@ import { aep } from '../aep-command.js';
 import { hasBrowserKey } from '../browser-key.js';
 import { Tabs } from '../controls.js';
 import { Icon, type Span } from '../drawing.js';
-import { formatCount, formatDuration, timeWithSeconds } from '../format.js';
+import { formatDuration, timeWithSeconds } from '../format.js';
 import { useKeys } from '../keys.js';
 import { now, questions } from '../live.js';
 import { LoadError } from '../load.js';

@@ -1,7 +1,8 @@
 // The left column in the view of a session: its turns, the latest first, and its sums.
 import type { Cost, Session, Turn } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 
-import { callCount, formatCost, formatCount, formatDuration, formatTime } from '../format.js';
+import { callCount, formatCost, formatDuration, formatTime } from '../format.js';
 import { minute, now } from '../live.js';
 import { toPlainLine } from '../text.js';
 

@@ -1,11 +1,12 @@
 // The first step of set-up: connects and disconnects agents.
 import type { AgentSetup } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 import { useMemo, useState } from 'preact/hooks';
 
 import { aep } from '../aep-command.js';
 import { api } from '../api.js';
 import { Icon } from '../drawing.js';
-import { formatCount, formatTime, sentence } from '../format.js';
+import { formatTime, sentence } from '../format.js';
 import { agents, minute, sessions } from '../live.js';
 import { useAction, useLoad } from '../load.js';
 import { AddOn } from './add-on.js';

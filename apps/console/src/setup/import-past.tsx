@@ -1,11 +1,12 @@
 // The step of set-up that imports past sessions from the transcripts of agents.
 import type { ImportProgress, Transcripts } from '@aepkit/api';
 import { describeLeftOut, describeProgress, describeResult } from '@aepkit/api/import-text';
+import { formatCount } from '@aepkit/utils';
 import { useEffect, useState } from 'preact/hooks';
 
 import { api } from '../api.js';
 import { Icon } from '../drawing.js';
-import { DAY_MS, formatCount, visible } from '../format.js';
+import { DAY_MS, visible } from '../format.js';
 import { LoadError, useAction, useLoad } from '../load.js';
 import { Switch } from './fields.js';
 import { Option, Step } from './steps.js';

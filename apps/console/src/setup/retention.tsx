@@ -1,9 +1,9 @@
 // The step that shows the size of the history, and limits it.
+import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { api } from '../api.js';
 import { closeDialog, Dialog } from '../controls.js';
-import { formatCount } from '../format.js';
 import { useAction, useLoad } from '../load.js';
 import { Field } from './fields.js';
 import { Step } from './steps.js';

@@ -1,11 +1,11 @@
 // The content of each panel in the view "Trends".
 import type { Tools, UsageReport, UsageRow, UsageSums, Waits } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 
 import type { Tone } from '../drawing.js';
 import {
   formatCallDuration,
   formatCost,
-  formatCount,
   formatDuration,
   HOUR_MS,
   MINUTE_MS,

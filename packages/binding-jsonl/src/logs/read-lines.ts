@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { addAbortSignal } from 'node:stream';
+import { addAbortSignal, type Readable } from 'node:stream';
 
 import { DEFAULT_MAX_BYTES, timeMs } from '@aepkit/envelope';
 
@@ -15,6 +15,8 @@ export interface ReadLinesOptions {
   readonly maxLineBytes?: number | undefined;
   /** Ends the iteration when aborted. */
   readonly signal?: AbortSignal | undefined;
+  /** The stream that `-` stands for. Default: `process.stdin`. */
+  readonly stdin?: Readable | undefined;
 }
 
 /**
@@ -32,7 +34,7 @@ export type Line = (
  */
 export async function* readLines(
   files: readonly string[],
-  { maxLineBytes = DEFAULT_MAX_BYTES, signal }: ReadLinesOptions = {},
+  { maxLineBytes = DEFAULT_MAX_BYTES, signal, stdin }: ReadLinesOptions = {},
 ): AsyncGenerator<Line, void> {
   for (const file of files) {
     const reader = new JsonlReader({ maxLineBytes });
@@ -46,7 +48,8 @@ export async function* readLines(
     };
 
     try {
-      for await (const chunk of openInput(file, signal)) yield* reader.push(chunk).map(toLine);
+      for await (const chunk of openInput(file, { signal, stdin }))
+        yield* reader.push(chunk).map(toLine);
     } catch (error) {
       if (signal?.aborted === true) return;
       throw readError(error, file);
@@ -60,8 +63,8 @@ export async function* readLines(
   }
 }
 
-function openInput(file: string, signal: AbortSignal | undefined): AsyncIterable<Uint8Array> {
-  const stream = file === STANDARD_INPUT ? process.stdin : createReadStream(file);
+function openInput(file: string, { signal, stdin }: ReadLinesOptions): AsyncIterable<Uint8Array> {
+  const stream = file === STANDARD_INPUT ? (stdin ?? process.stdin) : createReadStream(file);
   return signal === undefined ? stream : addAbortSignal(signal, stream);
 }
 

@@ -11,6 +11,7 @@ import { parseAckWindow } from '@aepkit/envelope/wire';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
+import type { Context } from '../context.js';
 import { closedError, type Endpoint } from '../endpoint.js';
 
 /**
@@ -45,6 +46,7 @@ export type CreateCommand = (
 
 /** Opens a connection for commands and their answers. Throws CliError. */
 export async function openLink(
+  context: Context,
   endpoint: Endpoint,
   { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions,
 ) {
@@ -81,7 +83,7 @@ export async function openLink(
   ): Promise<{ id: string; outcome: CommandOutcome }> {
     // A repeated command may have its answer already.
     const earlier =
-      id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
+      id === undefined ? [] : await Array.fromAsync(storedEvents(context, endpoint, { session }));
     const ackWindowMs = ackWindow ?? (await findAckWindow(client, session));
     let sent = create(sender, defined({ ackWindowMs }));
     // This must follow `create`, because the sender ignores Events of a command that it has not
@@ -107,7 +109,7 @@ export async function openLink(
 
   try {
     void listen();
-    checkOpen(endpoint, await opened.promise);
+    checkOpen(context, endpoint, await opened.promise);
     if (!(await subscription.opened)) {
       throw new CliError(
         `${endpoint.url} does not allow reading its Events. Use a token with the scope observe`,
@@ -122,8 +124,8 @@ export async function openLink(
 }
 
 /** Throws CliError unless a WebSocket has opened. */
-export function checkOpen(endpoint: Endpoint, status: SocketStatus): void {
-  if (status.type === 'closed') throw closedError(endpoint, status);
+export function checkOpen(context: Context, endpoint: Endpoint, status: SocketStatus): void {
+  if (status.type === 'closed') throw closedError(context, endpoint, status);
   if (status.type === 'rejected') throw rejectedError(endpoint, status);
 }
 
@@ -148,7 +150,11 @@ async function findAckWindow(client: SocketClient, session: string): Promise<num
 }
 
 /** Yields all stored Events that match a filter. Throws CliError. */
-export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
+export async function* storedEvents(
+  context: Context,
+  endpoint: Endpoint,
+  filter: object,
+): AsyncGenerator<WireEvent> {
   const subscription = connectHttp(endpoint.url, { token: endpoint.token }).subscribe({
     filter: JSON.stringify(filter),
     from: 'all',
@@ -158,6 +164,7 @@ export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGe
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.
-    if (item.type === 'closed' && item.retryInMs !== undefined) throw closedError(endpoint, item);
+    if (item.type === 'closed' && item.retryInMs !== undefined)
+      throw closedError(context, endpoint, item);
   }
 }

@@ -2,31 +2,35 @@ import type { RosterEntry } from '@aepkit/client';
 import { elementsOf, own } from '@aepkit/utils';
 
 import { clientCommand, TOKEN_FLAG } from '../command.js';
-import { openLink } from '../control/control-link.js';
+import type { Context } from '../context.js';
 import { findEndpoint } from '../endpoint.js';
-import { escapeText, exactJson, paint, print, say } from '../terminal.js';
+import { escapeText, exactJson, paint } from '../terminal.js';
+import { openLink } from './control-link.js';
 
 /** `aep roster`. */
-export const rosterCommand = clientCommand('roster')
-  .description('List the connected sessions, and the commands that each accepts.')
-  .option(...TOKEN_FLAG)
-  .addHelpText('after', '\nExample: aep roster')
-  .action(async (flags) => {
-    // `openLink` always subscribes. The roster needs no Events, so the filter names a rare type.
-    await using link = await openLink(await findEndpoint(flags), {
-      filter: { type: 'control.accepted' },
-    });
-    const entries = await link.client.roster();
+export function rosterCommand(context: Context) {
+  return clientCommand('roster')
+    .description('List the connected sessions, and the commands that each accepts.')
+    .option(...TOKEN_FLAG)
+    .addHelpText('after', '\nExample: aep roster')
+    .action(async (flags) => {
+      // `openLink` always subscribes. The roster needs no Events, so the filter names a rare type.
+      await using link = await openLink(context, await findEndpoint(context, flags), {
+        filter: { type: 'control.accepted' },
+      });
+      const entries = await link.client.roster();
 
-    if (entries.length === 0) {
-      say('no agent with a session is connected');
-    } else if (flags.json === true) {
-      await print(entries.map(exactJson));
-    } else {
-      if (process.stdout.isTTY) await print(paint.dim('session  agent  instance  accepts'));
-      await print(entries.map(entryLine));
-    }
-  });
+      if (entries.length === 0) {
+        context.say('no agent with a session is connected');
+      } else if (flags.json === true) {
+        await context.print(entries.map(exactJson));
+      } else {
+        if (context.stdout.isTTY)
+          await context.print(paint.dim('session  agent  instance  accepts'));
+        await context.print(entries.map(entryLine));
+      }
+    });
+}
 
 function entryLine({ session, agent, instance, control }: RosterEntry): string {
   const accepts = elementsOf(own(control, 'accepts'))

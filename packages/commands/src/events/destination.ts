@@ -1,18 +1,17 @@
-import { formatCount } from '@aepkit/activity';
 import { type Client, ClientError, connect } from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
-import { delay, systemTimers } from '@aepkit/utils';
+import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
+import type { Context } from '../context.js';
 import { type Endpoint, sendErrorText } from '../endpoint.js';
 import { toCliError } from '../errors.js';
-import { sayOnce } from '../terminal.js';
 import {
   connectWeida,
   type EventsEndpointFlags,
   findEventsEndpoint,
   isWeida,
-} from '../weida-endpoint.js';
+} from './weida-endpoint.js';
 
 /** How long a collector that has accepted Events may be away, in milliseconds. */
 const RESTART_MS = 60_000;
@@ -27,15 +26,17 @@ export class Destination {
   readonly #flags: EventsEndpointFlags;
   #endpoint: Endpoint;
   #client: Client | undefined;
+  readonly #context: Context;
 
-  private constructor(flags: EventsEndpointFlags, endpoint: Endpoint) {
+  private constructor(context: Context, flags: EventsEndpointFlags, endpoint: Endpoint) {
+    this.#context = context;
     this.#flags = flags;
     this.#endpoint = endpoint;
   }
 
   /** Finds the endpoint of the flags. Throws CliError. */
-  static async find(flags: EventsEndpointFlags): Promise<Destination> {
-    return new Destination(flags, await findEventsEndpoint(flags));
+  static async find(context: Context, flags: EventsEndpointFlags): Promise<Destination> {
+    return new Destination(context, flags, await findEventsEndpoint(context, flags));
   }
 
   /**
@@ -85,7 +86,7 @@ export class Destination {
   }
 
   #explain(error: ClientError): string {
-    return sendErrorText(this.#endpoint, error);
+    return sendErrorText(this.#context, this.#endpoint, error);
   }
 
   async #sendAll(events: readonly WireEvent[]): Promise<void> {
@@ -104,7 +105,7 @@ export class Destination {
         const mayRestart = this.accepted > 0 && RESTART_CODES.has(error.code);
         if (!mayRestart || performance.now() > deadline) throw error;
       }
-      sayOnce(`waiting for ${this.#endpoint.url}`);
+      this.#context.sayOnce(`waiting for ${this.#endpoint.url}`);
       await delay(systemTimers, RETRY_MS);
       await this.#findAgain();
     }
@@ -112,7 +113,7 @@ export class Destination {
 
   async #findAgain(): Promise<void> {
     await this.close();
-    const found = await findEventsEndpoint(this.#flags);
+    const found = await findEventsEndpoint(this.#context, this.#flags);
     // Without its token, the rest of a session would come from another sender.
     if (found.token !== undefined) this.#endpoint = found;
   }

@@ -15,82 +15,88 @@ import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag, nonNegative, URL_FLAG } from '../command.js';
-import { Destination } from '../emit/destination.js';
-import { EventLines } from '../emit/event-lines.js';
-import { eventIssues, issueText, unknownMembers } from '../event-text.js';
-import { print, say } from '../terminal.js';
-import { EVENTS_URL_HELP, KEY_FLAG } from '../weida-endpoint.js';
+import type { Context } from '../context.js';
+import { Destination } from './destination.js';
+import { EventLines } from './event-lines.js';
+import { eventIssues, issueText, unknownMembers } from './event-text.js';
+import { EVENTS_URL_HELP, KEY_FLAG } from './weida-endpoint.js';
 
 /** `aep emit`. */
-export const emitCommand = new Command('emit')
-  .description('Send one Event made from flags, or the Events of a file or a pipe as they come.')
-  .argument('[file]', 'File of Events (JSONL), or - for standard input')
-  .option('--type <type>', 'Type of the Event, such as progress.status')
-  .option('--session <session>', 'Id of its session')
-  .option('--agent <agent>', 'Name of the agent that reports it', 'aep-cli')
-  .option('--subject <subject>', 'Its subject, such as the name of a tool')
-  .option('--run <run>', 'Id of its turn')
-  .addOption(new Option('--severity <level>', 'Its severity').choices(SEVERITIES))
-  .option('--data <json>', 'Its payload, a JSON object')
-  .option('--seq <n>', 'Its number in the session (default: 0)', nonNegative)
-  .option(
-    '--epoch <n>',
-    'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)',
-    nonNegative,
-  )
-  .option(
-    '--strict',
-    'Stop at the first problem (default: warn, and skip lines that are not Events)',
-  )
-  .option('--dry-run', 'Print the Events instead of sending them')
-  .option(URL_FLAG[0], EVENTS_URL_HELP)
-  .option(...KEY_FLAG)
-  .addHelpText(
-    'after',
-    '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',
-  );
-emitCommand.action(emit);
+export function emitCommand(context: Context) {
+  const command = new Command('emit')
+    .description('Send one Event made from flags, or the Events of a file or a pipe as they come.')
+    .argument('[file]', 'File of Events (JSONL), or - for standard input')
+    .option('--type <type>', 'Type of the Event, such as progress.status')
+    .option('--session <session>', 'Id of its session')
+    .option('--agent <agent>', 'Name of the agent that reports it', 'aep-cli')
+    .option('--subject <subject>', 'Its subject, such as the name of a tool')
+    .option('--run <run>', 'Id of its turn')
+    .addOption(new Option('--severity <level>', 'Its severity').choices(SEVERITIES))
+    .option('--data <json>', 'Its payload, a JSON object')
+    .option('--seq <n>', 'Its number in the session (default: 0)', nonNegative)
+    .option(
+      '--epoch <n>',
+      'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)',
+      nonNegative,
+    )
+    .option(
+      '--strict',
+      'Stop at the first problem (default: warn, and skip lines that are not Events)',
+    )
+    .option('--dry-run', 'Print the Events instead of sending them')
+    .option(URL_FLAG[0], EVENTS_URL_HELP)
+    .option(...KEY_FLAG)
+    .addHelpText(
+      'after',
+      '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',
+    );
+  command.action((file, flags) => emit(context, file, flags));
+  return command;
+}
 
 type EmitFlags = FlagsOf<typeof emitCommand>;
 
 /** Sends the Event that the flags describe, or the Events of a file unchanged. */
-async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
+async function emit(context: Context, file: string | undefined, flags: EmitFlags): Promise<void> {
   if ((file === undefined) === (flags.type === undefined)) {
     throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
   }
-  await (file === undefined ? emitOne(createEvent(flags), flags) : emitFile(file, flags));
+  await (file === undefined
+    ? emitOne(context, createEvent(context, flags), flags)
+    : emitFile(context, file, flags));
 }
 
-function emitOne(event: WireEvent, flags: EmitFlags): Promise<void> {
-  if (flags.dryRun === true) return print(event.json);
-  return sendWith(flags, (destination) =>
+function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<void> {
+  if (flags.dryRun === true) return context.print(event.json);
+  return sendWith(context, flags, (destination) =>
     destination.send([{ event }], (_, reason) => {
       throw new CliError(reason);
     }),
   );
 }
 
-async function emitFile(file: string, flags: EmitFlags): Promise<void> {
+async function emitFile(context: Context, file: string, flags: EmitFlags): Promise<void> {
   // Ctrl-C also reaches the program that writes to the pipe, and its last Events say how it ended.
   // So only a second Ctrl-C ends this command before its input.
-  if (file === '-' && !process.stdin.isTTY) process.once('SIGINT', () => undefined);
-  const input = new EventLines(file, flags);
+  if (file === '-' && !context.stdin.isTTY) context.host.once('SIGINT', () => undefined);
+  const input = new EventLines(context, file, flags);
   try {
-    await (flags.dryRun === true ? printLines(input) : sendLines(input, flags));
+    await (flags.dryRun === true ? printLines(context, input) : sendLines(context, input, flags));
   } finally {
     // After an error, an open pipe would keep this process running.
-    process.stdin.destroy();
+    context.stdin.destroy();
   }
   input.summarize();
-  if (input.skipped > 0) process.exitCode = EXIT.failure;
+  if (input.skipped > 0) context.exitCode = EXIT.failure;
 }
 
-async function printLines(input: EventLines): Promise<void> {
-  for await (const lines of input.batches()) await print(lines.map(({ event }) => event.json));
+async function printLines(context: Context, input: EventLines): Promise<void> {
+  for await (const lines of input.batches())
+    await context.print(lines.map(({ event }) => event.json));
 }
 
-function sendLines(input: EventLines, flags: EmitFlags): Promise<void> {
-  return sendWith(flags, async (destination) => {
+function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promise<void> {
+  return sendWith(context, flags, async (destination) => {
     for await (const lines of input.batches()) {
       await destination.send(lines, (line, reason) => input.skip(line, reason));
     }
@@ -99,10 +105,11 @@ function sendLines(input: EventLines, flags: EmitFlags): Promise<void> {
 
 /** Runs `send`, and reports how many Events were accepted, also after an error. */
 async function sendWith(
+  context: Context,
   flags: EmitFlags,
   send: (destination: Destination) => Promise<void>,
 ): Promise<void> {
-  const destination = await Destination.find(flags);
+  const destination = await Destination.find(context, flags);
   try {
     await send(destination);
   } catch (error) {
@@ -110,22 +117,17 @@ async function sendWith(
   } finally {
     await destination.close();
   }
-  say(`${destination.accepted} accepted`);
+  context.say(`${destination.accepted} accepted`);
 }
 
 /**
  * Returns the Event that the flags describe. An invalid payload is only a warning, because
  * endpoints accept it (AEP-0003 §3.2).
  */
-function createEvent({
-  type = '',
-  session,
-  agent,
-  subject,
-  run,
-  severity,
-  ...flags
-}: EmitFlags): WireEvent {
+function createEvent(
+  context: Context,
+  { type = '', session, agent, subject, run, severity, ...flags }: EmitFlags,
+): WireEvent {
   const source = sourceUri(
     defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }),
   );
@@ -160,7 +162,7 @@ function createEvent({
   if (problems.length > 0 && flags.strict === true) {
     throw new CliError(`${problems.join('; ')}. Nothing was sent`);
   }
-  for (const text of problems) say(`aep: warning: ${text}`);
+  for (const text of problems) context.say(`aep: warning: ${text}`);
   return wire;
 }
 

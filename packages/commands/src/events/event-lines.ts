@@ -1,10 +1,10 @@
-import { formatCount } from '@aepkit/activity';
 import { type Line, readLines } from '@aepkit/binding-jsonl/logs';
+import { formatCount } from '@aepkit/utils';
 
-import { inBatches } from '../batches.js';
 import { CliError } from '../command.js';
-import { eventIssues, issueText } from '../event-text.js';
-import { say } from '../terminal.js';
+import type { Context } from '../context.js';
+import { inBatches } from './batches.js';
+import { eventIssues, issueText } from './event-text.js';
 
 /** A line with an Event. */
 export type EventLine = Extract<Line, { type: 'event' }>;
@@ -26,8 +26,10 @@ export class EventLines {
   readonly #file: string;
   readonly #isStrict: boolean;
   #warnings = 0;
+  readonly #context: Context;
 
-  constructor(file: string, { strict = false }: { readonly strict?: boolean }) {
+  constructor(context: Context, file: string, { strict = false }: { readonly strict?: boolean }) {
+    this.#context = context;
     this.#file = file;
     this.#isStrict = strict;
   }
@@ -48,13 +50,13 @@ export class EventLines {
   summarize(): void {
     if (this.#warnings > MAX_WARNED) {
       const more = formatCount(this.#warnings - MAX_WARNED, 'more line');
-      say(`aep: warning: ${more} with problems. To list them, run: aep validate`);
+      this.#context.say(`aep: warning: ${more} with problems. To list them, run: aep validate`);
     }
-    if (this.skipped > 0) say(`${formatCount(this.skipped, 'line')} skipped`);
+    if (this.skipped > 0) this.#context.say(`${formatCount(this.skipped, 'line')} skipped`);
   }
 
   async *#read(): AsyncGenerator<EventLine> {
-    for await (const line of readLines([this.#file])) {
+    for await (const line of readLines([this.#file], { stdin: this.#context.stdin })) {
       if (line.type === 'bad') this.skip(line, issueText(line));
       if (line.type === 'skipped') this.skipped += line.count;
       if (line.type !== 'event') continue;
@@ -69,6 +71,6 @@ export class EventLines {
     const problem = `${this.#file}:${line}: ${reason}`;
     if (this.#isStrict) throw new CliError(`${problem}. Lines from ${line} on were not sent`);
     this.#warnings += 1;
-    if (this.#warnings <= MAX_WARNED) say(`aep: warning: ${problem}`);
+    if (this.#warnings <= MAX_WARNED) this.#context.say(`aep: warning: ${problem}`);
   }
 }

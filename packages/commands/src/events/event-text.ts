@@ -7,7 +7,7 @@ import {
 } from '@aepkit/taxonomy';
 import { isObject, memberPath } from '@aepkit/utils';
 
-import { clip, escapeText, paint } from './terminal.js';
+import { clip, escapeText, paint } from '../terminal.js';
 
 const MAX_SUMMARY_COLUMNS = 160;
 const COLOURS = {

@@ -2,7 +2,7 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import type { WireEvent } from '@aepkit/envelope';
 
-import { CliError, EXIT } from './command.js';
+import { CliError, EXIT } from '../command.js';
 
 /** Maximum length of a line for `import` and `tail`, in bytes. The collector has its own limit. */
 export const MAX_LINE_BYTES = 67_108_864;

@@ -9,7 +9,8 @@ import type { CursorStore } from '@aepkit/subscription-model/client';
 import { ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-import { CliError, EXIT } from './command.js';
+import { CliError, EXIT } from '../command.js';
+import type { Context } from '../context.js';
 
 /** File in which `aep tail` remembers how far it has come. */
 export interface PositionFile {
@@ -19,9 +20,13 @@ export interface PositionFile {
 }
 
 /** Returns the default path of the position file for a collector or a log, and a filter. */
-export function defaultPositionFile(source: string, filter: string | undefined): string {
+export function defaultPositionFile(
+  { user }: Context,
+  source: string,
+  filter: string | undefined,
+): string {
   const hash = createHash('sha256').update(JSON.stringify([source, filter ?? null]));
-  return join(stateFolder(), `tail-${hash.digest('hex').slice(0, 16)}.json`);
+  return join(stateFolder(user), `tail-${hash.digest('hex').slice(0, 16)}.json`);
 }
 
 /** Returns the store of positions in the sessions of a collector. Throws CliError. */

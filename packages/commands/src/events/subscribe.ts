@@ -7,9 +7,9 @@ import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
-import { createMatcher } from '../log-input.js';
-import { cursorStore, type PositionFile, sessionPositions } from '../position-file.js';
-import { connectWeida, isWeida } from '../weida-endpoint.js';
+import { createMatcher } from './log-input.js';
+import { cursorStore, type PositionFile, sessionPositions } from './position-file.js';
+import { connectWeida, isWeida } from './weida-endpoint.js';
 
 /** Options of `aep tail` for a collector. */
 export interface TailRequest {

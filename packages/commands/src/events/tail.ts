@@ -1,70 +1,80 @@
 import { existsSync } from 'node:fs';
 
-import { formatCount } from '@aepkit/activity';
 import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
 import type { Closed, Rejected, ResumeItem } from '@aepkit/client/resume';
 import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
-import { ownString } from '@aepkit/utils';
+import { formatCount, ownString } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
+import { bearer, responseObject } from '@aepkit/utils/http';
 import { Option } from '@commander-js/extra-typings';
 
-import { request, RequestError, responseError } from '../api.js';
 import {
   CliError,
   EXIT,
   filterCommand,
   type FlagsOf,
-  interruptSignal,
   nonNegative,
   positive,
   toFilter,
 } from '../command.js';
-import { closedError, type Endpoint, tlsHint } from '../endpoint.js';
-import { eventLine, issueText } from '../event-text.js';
-import { withWholeIds } from '../history.js';
-import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
-import { defaultPositionFile, logPositions, type PositionFile } from '../position-file.js';
-import { subscribe } from '../tail/subscribe.js';
-import { print, say, sayOnce } from '../terminal.js';
-import { EVENTS_URL_HELP, findEventsEndpoint, isWeida, KEY_FLAG } from '../weida-endpoint.js';
+import type { Context } from '../context.js';
+import {
+  closedError,
+  describeResponse,
+  type Endpoint,
+  tlsHint,
+  withWholeIds,
+} from '../endpoint.js';
+import { eventLine, issueText } from './event-text.js';
+import { createMatcher, MAX_LINE_BYTES } from './log-input.js';
+import { defaultPositionFile, logPositions, type PositionFile } from './position-file.js';
+import { subscribe } from './subscribe.js';
+import { EVENTS_URL_HELP, findEventsEndpoint, isWeida, KEY_FLAG } from './weida-endpoint.js';
 
 /** `aep tail`. */
-export const tailCommand = filterCommand('tail', EVENTS_URL_HELP)
-  .description('Show every Event as it happens. The next run continues where this one stopped.')
-  .argument(
-    '[log]',
-    'Log file, folder of log files, or - for standard input (default: the collector)',
-  )
-  .addOption(
-    new Option('--capture <level>', 'Show at most this much of each Event').choices(CAPTURES),
-  )
-  .option('--live', 'Show new Events only')
-  .option('--from-start', 'Start with the first stored Event, even if an earlier run has shown it')
-  .option('-n, --lines <n>', 'Start with the last N Events of a log', nonNegative)
-  .option('--no-follow', 'Stop after the stored Events')
-  .option('--no-resume', 'Show all stored Events, and do not remember where this run stopped')
-  .option(
-    '--state <file>',
-    'File that remembers where a run stopped (default: one for each collector or log, and filter)',
-  )
-  .addOption(
-    new Option(
-      '--delivery <mode>',
-      'Read by the subscription model, in this mode. The collector needs --subscriptions',
-    ).choices(['best_effort', 'at_least_once', 'replayable'] as const),
-  )
-  .option(...KEY_FLAG)
-  .option('--count <n>', 'Stop after N Events', positive)
-  .option('--json', 'Print each Event as it was received, one per line')
-  .addHelpText(
-    'after',
-    "\nExamples: aep tail --type 'tool.*' --severity warning\n          aep tail -n 20 logs/my-agent/s1.jsonl",
-  );
-tailCommand.action(tail);
+export function tailCommand(context: Context) {
+  const command = filterCommand('tail', EVENTS_URL_HELP)
+    .description('Show every Event as it happens. The next run continues where this one stopped.')
+    .argument(
+      '[log]',
+      'Log file, folder of log files, or - for standard input (default: the collector)',
+    )
+    .addOption(
+      new Option('--capture <level>', 'Show at most this much of each Event').choices(CAPTURES),
+    )
+    .option('--live', 'Show new Events only')
+    .option(
+      '--from-start',
+      'Start with the first stored Event, even if an earlier run has shown it',
+    )
+    .option('-n, --lines <n>', 'Start with the last N Events of a log', nonNegative)
+    .option('--no-follow', 'Stop after the stored Events')
+    .option('--no-resume', 'Show all stored Events, and do not remember where this run stopped')
+    .option(
+      '--state <file>',
+      'File that remembers where a run stopped (default: one for each collector or log, and filter)',
+    )
+    .addOption(
+      new Option(
+        '--delivery <mode>',
+        'Read by the subscription model, in this mode. The collector needs --subscriptions',
+      ).choices(['best_effort', 'at_least_once', 'replayable'] as const),
+    )
+    .option(...KEY_FLAG)
+    .option('--count <n>', 'Stop after N Events', positive)
+    .option('--json', 'Print each Event as it was received, one per line')
+    .addHelpText(
+      'after',
+      "\nExamples: aep tail --type 'tool.*' --severity warning\n          aep tail -n 20 logs/my-agent/s1.jsonl",
+    );
+  command.action((logOrUrl, flags) => tail(context, logOrUrl, flags));
+  return command;
+}
 
 /** Wait before a message says that the collector has not answered yet, in milliseconds. */
 const SILENCE_MS = 1000;
+const HEALTH_TIMEOUT_MS = 30_000;
 
 type TailFlags = FlagsOf<typeof tailCommand>;
 
@@ -80,32 +90,41 @@ interface TailOptions extends Omit<TailFlags, 'filter'> {
  * Shows the stored Events that no earlier run has shown, then new ones. Positions are stored per
  * source and filter, so that the next run continues exactly after the last Event.
  */
-export async function tail(logOrUrl: string | undefined, flags: TailFlags): Promise<void> {
-  const source = await findSource(logOrUrl, flags);
+async function tail(
+  context: Context,
+  logOrUrl: string | undefined,
+  flags: TailFlags,
+): Promise<void> {
+  const source = await findSource(context, logOrUrl, flags);
   const isLog = typeof source === 'string';
   // Only the API over HTTP can complete the start of a session id.
   const hasApi = !isLog && !isWeida(source.url);
-  const filter = toFilter(hasApi ? await withWholeIds({ ...flags, url: source.url }) : flags);
-  const positionFile = findPositionFile(source, filter, flags);
+  const filter = toFilter(
+    hasApi ? await withWholeIds(context, { ...flags, url: source.url }) : flags,
+  );
+  const positionFile = findPositionFile(context, source, filter, flags);
   if (positionFile?.isResumed === true) {
-    say('continuing after the last run (--from-start shows everything)');
+    context.say('continuing after the last run (--from-start shows everything)');
   }
 
-  const options = { ...flags, filter, positionFile, signal: interruptSignal() };
-  const events = isLog ? followLog(source, options) : followCollector(source, options);
+  const options = { ...flags, filter, positionFile, signal: context.interruptSignal() };
+  const events = isLog
+    ? followLog(context, source, options)
+    : followCollector(context, source, options);
   let shown = 0;
   for await (const wire of events) {
     // `gate` reduces an Event to a capture level.
     const { event, json } = flags.capture === undefined ? wire : gate(wire, flags.capture);
-    await print(flags.json === true ? json : eventLine(event));
+    await context.print(flags.json === true ? json : eventLine(event));
     shown += 1;
     if (shown === flags.count) break;
   }
-  if (shown === 0) explainEmptyOutput(options);
+  if (shown === 0) explainEmptyOutput(context, options);
 }
 
 /** Checks the flags, and returns the path of a log or the collector. */
 async function findSource(
+  context: Context,
   logOrUrl: string | undefined,
   flags: TailFlags,
 ): Promise<string | Endpoint> {
@@ -128,7 +147,7 @@ async function findSource(
       EXIT.usage,
     );
   }
-  return await findEventsEndpoint({ url, key: flags.key });
+  return await findEventsEndpoint(context, { url, key: flags.key });
 }
 
 function countStartFlags({ live, fromStart, lines }: TailFlags): number {
@@ -137,6 +156,7 @@ function countStartFlags({ live, fromStart, lines }: TailFlags): number {
 
 /** Returns undefined if this run remembers no positions. */
 function findPositionFile(
+  context: Context,
   source: string | Endpoint,
   filter: string | undefined,
   flags: TailFlags,
@@ -145,28 +165,25 @@ function findPositionFile(
   const name = typeof source === 'string' ? realPath(source) : source.url;
   // The subscription model has a cursor in place of positions.
   const way = flags.delivery === undefined ? name : `${name}subscriptions`;
-  const path = flags.state ?? defaultPositionFile(way, filter);
+  const path = flags.state ?? defaultPositionFile(context, way, filter);
   return { path, isResumed: countStartFlags(flags) === 0 && existsSync(path) };
 }
 
 /** Tells a person why the command has ended without any output. */
-function explainEmptyOutput({
-  follow,
-  lines,
-  live,
-  filter,
-  positionFile,
-  signal,
-}: TailOptions): void {
-  if (follow || lines === 0 || signal.aborted || !process.stderr.isTTY) return;
+function explainEmptyOutput(
+  context: Context,
+  { follow, lines, live, filter, positionFile, signal }: TailOptions,
+): void {
+  if (follow || lines === 0 || signal.aborted || !context.stderr.isTTY) return;
   if (positionFile?.isResumed === true || live === true) {
-    say(filter === undefined ? 'no new Events' : 'no new Event matches');
+    context.say(filter === undefined ? 'no new Events' : 'no new Event matches');
   } else {
-    say(filter === undefined ? 'there are no Events' : 'no Event matches');
+    context.say(filter === undefined ? 'there are no Events' : 'no Event matches');
   }
 }
 
 async function* followLog(
+  context: Context,
   path: string,
   { filter, live, lines, follow, positionFile, signal }: TailOptions,
 ): AsyncGenerator<WireEvent> {
@@ -179,46 +196,49 @@ async function* followLog(
       matches: createMatcher(filter),
       positions: positionFile && logPositions(positionFile),
       maxLineBytes: MAX_LINE_BYTES,
+      stdin: context.stdin,
       signal,
       onNote(log, note) {
         if (note.type === 'bad') invalidLines += 1;
-        reportNote(log, note);
+        reportNote(context, log, note);
       },
     });
   } finally {
-    if (invalidLines > 0) say(formatCount(invalidLines, 'invalid line'));
+    if (invalidLines > 0) context.say(formatCount(invalidLines, 'invalid line'));
   }
 }
 
-function reportNote(log: string, note: LogNote): void {
+function reportNote(context: Context, log: string, note: LogNote): void {
   switch (note.type) {
     case 'bad':
-      say(`${log}:${note.line}: invalid Event: ${issueText(note)}`);
+      context.say(`${log}:${note.line}: invalid Event: ${issueText(note)}`);
       break;
     case 'skipped-version':
-      sayOnce(
+      context.sayOnce(
         `${log}:${note.line}: unknown protocol version ${JSON.stringify(note.version)}. Its lines are skipped`,
         `${log}\n${note.version}`,
       );
       break;
     case 'unreadable':
-      sayOnce(note.error.message);
+      context.sayOnce(note.error.message);
       break;
     case 'missing':
-      say(`waiting for ${log}`);
+      context.say(`waiting for ${log}`);
       break;
     case 'truncated':
-      say(`${log} was truncated. Continuing from its beginning`);
+      context.say(`${log} was truncated. Continuing from its beginning`);
       break;
     case 'lost':
-      say(
+      context.say(
         note.offset === 0
           ? `a rotated file of ${log} was removed before it was read. Its Events are missing`
           : `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`,
       );
       break;
     case 'polling':
-      sayOnce(`the system does not report changes in ${note.directory}. Checking it every second`);
+      context.sayOnce(
+        `the system does not report changes in ${note.directory}. Checking it every second`,
+      );
       break;
     default:
       break;
@@ -226,59 +246,74 @@ function reportNote(log: string, note: LogNote): void {
 }
 
 async function* followCollector(
+  context: Context,
   endpoint: Endpoint,
   options: TailOptions,
 ): AsyncGenerator<WireEvent> {
-  const silence = setTimeout(() => say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
+  const silence = setTimeout(() => context.say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
   for await (const item of subscribe(endpoint, options)) {
     clearTimeout(silence);
     if (item.type === 'event') yield item.event;
-    else if (item.type === 'closed') await reportClosed(endpoint, item, options.follow);
-    else reportItem(endpoint, item);
+    else if (item.type === 'closed') await reportClosed(context, endpoint, item, options.follow);
+    else reportItem(context, endpoint, item);
   }
 }
 
-function reportItem({ url }: Endpoint, item: ResumeItem): void {
+function reportItem(context: Context, { url }: Endpoint, item: ResumeItem): void {
   if (item.type === 'exhausted') {
-    say(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`);
+    context.say(
+      `session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`,
+    );
   }
   if (item.type === 'gap') {
     const where = item.session === undefined ? '' : ` in session ${item.session}`;
-    say(`Events may be missing${where} (${item.reason})`);
+    context.say(`Events may be missing${where} (${item.reason})`);
   }
   if (item.type === 'withheld') {
-    sayOnce(
+    context.sayOnce(
       'Events come without their text. To read it, set AEP_TOKEN to a token with the scope observe',
     );
   }
-  if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
+  if (item.type === 'invalid')
+    context.say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
   if (item.type === 'rejected') throw rejectedError(url, item);
 }
 
 /** The advice for a response of HTTP is about tokens, and weida has none. */
 function rejectedError(url: string, { status = 400, code, detail }: Rejected): Error {
   if (isWeida(url)) return new CliError(`cannot read ${url}: ${detail} (${code})`);
-  return responseError(url, status, { error: code, detail });
+  return new CliError(describeResponse(url, status, { error: code, detail }));
 }
 
 /** Reports a stream that broke off. Throws if a reconnect is of no use. */
-async function reportClosed(endpoint: Endpoint, item: Closed, follow: boolean): Promise<void> {
+async function reportClosed(
+  context: Context,
+  endpoint: Endpoint,
+  item: Closed,
+  follow: boolean,
+): Promise<void> {
   const { reason, detail, retryInMs } = item;
   if (retryInMs === undefined) return;
   if (detail === 'unavailable' && !isWeida(endpoint.url)) await throwIfDamaged(endpoint);
   // With --no-follow, a reconnect would hide that Events are missing.
-  if (!follow) throw closedError(endpoint, item);
+  if (!follow) throw closedError(context, endpoint, item);
 
   const problem =
     reason === 'no-response' ? `no answer from ${endpoint.url}` : `stream closed (${reason})`;
   const cause = detail === undefined ? '' : `: ${tlsHint(detail) ?? detail}`;
-  say(`${problem}${cause}, next attempt in ${Math.ceil(retryInMs / 1000)} s`);
+  context.say(`${problem}${cause}, next attempt in ${Math.ceil(retryInMs / 1000)} s`);
 }
 
 /** Throws if the history is damaged, because reconnecting does not help then. */
-async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
-  await request(endpoint, 'healthz').catch((error: unknown) => {
-    const body = error instanceof RequestError ? error.cause.body : undefined;
-    if (ownString(body, 'code') === 'corrupt') throw error;
-  });
+async function throwIfDamaged({ url, token }: Endpoint): Promise<void> {
+  const response = await fetch(new URL('healthz', url), {
+    headers: bearer(token),
+    redirect: 'error',
+    signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS),
+  }).catch(() => undefined);
+  if (response === undefined) return;
+  const body = await responseObject(response);
+  if (ownString(body, 'code') === 'corrupt') {
+    throw new CliError(describeResponse(url, response.status, body));
+  }
 }

@@ -1,22 +1,30 @@
-import { formatCount } from '@aepkit/activity';
 import { type Line, readLines } from '@aepkit/binding-jsonl/logs';
 import type { AepEvent } from '@aepkit/envelope';
 import { type PayloadIssue, StreamValidator } from '@aepkit/taxonomy';
+import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, type FlagsOf, positive } from '../command.js';
-import { eventIssues, issueText } from '../event-text.js';
-import { escapeText, print, say } from '../terminal.js';
+import type { Context } from '../context.js';
+import { escapeText } from '../terminal.js';
+import { eventIssues, issueText } from './event-text.js';
 
 /** `aep validate`. */
-export const validateCommand = new Command('validate')
-  .description('Check a file of Events: each Event, and how they follow each other.')
-  .argument('<file>', 'File of Events (JSONL), or - for standard input')
-  .option('--no-stream', 'Check each Event separately')
-  .option('--max-line-bytes <n>', 'Maximum length of a line in bytes (default: 1048576)', positive)
-  .option('--json', 'Print each problem as a JSON object')
-  .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
-validateCommand.action(validate);
+export function validateCommand(context: Context) {
+  const command = new Command('validate')
+    .description('Check a file of Events: each Event, and how they follow each other.')
+    .argument('<file>', 'File of Events (JSONL), or - for standard input')
+    .option('--no-stream', 'Check each Event separately')
+    .option(
+      '--max-line-bytes <n>',
+      'Maximum length of a line in bytes (default: 1048576)',
+      positive,
+    )
+    .option('--json', 'Print each problem as a JSON object')
+    .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
+  command.action((file, flags) => validate(context, file, flags));
+  return command;
+}
 
 type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
   readonly code: string;
@@ -30,7 +38,11 @@ type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
 const MAX_REMEMBERED = 1_000_000;
 
 /** Prints each problem. The exit code is 1 if there is an error. Warnings do not count. */
-async function validate(file: string, flags: FlagsOf<typeof validateCommand>): Promise<void> {
+async function validate(
+  context: Context,
+  file: string,
+  flags: FlagsOf<typeof validateCommand>,
+): Promise<void> {
   const stream = flags.stream ? new StreamValidator() : undefined;
   const questionLines = new Map<string, number>();
   const counts = { event: 0, error: 0, warning: 0 };
@@ -40,7 +52,7 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
     counts[severity] += 1;
     const finding = { line, severity, code, path, message };
     const text = `${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`;
-    await print(flags.json === true ? JSON.stringify(finding) : escapeText(text));
+    await context.print(flags.json === true ? JSON.stringify(finding) : escapeText(text));
   }
 
   function checkEvent(event: AepEvent, line: number): Issue[] {
@@ -52,7 +64,10 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
   }
 
   let lastLine = 0;
-  for await (const item of readLines([file], { maxLineBytes: flags.maxLineBytes })) {
+  for await (const item of readLines([file], {
+    maxLineBytes: flags.maxLineBytes,
+    stdin: context.stdin,
+  })) {
     lastLine = item.line;
     // For an unknown protocol version, only the first line is printed as an error. The other lines
     // are only counted.
@@ -70,8 +85,8 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
     formatCount(counts.error, 'error'),
     formatCount(counts.warning, 'warning'),
   ];
-  say(totals.join(', '));
-  if (counts.error > 0) process.exitCode = EXIT.failure;
+  context.say(totals.join(', '));
+  if (counts.error > 0) context.exitCode = EXIT.failure;
 }
 
 /** Returns the issues of a line that is not an Event. */

@@ -4,8 +4,9 @@ import { resolve } from 'node:path';
 
 import type { WeidaClient, WeidaClientOptions } from '@aepkit/client-weida';
 
-import { CliError, EXIT } from './command.js';
-import { type Endpoint, findEndpoint } from './endpoint.js';
+import { CliError, EXIT } from '../command.js';
+import type { Context } from '../context.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
 
 /** Help for `--url` of the commands that also speak weida. */
 export const EVENTS_URL_HELP =
@@ -28,7 +29,10 @@ export function isWeida(url: string): boolean {
 }
 
 /** Like `findEndpoint`. The `url` of the result can also be one for {@link connectWeida}. */
-export async function findEventsEndpoint({ url, key }: EventsEndpointFlags): Promise<Endpoint> {
+export async function findEventsEndpoint(
+  context: Context,
+  { url, key }: EventsEndpointFlags,
+): Promise<Endpoint> {
   const needsKey = url?.startsWith('weida://') === true;
   if (needsKey && key === undefined) {
     throw new CliError(
@@ -39,7 +43,7 @@ export async function findEventsEndpoint({ url, key }: EventsEndpointFlags): Pro
   if (!needsKey && key !== undefined) {
     throw new CliError('--key needs a weida:// address in --url', EXIT.usage);
   }
-  if (url === undefined || !isWeida(url)) return await findEndpoint({ url });
+  if (url === undefined || !isWeida(url)) return await findEndpoint(context, { url });
   return { url: url.includes('://') ? url : resolve(url), token: undefined };
 }
 

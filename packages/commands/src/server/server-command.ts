@@ -1,15 +1,21 @@
 // Turns the settings of a server and its plugins into flags.
 import { flagHelp, flagUsage, type Settings, type SettingSources } from '@aepkit/config';
-import { addUserPlugins, collectSettings } from '@aepkit/endpoint';
+import { addUserPlugins, collectSettings, type EndpointDefinition } from '@aepkit/endpoint';
 import { Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 
-import type { Server } from './servers.js';
+import type { Context } from '../context.js';
+
+/** A server, and where its settings come from if it gets no flags. */
+export interface Server extends EndpointDefinition {
+  readonly sources: SettingSources;
+}
 
 /** Time after which the process ends although a plugin has left something open, in milliseconds. */
 const EXIT_MS = 1000;
 
 /** Creates a command with a flag for each setting. `run` returns the exit code. */
 export function createServerCommand(
+  context: Context,
   server: Server,
   run: (sources: SettingSources) => Promise<number>,
 ) {
@@ -33,9 +39,9 @@ export function createServerCommand(
         ...sources.flags,
         ...(await parsePluginFlags(command, { ...server, sources })),
       };
-      process.exitCode = await run({ ...sources, flags });
+      context.exitCode = await run({ ...sources, flags });
     } finally {
-      setTimeout(() => process.exit(), EXIT_MS).unref();
+      setTimeout(() => context.host.exit(), EXIT_MS).unref();
     }
   });
 }

@@ -2,39 +2,44 @@
 // frame. A payload or records of progress may follow.
 import { createReadStream, existsSync } from 'node:fs';
 
-import { formatCount } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 import { type InspectedPart, inspectStreams } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
-import { escapeText, print, say } from '../terminal.js';
+import type { Context } from '../context.js';
+import { escapeText } from '../terminal.js';
 
 /** `aep weida inspect`. */
-export const inspectCommand = new Command('inspect')
-  .description('Print the frames of a stream, the offset of each, and errors.')
-  .argument('<input>', 'File, - for standard input, or hex digits')
-  .addOption(
-    new Option(
-      '--stream <role>',
-      'Role of the stream. Reports frames that are not allowed there',
-    ).choices(['uni', 'initiating', 'reply', 'control', 'transfer', 'reverse']),
-  )
-  .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
-  .option('--json', 'Print each line as a JSON object')
-  .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
-inspectCommand.action(inspect);
+export function inspectCommand(context: Context) {
+  const command = new Command('inspect')
+    .description('Print the frames of a stream, the offset of each, and errors.')
+    .argument('<input>', 'File, - for standard input, or hex digits')
+    .addOption(
+      new Option(
+        '--stream <role>',
+        'Role of the stream. Reports frames that are not allowed there',
+      ).choices(['uni', 'initiating', 'reply', 'control', 'transfer', 'reverse']),
+    )
+    .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
+    .option('--json', 'Print each line as a JSON object')
+    .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
+  command.action((input, flags) => inspect(context, input, flags));
+  return command;
+}
 
 /**
  * Prints the parts of the input, which is a file, standard input (`-`) or hex digits. A file can
  * also contain hex digits. The exit code is 1 if there is an error.
  */
 async function inspect(
+  context: Context,
   input: string,
   { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>,
 ): Promise<void> {
   let bytes = 0;
   async function* countBytes(): AsyncGenerator<Buffer> {
-    for await (const chunk of readInput(input)) {
+    for await (const chunk of readInput(context, input)) {
       bytes += chunk.length;
       yield chunk;
     }
@@ -43,7 +48,7 @@ async function inspect(
   let frames = 0;
   let ending = '';
   for await (const part of inspectStreams(countBytes(), { stream, maxHeaderBytes })) {
-    await print(
+    await context.print(
       json === true
         ? partJson(part)
         : escapeText(`${String(part.at).padStart(8)}  ${describePart(part)}`),
@@ -51,10 +56,10 @@ async function inspect(
     if (part.type === 'frame') frames += 1;
     if (part.type === 'error') {
       ending = ', then an error';
-      process.exitCode = EXIT.failure;
+      context.exitCode = EXIT.failure;
     }
   }
-  say(`${formatCount(frames, 'frame')}, ${formatCount(bytes, 'byte')}${ending}`);
+  context.say(`${formatCount(frames, 'frame')}, ${formatCount(bytes, 'byte')}${ending}`);
 }
 
 function describePart(part: InspectedPart): string {
@@ -90,7 +95,7 @@ function wireValue(_name: string, value: unknown): unknown {
 }
 
 /** Yields the bytes of the file with this name, or of the hex digits. */
-async function* readInput(input: string): AsyncGenerator<Buffer> {
+async function* readInput(context: Context, input: string): AsyncGenerator<Buffer> {
   if (input !== '-' && !existsSync(input)) {
     const digits = input.replaceAll(/[\s:]/g, '');
     if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) {
@@ -103,7 +108,7 @@ async function* readInput(input: string): AsyncGenerator<Buffer> {
     return;
   }
 
-  const source: AsyncIterable<Buffer> = input === '-' ? process.stdin : createReadStream(input);
+  const source: AsyncIterable<Buffer> = input === '-' ? context.stdin : createReadStream(input);
   let isHex: boolean | undefined;
   /** First digit of a byte whose second digit is in the next chunk. */
   let odd = '';

@@ -23,9 +23,10 @@ import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
 import { LEVEL } from '@aepkit/weida-codec';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, interruptSignal, positive } from '../command.js';
-import { escapeText, print, say } from '../terminal.js';
-import { inspectCommand } from './weida-inspect.js';
+import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
+import type { Context } from '../context.js';
+import { escapeText } from '../terminal.js';
+import { inspectCommand } from './inspect.js';
 
 const ADDRESS = [
   '<address>',
@@ -57,65 +58,87 @@ function sendCommand(name: string) {
     .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
 }
 
-type SendFlags = FlagsOf<ReturnType<typeof sendCommand>>;
+type SendFlags = FlagsOf<typeof sendCommand>;
 
-const serveCommand = new Command('serve')
-  .description('Start a server until Ctrl-C.')
-  .argument(...ADDRESS)
-  .option('--echo <path...>', 'Answer requests with their own payload')
-  .option('--pull <path...>', 'Print pushed messages')
-  .option(
-    '--publish <path>',
-    'Publish each line of standard input: a topic, a space, and the payload',
-  )
-  .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
-  .option('--key <file>', 'Key of a weida:// server (default: a new one for each start)')
-  .option(
-    '--clients <fingerprint...>',
-    'Keys that may connect to weida://, or any-key, or anyone (default: anyone, only on loopback)',
-  )
-  .option(...JSON_FLAG);
+function serveCommand() {
+  return new Command('serve')
+    .description('Start a server until Ctrl-C.')
+    .argument(...ADDRESS)
+    .option('--echo <path...>', 'Answer requests with their own payload')
+    .option('--pull <path...>', 'Print pushed messages')
+    .option(
+      '--publish <path>',
+      'Publish each line of standard input: a topic, a space, and the payload',
+    )
+    .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
+    .option('--key <file>', 'Key of a weida:// server (default: a new one for each start)')
+    .option(
+      '--clients <fingerprint...>',
+      'Keys that may connect to weida://, or any-key, or anyone (default: anyone, only on loopback)',
+    )
+    .option(...JSON_FLAG);
+}
 
-const subCommand = new Command('sub')
-  .description(
-    'Print publications, or the messages of a queue. Reconnects if the server is not running.',
-  )
-  .argument(...ADDRESS)
-  .argument(...PATH)
-  .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
-  .option('--queue', 'The path is a queue. Removes each message after printing it')
-  .option('--count <n>', 'Stop after N messages', positive)
-  .option(...KEY_FLAG)
-  .option(...JSON_FLAG);
+function subCommand() {
+  return new Command('sub')
+    .description(
+      'Print publications, or the messages of a queue. Reconnects if the server is not running.',
+    )
+    .argument(...ADDRESS)
+    .argument(...PATH)
+    .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
+    .option('--queue', 'The path is a queue. Removes each message after printing it')
+    .option('--count <n>', 'Stop after N messages', positive)
+    .option(...KEY_FLAG)
+    .option(...JSON_FLAG);
+}
 
-const keyCommand = new Command('key')
-  .description(
-    'Print the fingerprint of a key for weida://. Creates the key if the file is missing.',
-  )
-  .argument('<file>', 'Private key in PEM format');
+function keyCommand() {
+  return new Command('key')
+    .description(
+      'Print the fingerprint of a key for weida://. Creates the key if the file is missing.',
+    )
+    .argument('<file>', 'Private key in PEM format');
+}
 
 /** `aep weida`. */
-export const weidaCommand = new Command('weida')
-  .description('Send, receive and inspect messages of the weida wire protocol.')
-  .addCommand(serveCommand.action(withAddress(runServer)))
-  .addCommand(
-    sendCommand('request')
-      .description('Send a request and print its reply.')
-      .action(withAddress(request)),
-  )
-  .addCommand(
-    sendCommand('push').description('Send a message that has no reply.').action(withAddress(push)),
-  )
-  .addCommand(subCommand.action(withAddress(subscribe)))
-  .addCommand(keyCommand.action(printFingerprint))
-  .addCommand(inspectCommand)
-  .addHelpText(
-    'after',
-    '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello',
-  );
+export function weidaCommand(context: Context) {
+  return new Command('weida')
+    .description('Send, receive and inspect messages of the weida wire protocol.')
+    .addCommand(
+      serveCommand().action(withAddress((address, flags) => runServer(context, address, flags))),
+    )
+    .addCommand(
+      sendCommand('request')
+        .description('Send a request and print its reply.')
+        .action(
+          withAddress((address, path, data, flags) => request(context, address, path, data, flags)),
+        ),
+    )
+    .addCommand(
+      sendCommand('push')
+        .description('Send a message that has no reply.')
+        .action(
+          withAddress((address, path, data, flags) => push(context, address, path, data, flags)),
+        ),
+    )
+    .addCommand(
+      subCommand().action(
+        withAddress((address, path, filter, flags) =>
+          subscribe(context, address, path, filter, flags),
+        ),
+      ),
+    )
+    .addCommand(keyCommand().action((file) => printFingerprint(context, file)))
+    .addCommand(inspectCommand(context))
+    .addHelpText(
+      'after',
+      '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello',
+    );
+}
 
-const warn = (error: unknown): void =>
-  say(`aep: ${error instanceof Error ? error.message : String(error)}`);
+const warn = (context: Context, error: unknown): void =>
+  context.say(`aep: ${error instanceof Error ? error.message : String(error)}`);
 
 /**
  * Returns the action of a command. It passes the full address to `run`, and maps errors to exit
@@ -150,9 +173,9 @@ async function findKey({ key }: { readonly key?: string }): Promise<Identity | u
   return key === undefined ? undefined : loadKey(key);
 }
 
-async function printFingerprint(file: string): Promise<void> {
+async function printFingerprint(context: Context, file: string): Promise<void> {
   const { fingerprint } = await loadKey(file, true);
-  await print(fingerprint);
+  await context.print(fingerprint);
 }
 
 function parseClients(words: readonly string[] | undefined): ServeOptions['clients'] {
@@ -162,6 +185,7 @@ function parseClients(words: readonly string[] | undefined): ServeOptions['clien
 
 /** Connects for one message. */
 async function send(
+  context: Context,
   address: string,
   flags: SendFlags,
   run: (peer: Peer, timeoutMs: number) => Promise<void>,
@@ -175,49 +199,51 @@ async function send(
     idleTimeoutMs: timeoutMs,
     onError: (error) => lateErrors.push(error),
   });
-  await run(peer, timeoutMs).finally(() => process.stdin.destroy());
+  await run(peer, timeoutMs).finally(() => context.stdin.destroy());
   if (lateErrors[0] !== undefined) throw lateErrors[0];
 }
 
 function request(
+  context: Context,
   address: string,
   path: string,
   data: string | undefined,
   flags: SendFlags,
 ): Promise<void> {
-  return send(address, flags, async (peer, timeoutMs) => {
-    const reply = await peer.request(path, data === '-' ? process.stdin : data, {
+  return send(context, address, flags, async (peer, timeoutMs) => {
+    const reply = await peer.request(path, data === '-' ? context.stdin : data, {
       ...flags,
       timeoutMs,
     });
-    await printReply(reply);
+    await printReply(context, reply);
     // A queue replies without a payload. Its header says that it has the message.
-    if ((reply.header.achieved ?? 0) >= LEVEL.accepted) say('accepted');
+    if ((reply.header.achieved ?? 0) >= LEVEL.accepted) context.say('accepted');
   });
 }
 
-async function printReply(reply: AsyncIterable<Uint8Array>): Promise<void> {
+async function printReply(context: Context, reply: AsyncIterable<Uint8Array>): Promise<void> {
   const decoder = new StringDecoder();
   let isLineOpen = false;
   for await (const chunk of reply) {
     // A file or pipe gets the exact bytes. A terminal would obey control characters.
-    const output = process.stdout.isTTY
+    const output = context.stdout.isTTY
       ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText)
       : chunk;
     isLineOpen = typeof output === 'string' && !output.endsWith('\n');
-    if (!process.stdout.write(output)) await once(process.stdout, 'drain');
+    if (!context.stdout.write(output)) await once(context.stdout, 'drain');
   }
-  if (isLineOpen) await print('');
+  if (isLineOpen) await context.print('');
 }
 
 function push(
+  context: Context,
   address: string,
   path: string,
   data: string | undefined,
   flags: SendFlags,
 ): Promise<void> {
-  return send(address, flags, async (peer, timeoutMs) => {
-    await peer.push(path, data === '-' ? process.stdin : (data ?? ''), { ...flags, timeoutMs });
+  return send(context, address, flags, async (peer, timeoutMs) => {
+    await peer.push(path, data === '-' ? context.stdin : (data ?? ''), { ...flags, timeoutMs });
     if (!(await peer.drain(timeoutMs))) {
       throw new CliError(
         'the server did not take the message in time. Check that it reads this path',
@@ -228,6 +254,7 @@ function push(
 }
 
 async function subscribe(
+  context: Context,
   address: string,
   path: string,
   filter: string | undefined,
@@ -237,22 +264,32 @@ async function subscribe(
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
     if (status.type !== last) {
-      say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
+      context.say(
+        status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`,
+      );
     }
     last = status.type;
   };
-  const signal = interruptSignal();
-  await using peer = connect(address, { identity: await findKey(flags), onStatus, onError: warn });
+  const signal = context.interruptSignal();
+  await using peer = connect(address, {
+    identity: await findKey(flags),
+    onStatus,
+    onError: (error) => warn(context, error),
+  });
   // Take one message at a time from a queue, so that the others stay available to other consumers.
   const messages = flags.queue
     ? consume(peer, path, { filter, signal, credit: 1 })
     : peer.subscribe(path, filter, { signal });
   // If subscribing fails, `printMessages` throws the same error.
-  messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
-  await printMessages(messages, flags);
+  messages.ready.then(() => context.say(`subscribed to ${path}`)).catch(() => undefined);
+  await printMessages(context, messages, flags);
 }
 
-async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): Promise<void> {
+async function runServer(
+  context: Context,
+  address: string,
+  flags: FlagsOf<typeof serveCommand>,
+): Promise<void> {
   const { echo = [], pull = [], queue = [], publish } = flags;
   if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
     throw new CliError(
@@ -261,36 +298,43 @@ async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): 
     );
   }
 
-  const signal = interruptSignal();
+  const signal = context.interruptSignal();
   const stopped = once(signal, 'abort');
   await using server = await serve(address, {
     identity: (await findKey(flags)) ?? createIdentity(),
     clients: parseClients(flags.clients),
-    onError: warn,
+    onError: (error) => warn(context, error),
   });
   for (const path of echo) server.reply(path, (message) => message);
-  for (const path of pull) printMessages(server.pull(path), flags).catch(warn);
+  for (const path of pull)
+    printMessages(context, server.pull(path), flags).catch((error) => warn(context, error));
   // The broker adds its queues to the server.
   new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
-  if (publish !== undefined) publishLines(server.publisher(publish), signal).catch(warn);
-  say(`listening at ${server.addresses.join()}`);
+  if (publish !== undefined)
+    publishLines(context, server.publisher(publish), signal).catch((error) => warn(context, error));
+  context.say(`listening at ${server.addresses.join()}`);
   await stopped;
 }
 
-async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<void> {
-  for await (const line of createInterface({ input: process.stdin, signal })) {
+async function publishLines(
+  context: Context,
+  publisher: Publisher,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const line of createInterface({ input: context.stdin, signal })) {
     await publisher.ready();
     if (signal.aborted) break;
     const [topic = ''] = line.split(' ', 1);
     const { dropped } = publisher;
     try {
       publisher.publish(topic, line.slice(topic.length + 1));
-      if (publisher.dropped > dropped) warn(`a slow subscriber missed a message of ${topic}`);
+      if (publisher.dropped > dropped)
+        warn(context, `a slow subscriber missed a message of ${topic}`);
     } catch (error) {
-      warn(error);
+      warn(context, error);
     }
   }
-  process.stdin.destroy();
+  context.stdin.destroy();
 }
 
 /**
@@ -298,6 +342,7 @@ async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<
  * one.
  */
 async function printMessages(
+  context: Context,
   messages: Messages<Message | Delivery>,
   flags: { readonly json?: boolean; readonly count?: number },
 ): Promise<void> {
@@ -308,11 +353,11 @@ async function printMessages(
       // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it
       // again and again.
       if ('processed' in message) throw error;
-      warn(error);
+      warn(context, error);
     });
     if (payload === undefined) continue;
     const line = topic === '' ? payload : `${topic} ${payload}`;
-    await print(
+    await context.print(
       flags.json
         ? JSON.stringify({
             path: header.endpoint,

@@ -1,5 +1,5 @@
 // Words for usage limits. The page, the command and notifications share them.
-import { formatCount } from './words.js';
+import { formatCount } from '@aepkit/utils';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

@@ -1,3 +1,5 @@
+import { formatCount } from '@aepkit/utils';
+
 import type { PhaseName } from './phase.js';
 import type { SessionStatus } from './status.js';
 
@@ -56,13 +58,6 @@ export function formatCost(usd: number | null | undefined): string {
   return usd > 0 && usd < 0.01
     ? '<$0.01'
     : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
-}
-
-/** Returns a count with its noun: `1 call`, `12 calls`. */
-export function formatCount(count: number, noun: string): string {
-  // The first use of a locale takes 20 ms, which is a quarter of `aep status`.
-  const digits = count < 1000 ? String(count) : count.toLocaleString('en');
-  return count === 1 ? `${digits} ${noun}` : `${digits} ${noun}s`;
 }
 
 /**

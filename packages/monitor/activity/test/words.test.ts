@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { formatCallDuration, formatCost, formatCount, formatDuration } from '../src/index.js';
+import { formatCallDuration, formatCost, formatDuration } from '../src/index.js';
 
 it.each([
   [400, '0 s'],
@@ -13,10 +13,6 @@ it.each([
   [-5, '0 s'],
 ])('formatDuration shows %i ms as %s', (ms, text) => {
   expect(formatDuration(ms)).toBe(text);
-});
-
-it('formatCount uses the plural except for one', () => {
-  expect([0, 1, 2].map((n) => formatCount(n, 'call'))).toEqual(['0 calls', '1 call', '2 calls']);
 });
 
 it('formatCallDuration shows tenths of a second below ten seconds', () => {

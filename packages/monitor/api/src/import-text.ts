@@ -1,6 +1,7 @@
 // Entry `@aepkit/api/import-text`: the progress of an import in words, for the command and the
 // page.
-import { formatCount, formatDuration } from '@aepkit/activity';
+import { formatDuration } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 
 import type { ImportProgress, LeftOutReason } from './routes/transcripts.js';
 

@@ -1,44 +1,50 @@
-// This installation of aepkit: its programs, and the settings of its user.
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
+import type { Client } from '@aepkit/api/client';
+import { Context, type Host, type LocalCollector } from '@aepkit/commands';
+import type { Server } from '@aepkit/commands/server';
 import {
   configPath,
   dataSettings,
   endpointSettings,
   loadSomeSettings,
+  type SettingSources,
   type Values,
 } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
 import { Installation } from '@aepkit/installation';
 import { hookSettings } from '@aepkit/plugin-live/settings';
 
-/**
- * Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller.
- */
-export const load = createRequire(import.meta.url);
+/** The two servers that `aep` can run. */
+export interface Servers {
+  readonly collector: Server;
+  readonly relay: Server;
+  /** Runs the collector until it is stopped, and returns the exit code. */
+  runCollector(
+    sources: SettingSources,
+    options: { readonly open?: boolean | undefined },
+  ): Promise<number>;
+}
 
-/** Version of this package. */
-export const VERSION: string = (load('../package.json') as { version: string }).version;
-
-/**
- * The hook command, bundled into one file with its libraries. For `installHooks` and
- * `runCollector`.
- */
-export const HOOK_PROGRAM: string = load.resolve('@aepkit/hook-client/run-hook');
-
-/** File that runs `aep`. */
-export const MAIN_PROGRAM: string = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
-
-/** This program, and its lasting copy. */
-export const installation = new Installation(MAIN_PROGRAM);
-
-/** Sources of the settings of this user's collector, if it starts without flags. */
-export const USER_SOURCES = { env: process.env, userConfig: settingsFile() };
-
-/** Settings file of this user's collector. It may not exist. */
-export const SETTINGS_FILE = configPath(USER_SOURCES) ?? settingsFile();
+/** What the program supplies to these commands, because a package can't import an app. */
+export interface App {
+  readonly version: string;
+  /** Path of the file that runs `aep`. */
+  readonly main: string;
+  /** Path of the hook command, bundled into one file with its libraries. */
+  readonly hookProgram: string;
+  /** Imports the servers with all their plugins, which is slow. `sources` has no flags. */
+  loadServers(sources: SettingSources): Promise<Servers>;
+  /** Returns a session as an HTML document that opens without a collector. */
+  renderSessionHtml(
+    client: Pick<Client, 'call'>,
+    query: { readonly sessionId: number; readonly turn: number | undefined },
+  ): Promise<string>;
+  /** Returns the explanations of error codes, for `aep help`. */
+  errorCodes(): readonly { readonly word: string; readonly text: string }[];
+  /** Returns whether agents may run every command that begins with these words. */
+  isOpenCommand(words: string): boolean;
+}
 
 /** The settings of the collector that other commands need. Reading them loads no plugin. */
 const COMMAND_SETTINGS = {
@@ -48,25 +54,47 @@ const COMMAND_SETTINGS = {
   autostart: hookSettings.autostart,
 };
 
-/** Result of {@link userSettings}. */
+/** Result of {@link MonitorContext.settings}. */
 export type UserSettings = Values<typeof COMMAND_SETTINGS>;
 
-/** Returns where this user's collector listens and stores. Throws ConfigError. */
-export function userSettings(): UserSettings {
-  return loadSomeSettings(COMMAND_SETTINGS, USER_SOURCES).values;
-}
+/** A context that also knows this installation of aepkit, and the settings of its user. */
+export class MonitorContext extends Context {
+  override readonly local: LocalCollector;
+  readonly app: App;
+  /** This program, and its permanent copy. */
+  readonly installation: Installation;
+  /** Where the user's collector gets its settings when it starts without flags. */
+  readonly sources: SettingSources;
+  /** The settings file of the user's collector. It may not exist. */
+  readonly settingsFile: string;
 
-/** Returns the socket by which hooks find this user's collector. */
-export function hookSocket(): string {
-  return join(hookFolder(userSettings().data), 'socket');
-}
+  constructor(host: Host, app: App, findLocal: (context: MonitorContext) => LocalCollector) {
+    super(host);
+    this.app = app;
+    this.installation = new Installation(app.main);
+    const userConfig = settingsFile(this.user);
+    this.sources = { env: this.env, userConfig };
+    this.settingsFile = configPath(this.sources) ?? userConfig;
+    this.local = findLocal(this);
+  }
 
-/** Returns an environment variable. An empty one counts as unset. */
-export function variable(name: string): string | undefined {
-  return process.env[name] === '' ? undefined : process.env[name];
-}
+  /** Returns where the user's collector listens and stores. Throws ConfigError. */
+  settings(): UserSettings {
+    return loadSomeSettings(COMMAND_SETTINGS, this.sources).values;
+  }
 
-/** Returns the name of a variable that sets a proxy, or undefined if there is none. */
-export function proxyVariable(): string | undefined {
-  return ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy'].find(variable);
+  servers(): Promise<Servers> {
+    return this.app.loadServers(this.sources);
+  }
+
+  /** Returns the socket by which hooks find the user's collector. */
+  hookSocket(): string {
+    return join(hookFolder(this.settings().data, this.user), 'socket');
+  }
+
+  /** Returns the name of a variable that sets a proxy, or undefined if there is none. */
+  proxyVariable(): string | undefined {
+    const names = ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy'];
+    return names.find((name) => this.variable(name));
+  }
 }

@@ -1,26 +1,31 @@
 import { createInterface } from 'node:readline';
 
+import { CliError, escapeText, EXIT } from '@aepkit/commands';
 import * as clack from '@clack/prompts';
 
-import { CliError, EXIT } from './command.js';
-import { escapeText, print } from './terminal.js';
+import type { MonitorContext } from './context.js';
 
 /** Answers of a script. All questions share one reader, because it reads ahead. */
-let lines: AsyncIterator<string, undefined> | undefined;
+const scripts = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
 
 /**
  * Asks before a step that cannot be taken back. The default is no. Throws CliError without a
  * terminal, and at Ctrl-C.
  */
-export async function confirm(message: string): Promise<boolean> {
-  if (!process.stdin.isTTY) {
+export async function confirm(context: MonitorContext, message: string): Promise<boolean> {
+  if (!context.stdin.isTTY) {
     throw new CliError(
       'cannot ask without a terminal. Use --yes to continue without a question',
       EXIT.usage,
     );
   }
   return unlessCancelled(
-    await clack.confirm({ message, initialValue: false, output: process.stderr }),
+    await clack.confirm({
+      message,
+      initialValue: false,
+      input: context.stdin,
+      output: context.stderr,
+    }),
   );
 }
 
@@ -30,18 +35,29 @@ export async function confirm(message: string): Promise<boolean> {
  * Ctrl-C.
  */
 export async function choose(
+  context: MonitorContext,
   question: string,
   labels: Readonly<Record<string, string>>,
   initialValue: string,
 ): Promise<string> {
   const message = escapeText(question);
   const options = Object.entries(labels).map(([value, label]) => ({ value, label }));
-  if (process.stdin.isTTY && process.stdout.isTTY) {
-    return unlessCancelled(await clack.select({ message, options, initialValue }));
+  if (context.stdin.isTTY && context.stdout.isTTY) {
+    return unlessCancelled(
+      await clack.select({
+        message,
+        options,
+        initialValue,
+        input: context.stdin,
+        output: context.stdout,
+      }),
+    );
   }
 
-  lines ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-  await print([
+  const lines =
+    scripts.get(context) ?? createInterface({ input: context.stdin })[Symbol.asyncIterator]();
+  scripts.set(context, lines);
+  await context.print([
     `${message} [${initialValue}]`,
     ...options.map(({ value, label }) => `  ${value}  ${label}`),
   ]);
@@ -53,7 +69,7 @@ export async function choose(
   }
   if (line === '') return initialValue;
   const chosen = options.find(({ value, label }) => line === value || line === label.toLowerCase());
-  return chosen?.value ?? (await choose(question, labels, initialValue));
+  return chosen?.value ?? (await choose(context, question, labels, initialValue));
 }
 
 function unlessCancelled<T>(answer: T | typeof clack.CANCEL_SYMBOL): T {

@@ -1,5 +1,6 @@
 // One line for an item of a conversation, so that the terminal and documents use the same words.
-import { formatCount, formatDuration } from '@aepkit/activity';
+import { formatDuration } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 
 import type { ConversationItem } from '../routes/conversation.js';
 import type { Call, Request } from '../routes/rows.js';

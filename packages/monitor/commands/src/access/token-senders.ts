@@ -1,43 +1,51 @@
-import { formatCount } from '@aepkit/activity';
 import type { SenderInfo } from '@aepkit/api';
+import { clientCommand, column, escapeText, findEndpoint, formatTime } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 
-import { connect } from '../api.js';
-import { clientCommand } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { HistoryClient } from '../history.js';
-import { column, escapeText, formatTime, print, say } from '../terminal.js';
+import { connect } from '../client/api.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 
 /** `aep token senders`. */
-export const sendersCommand = clientCommand('senders')
-  .description('List who has sent sessions: you, tokens, and programs without a key.')
-  .action(async (flags) => {
-    const { senders } = await new HistoryClient(flags).call('GET /api/senders', {});
-    const found = senders.filter(({ sessions }) => sessions > 0);
-    if (flags.json === true) {
-      await print(found.map((each) => JSON.stringify(each)));
-      return;
-    }
-    if (found.length === 0) say('found no sessions. To add past ones, run: aep import --from all');
-    const width = Math.max(...found.map((each) => describeSender(each).length));
-    await print(
-      found.map((each) => `${column(describeSender(each), width)}  ${describeShare(each)}`),
-    );
-  });
+export function sendersCommand(context: MonitorContext) {
+  return clientCommand('senders')
+    .description('List who has sent sessions: you, tokens, and programs without a key.')
+    .action(async (flags) => {
+      const { senders } = await new HistoryClient(context, flags).call('GET /api/senders', {});
+      const found = senders.filter(({ sessions }) => sessions > 0);
+      if (flags.json === true) {
+        await context.print(found.map((each) => JSON.stringify(each)));
+        return;
+      }
+      if (found.length === 0)
+        context.say('found no sessions. To add past ones, run: aep import --from all');
+      const width = Math.max(...found.map((each) => describeSender(each).length));
+      await context.print(
+        found.map((each) => `${column(describeSender(each), width)}  ${describeShare(each)}`),
+      );
+    });
+}
 
 /** `aep token move`. */
-export const moveCommand = clientCommand('move')
-  .description('Give sessions to another token. From then on, only that token can add to them.')
-  .argument('<from>', 'Their sender now, as aep token senders lists it')
-  .argument('<to>', 'Name of a token, or owner')
-  .option('--session <session...>', 'Only these sessions (full ids)')
-  .addHelpText('after', '\nExample: aep token move kim-old-laptop kim-laptop')
-  .action(async (from, to, flags) => {
-    const api = connect(await findEndpoint(flags));
-    const body = { from, to, ...(flags.session === undefined ? {} : { sessions: flags.session }) };
-    const moved = await api.call('POST /api/senders/move', { body });
-    const text = `Moved ${formatCount(moved.sessions, 'session')} to ${escapeText(to)}.`;
-    await print(flags.json === true ? JSON.stringify(moved) : text);
-  });
+export function moveCommand(context: MonitorContext) {
+  return clientCommand('move')
+    .description('Give sessions to another token. From then on, only that token can add to them.')
+    .argument('<from>', 'Their sender now, as aep token senders lists it')
+    .argument('<to>', 'Name of a token, or owner')
+    .option('--session <session...>', 'Only these sessions (full ids)')
+    .addHelpText('after', '\nExample: aep token move kim-old-laptop kim-laptop')
+    .action(async (from, to, flags) => {
+      const api = connect(context, await findEndpoint(context, flags));
+      const body = {
+        from,
+        to,
+        ...(flags.session === undefined ? {} : { sessions: flags.session }),
+      };
+      const moved = await api.call('POST /api/senders/move', { body });
+      const text = `Moved ${formatCount(moved.sessions, 'session')} to ${escapeText(to)}.`;
+      await context.print(flags.json === true ? JSON.stringify(moved) : text);
+    });
+}
 
 function describeSender({ sender, person }: SenderInfo): string {
   return escapeText(person === null ? sender : `${sender} (${person})`);

@@ -13,24 +13,26 @@ import {
   TokenStoreError,
 } from '@aepkit/access/token-store';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import {
+  CliError,
+  column,
+  DATA_FLAG,
+  escapeText,
+  EXIT,
+  type FlagsOf,
+  formatTime,
+  futureTime,
+  nonNegative,
+  positive,
+} from '@aepkit/commands';
 import { dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
 import { ownerTokenFile, tokenFile } from '@aepkit/storage/data-folder';
 import { defined, ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { request } from '../api.js';
-import {
-  CliError,
-  DATA_FLAG,
-  EXIT,
-  type FlagsOf,
-  futureTime,
-  nonNegative,
-  positive,
-} from '../command.js';
-import { USER_SOURCES } from '../installation.js';
-import { column, escapeText, formatTime, print, say } from '../terminal.js';
+import { request } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 import { moveCommand, sendersCommand } from './token-senders.js';
 
 /** Longest wait for the collector, in milliseconds. */
@@ -38,14 +40,8 @@ const WAIT_MS = 10_000;
 /** Time in which a collector notices a changed token file, in milliseconds. */
 const NOTICE_MS = 1500;
 
-/** `aep token`. */
-export const tokenCommand = new Command('token').description(
-  'Create, list or revoke the tokens that let other programs and machines in.',
-);
-
 function fileCommand(name: string) {
-  return tokenCommand
-    .command(name, { isDefault: name === 'list' })
+  return new Command(name)
     .option(...DATA_FLAG)
     .option('--config <file>', 'Settings file of the collector (default: yours)')
     .option(
@@ -54,58 +50,76 @@ function fileCommand(name: string) {
     );
 }
 
-const createCommand = fileCommand('create')
-  .description('Create a token and print it. Only its hash is stored.')
-  .argument('<name>', 'Name for lists and logs, such as build-server')
-  .addOption(
-    new Option(
-      '--scope <scope...>',
-      'Rights: send Events, read them, answer agents, read /metrics',
-    ).choices(['emit', 'observe', 'control', 'metrics'] as const),
-  )
-  .addOption(
-    new Option(
-      '--key <fingerprint>',
-      'Give the rights to this key at weida://, and print no token',
-    ).conflicts('user'),
-  )
-  .option(
-    '--user <uid>',
-    "Give the rights to this user at weida's socket, and print no token",
-    nonNegative,
-  )
-  .option('--person <name>', 'Person to whom it belongs, such as kim')
-  .option('--own-sessions', 'Only read and answer the sessions of this token and of its person')
-  .option('--agent <agent...>', `Only for these agents, such as ${EXAMPLE_AGENT.name}`)
-  .option('--session <session...>', 'Only for these sessions (full ids)')
-  .option(
-    '--expires <time>',
-    'When it stops working: 12h, 90d or 2030-01-31 (default: never)',
-    futureTime,
-  )
-  .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
-  .addHelpText(
-    'after',
-    '\nExamples: aep token create build-server --scope emit --expires 90d\n          aep token create kim-phone --scope observe control --person kim --own-sessions',
-  );
-createCommand.action(create);
+const createCommand = () =>
+  fileCommand('create')
+    .description('Create a token and print it. Only its hash is stored.')
+    .argument('<name>', 'Name for lists and logs, such as build-server')
+    .addOption(
+      new Option(
+        '--scope <scope...>',
+        'Rights: send Events, read them, answer agents, read /metrics',
+      ).choices(['emit', 'observe', 'control', 'metrics'] as const),
+    )
+    .addOption(
+      new Option(
+        '--key <fingerprint>',
+        'Give the rights to this key at weida://, and print no token',
+      ).conflicts('user'),
+    )
+    .option(
+      '--user <uid>',
+      "Give the rights to this user at weida's socket, and print no token",
+      nonNegative,
+    )
+    .option('--person <name>', 'Person to whom it belongs, such as kim')
+    .option('--own-sessions', 'Only read and answer the sessions of this token and of its person')
+    .option('--agent <agent...>', `Only for these agents, such as ${EXAMPLE_AGENT.name}`)
+    .option('--session <session...>', 'Only for these sessions (full ids)')
+    .option(
+      '--expires <time>',
+      'When it stops working: 12h, 90d or 2030-01-31 (default: never)',
+      futureTime,
+    )
+    .option(
+      '--rate <n>',
+      'Events or requests per second (default: the setting rate-limit)',
+      positive,
+    )
+    .addHelpText(
+      'after',
+      '\nExamples: aep token create build-server --scope emit --expires 90d\n          aep token create kim-phone --scope observe control --person kim --own-sessions',
+    );
 
-fileCommand('list')
-  .description('List the tokens with their rights.')
-  .option('--json', 'Print each token as a JSON object')
-  .action(list);
+/** `aep token`. */
+export function tokenCommand(context: MonitorContext) {
+  return new Command('token')
+    .description('Create, list or revoke the tokens that let other programs and machines in.')
+    .addCommand(createCommand().action((name, flags) => create(context, name, flags)))
+    .addCommand(
+      fileCommand('list')
+        .description('List the tokens with their rights.')
+        .option('--json', 'Print each token as a JSON object')
+        .action((flags) => list(context, flags)),
+      { isDefault: true },
+    )
+    .addCommand(
+      fileCommand('revoke')
+        .description('Revoke a token. Its open streams end, too.')
+        .argument('<name>', 'Name of the token')
+        .addHelpText('after', '\nExample: aep token revoke build-server')
+        .action((name, flags) => revoke(context, name, flags)),
+    )
+    .addCommand(sendersCommand(context))
+    .addCommand(moveCommand(context));
+}
 
-fileCommand('revoke')
-  .description('Revoke a token. Its open streams end, too.')
-  .argument('<name>', 'Name of the token')
-  .addHelpText('after', '\nExample: aep token revoke build-server')
-  .action(revoke);
+type FileFlags = FlagsOf<typeof fileCommand>;
 
-tokenCommand.addCommand(sendersCommand).addCommand(moveCommand);
-
-type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
-
-async function create(name: string, flags: FlagsOf<typeof createCommand>): Promise<void> {
+async function create(
+  context: MonitorContext,
+  name: string,
+  flags: FlagsOf<typeof createCommand>,
+): Promise<void> {
   const { scope, person, ownSessions, agent, session, expires: expiresAt, rate } = flags;
   if (scope === undefined) {
     throw new CliError(
@@ -131,20 +145,22 @@ async function create(name: string, flags: FlagsOf<typeof createCommand>): Promi
   const token = peer ?? createToken();
   const only = defined({ agent, session });
   const entry = { name, token, scopes: scope, person, ownSessions, only, expiresAt, rate };
-  const { file, count } = await changeTokens(flags, (path) => addToken(path, entry)).catch(
+  const { file, count } = await changeTokens(context, flags, (path) => addToken(path, entry)).catch(
     (error: unknown) => {
       if (!(error instanceof TokenStoreError) || error.code !== 'name-taken') throw error;
       throw new CliError(`${error.message}. Choose another name, or run: aep token revoke ${name}`);
     },
   );
   if (peer === undefined) {
-    await print(token);
-    say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
+    await context.print(token);
+    context.say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
   } else {
-    say(`Added ${name} to ${file}. It needs no token at the addresses of the setting weida.`);
+    context.say(
+      `Added ${name} to ${file}. It needs no token at the addresses of the setting weida.`,
+    );
   }
   if (count === 1) {
-    say(
+    context.say(
       'From now on every program needs a token. Your own hooks, commands and browsers still work.',
     );
   }
@@ -173,27 +189,32 @@ function findPeerToken({
   return token;
 }
 
-async function revoke(name: string, flags: FileFlags): Promise<void> {
-  const { count } = await changeTokens(flags, (path) => removeToken(path, name));
-  say(`Revoked ${name}. Its sessions stay, and a new token with this name continues them.`);
+async function revoke(context: MonitorContext, name: string, flags: FileFlags): Promise<void> {
+  const { count } = await changeTokens(context, flags, (path) => removeToken(path, name));
+  context.say(`Revoked ${name}. Its sessions stay, and a new token with this name continues them.`);
   if (count === 0) {
-    say(
+    context.say(
       'That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.',
     );
   }
 }
 
-async function list({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
-  const { file } = findFiles(flags);
+async function list(
+  context: MonitorContext,
+  { json, ...flags }: FileFlags & { readonly json?: true },
+): Promise<void> {
+  const { file } = findFiles(context, flags);
   const entries = await listTokens(file);
   if (entries.length === 0 && json !== true) {
-    say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
+    context.say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
   }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
     // The hash of a token is secret. A key or a user is not.
     const token = isPeerToken(entry.token) ? entry.token : undefined;
-    await print(json === true ? JSON.stringify({ ...entry, token }) : tokenRow(entry, width));
+    await context.print(
+      json === true ? JSON.stringify({ ...entry, token }) : tokenRow(entry, width),
+    );
   }
 }
 
@@ -219,7 +240,10 @@ function describeLimits(entry: TokenEntry): string {
   return limits.join(', ');
 }
 
-function findFiles({ data, config, tokenFile: named }: FileFlags): {
+function findFiles(
+  context: MonitorContext,
+  { data, config, tokenFile: named }: FileFlags,
+): {
   readonly file: string;
   readonly data: string;
 } {
@@ -227,7 +251,7 @@ function findFiles({ data, config, tokenFile: named }: FileFlags): {
   const { values } = loadSomeSettings(settings, {
     flags: { data, 'token-file': named },
     config,
-    ...USER_SOURCES,
+    ...context.sources,
   });
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
@@ -236,10 +260,11 @@ function findFiles({ data, config, tokenFile: named }: FileFlags): {
  * Changes the token file, and tells the collector. Returns its path and the new number of tokens.
  */
 async function changeTokens(
+  context: MonitorContext,
   flags: FileFlags,
   change: (file: string) => Promise<number>,
 ): Promise<{ readonly file: string; readonly count: number }> {
-  const found = findFiles(flags);
+  const found = findFiles(context, flags);
   // If the file is a link, replace its target and keep the link.
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
@@ -258,15 +283,15 @@ async function changeTokens(
 
   // A script may use the token in its next line, so the collector has to know it before this
   // command ends.
-  await reloadTokens(ownerTokenFile(found.data));
+  await reloadTokens(context, ownerTokenFile(found.data));
   return { file, count };
 }
 
 /** Resolves when the collector, if one runs, has read its tokens. */
-async function reloadTokens(ownerFile: string): Promise<void> {
+async function reloadTokens(context: MonitorContext, ownerFile: string): Promise<void> {
   const owner = (await proveOwner(ownerFile)) ?? (await readOwnerToken(ownerFile));
   if (owner === undefined) return;
-  await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
+  await request(context, owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
     sleep(NOTICE_MS),
   );
 }

@@ -1,9 +1,10 @@
 // Finds and describes the hooks of agents, for `aep hooks`, `aep setup` and `aep doctor`.
-import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { type HookChange, type HookStatus, hookStatus, textDiff } from '@aepkit/agents/hooks';
+import { escapeText, paint } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 
-import { escapeText, paint } from './terminal.js';
+import type { MonitorContext } from '../context.js';
 
 /** The hooks of an agent in one settings file. */
 export type AgentStatus = HookStatus & { readonly agent: string };
@@ -20,12 +21,13 @@ export async function findAgents(): Promise<AgentStatus[]> {
 
 /** Returns the hooks in the settings of the user, and in those of the project in this folder. */
 export async function readStatuses(
+  context: MonitorContext,
   agent: string,
 ): Promise<{ readonly user: HookStatus; readonly project: HookStatus }> {
   // With `folder`, `hookStatus` reads the hooks of the user, and checks whether the project in that
   // folder turns them off.
-  const user = await hookStatus(agent, { folder: process.cwd() });
-  const project = await hookStatus(agent, { project: process.cwd() });
+  const user = await hookStatus(agent, { folder: context.cwd() });
+  const project = await hookStatus(agent, { project: context.cwd() });
   return { user, project };
 }
 

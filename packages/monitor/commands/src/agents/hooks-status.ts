@@ -1,18 +1,16 @@
 import { existsSync } from 'node:fs';
 
-import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { describeProblem } from '@aepkit/agents/hooks';
 import { lostCalls } from '@aepkit/agents/lost-calls';
+import { escapeText, EXIT, paint, resolveEndpoint } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import { collectorLog, isListening } from '@aepkit/hook-client';
+import { formatCount } from '@aepkit/utils';
 
-import { type AgentStatus, describeHooks, readStatuses } from '../agent-hooks.js';
-import { EXIT } from '../command.js';
-import { resolveEndpoint } from '../endpoint.js';
-import { hookSocket, userSettings, variable } from '../installation.js';
-import { mayBeSandboxed, SANDBOX_ADVICE } from '../sandbox.js';
-import { escapeText, paint, print } from '../terminal.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
+import type { MonitorContext } from '../context.js';
+import { type AgentStatus, describeHooks, readStatuses } from './agent-hooks.js';
 
 type ScopeStatus = AgentStatus & { readonly scope: 'user' | 'project' };
 
@@ -25,34 +23,41 @@ const HEALTH_TIMEOUT_MS = 1000;
  * wait for it in the spool.
  */
 export async function showStatus(
+  context: MonitorContext,
   name: string | undefined,
   { json }: { readonly json?: boolean },
 ): Promise<void> {
-  const scopes = await readScopes(name === undefined ? AGENTS.keys() : [name]);
-  const collector = await findCollectorStatus();
-  const lost = lostCalls(hookFolder(userSettings().data));
+  const scopes = await readScopes(context, name === undefined ? AGENTS.keys() : [name]);
+  const collector = await findCollectorStatus(context);
+  const lost = lostCalls(hookFolder(context.settings().data));
 
   if (json === true) {
     const described = scopes.map((scope) => ({
       ...scope,
       problems: scope.problems.map(describeProblem),
     }));
-    await print(JSON.stringify({ scopes: described, collector, lost }));
+    await context.print(JSON.stringify({ scopes: described, collector, lost }));
   } else {
-    await print([...scopes.flatMap(scopeLines), ...collectorLines(collector).map(escapeText)]);
+    await context.print([
+      ...scopes.flatMap(scopeLines),
+      ...collectorLines(context, collector).map(escapeText),
+    ]);
     if (lost !== undefined) {
-      await print(
+      await context.print(
         `  ${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`,
       );
     }
   }
-  if (!areHooksWorking(scopes) || collector.relay === true) process.exitCode = EXIT.failure;
+  if (!areHooksWorking(scopes) || collector.relay === true) context.exitCode = EXIT.failure;
 }
 
-async function readScopes(agents: Iterable<string>): Promise<ScopeStatus[]> {
+async function readScopes(
+  context: MonitorContext,
+  agents: Iterable<string>,
+): Promise<ScopeStatus[]> {
   const scopes: ScopeStatus[] = [];
   for (const agent of agents) {
-    const { user, project } = await readStatuses(agent);
+    const { user, project } = await readStatuses(context, agent);
     scopes.push({ agent, scope: 'user', ...user });
     // In the home folder, the settings of the project can be the same file as those of the user.
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
@@ -76,10 +81,10 @@ interface CollectorStatus {
   readonly relay?: true;
 }
 
-async function findCollectorStatus(): Promise<CollectorStatus> {
-  const { url } = resolveEndpoint(undefined);
-  if (variable('AEP_URL') === undefined && (await isListening(hookSocket()))) {
-    return { address: hookSocket(), answers: true };
+async function findCollectorStatus(context: MonitorContext): Promise<CollectorStatus> {
+  const { url } = resolveEndpoint(context, undefined);
+  if (context.variable('AEP_URL') === undefined && (await isListening(context.hookSocket()))) {
+    return { address: context.hookSocket(), answers: true };
   }
   try {
     const response = await fetch(new URL('.well-known/aep', url), {
@@ -125,14 +130,17 @@ function commandLines(hooks: ScopeStatus['hooks']): string[] {
   });
 }
 
-function collectorLines({ address, answers, relay }: CollectorStatus): string[] {
+function collectorLines(
+  context: MonitorContext,
+  { address, answers, relay }: CollectorStatus,
+): string[] {
   const start = `collector  ${address}:`;
   if (relay === true) {
     return [`${start} is a relay, which does not accept hook calls. Set AEP_URL to a collector`];
   }
   if (answers) return [`${start} answers`];
 
-  if (mayBeSandboxed()) return [`${start} does not answer here. ${SANDBOX_ADVICE}`];
+  if (mayBeSandboxed(context)) return [`${start} does not answer here. ${SANDBOX_ADVICE}`];
 
   const lines = [`${start} does not answer. Hook calls are saved until it does (aep spool)`];
   if (existsSync(collectorLog())) {

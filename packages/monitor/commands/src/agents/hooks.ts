@@ -10,26 +10,21 @@ import {
   uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
+import { CliError, EXIT, type FlagsOf, positive } from '@aepkit/commands';
 import { isListening } from '@aepkit/hook-client';
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 
-import { addAddOn } from '../add-ons.js';
-import { describeHooks, findAgents, paintedDiff, readStatuses } from '../agent-hooks.js';
-import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
-import { HOOK_PROGRAM, hookSocket, installation, userSettings, variable } from '../installation.js';
-import { print, say, sayOnce } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { addAddOn } from './add-ons.js';
+import { describeHooks, findAgents, paintedDiff, readStatuses } from './agent-hooks.js';
 import { showStatus } from './hooks-status.js';
 
-/** `aep hooks`. */
-export const hooksCommand = new Command('hooks').description(
-  'Connect agents to aepkit, or disconnect them.',
-);
+const agentArgument = () =>
+  new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
 
-const AGENT = new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
 const changeCommand = (name: string) =>
-  hooksCommand
-    .command(name)
-    .addArgument(AGENT)
+  new Command(name)
+    .addArgument(agentArgument())
     .option('--all', 'Every agent on this machine')
     .option('--project', 'Change the settings of the project in this folder instead of your own')
     .addOption(
@@ -42,37 +37,63 @@ const changeCommand = (name: string) =>
     )
     .option('--dry-run', 'Show the change without making it');
 
-const installCommand = changeCommand('install')
-  .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
-  .option(
-    '--hold <seconds>',
-    'Wait this many seconds for your answer in aepkit before the terminal asks. Only for prompts that the terminal cannot show at the same time (default: off)',
-    positive,
-  )
-  .option('--events <name...>', 'Install only these hooks')
-  .addHelpText('after', `\nExample: aep hooks install ${EXAMPLE_AGENT.name} --dry-run`);
-installCommand.action((name, flags) =>
-  forAgents(name, flags, flags.addOn ? installOnly(flags.addOn) : install),
-);
+const installCommand = () =>
+  changeCommand('install')
+    .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
+    .option(
+      '--hold <seconds>',
+      'Wait this many seconds for your answer in aepkit before the terminal asks. Only for prompts that the terminal cannot show at the same time (default: off)',
+      positive,
+    )
+    .option('--events <name...>', 'Install only these hooks')
+    .addHelpText('after', `\nExample: aep hooks install ${EXAMPLE_AGENT.name} --dry-run`);
 
-changeCommand('uninstall')
-  .description(
-    'Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.',
-  )
-  .addHelpText('after', `\nExample: aep hooks uninstall ${EXAMPLE_AGENT.name}`)
-  .action((name, flags) =>
-    forAgents(name, flags, flags.addOn ? uninstallOnly(flags.addOn) : uninstall),
+/** `aep hooks`. */
+export function hooksCommand(context: MonitorContext) {
+  const command = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
+
+  command.addCommand(
+    installCommand().action((name, flags) =>
+      forAgents(
+        context,
+        name,
+        flags,
+        flags.addOn
+          ? installOnly(context, flags.addOn)
+          : (agent, flags) => install(context, agent, flags),
+      ),
+    ),
   );
 
-hooksCommand
-  .command('status')
-  .description(
-    'Show which hooks are installed, and whether they work. If they do not, the exit code is 1.',
-  )
-  .addArgument(AGENT)
-  .option('--json', 'Print one JSON object')
-  .addHelpText('after', `\nExample: aep hooks status ${EXAMPLE_AGENT.name}`)
-  .action(showStatus);
+  command.addCommand(
+    changeCommand('uninstall')
+      .description(
+        'Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.',
+      )
+      .addHelpText('after', `\nExample: aep hooks uninstall ${EXAMPLE_AGENT.name}`)
+      .action((name, flags) =>
+        forAgents(
+          context,
+          name,
+          flags,
+          flags.addOn
+            ? uninstallOnly(context, flags.addOn)
+            : (agent, flags) => uninstall(context, agent, flags),
+        ),
+      ),
+  );
+
+  command
+    .command('status')
+    .description(
+      'Show which hooks are installed, and whether they work. If they do not, the exit code is 1.',
+    )
+    .addArgument(agentArgument())
+    .option('--json', 'Print one JSON object')
+    .addHelpText('after', `\nExample: aep hooks status ${EXAMPLE_AGENT.name}`)
+    .action((name, flags) => showStatus(context, name, flags));
+  return command;
+}
 
 /** Flags of `aep hooks install`. Those of `uninstall` are a part of them. */
 type HookFlags = FlagsOf<typeof installCommand>;
@@ -82,6 +103,7 @@ type HookFlags = FlagsOf<typeof installCommand>;
  * machine.
  */
 async function forAgents(
+  context: MonitorContext,
   name: string | undefined,
   flags: HookFlags,
   run: (agent: string, flags: HookFlags) => Promise<void>,
@@ -99,117 +121,132 @@ async function forAgents(
   for (const { agent } of found) {
     await run(agent, flags).catch((error: unknown) => {
       if (!(error instanceof HookError)) throw error;
-      say(`${agent}: ${error.message}`);
-      process.exitCode = EXIT.failure;
+      context.say(`${agent}: ${error.message}`);
+      context.exitCode = EXIT.failure;
     });
   }
 }
 
 /** `aep hooks install`. */
-async function install(agent: string, { project, dryRun, hold, events }: HookFlags): Promise<void> {
+async function install(
+  context: MonitorContext,
+  agent: string,
+  { project, dryRun, hold, events }: HookFlags,
+): Promise<void> {
   const change = await installHooks(agent, {
-    program: HOOK_PROGRAM,
-    installation,
-    data: userSettings().data,
-    project: project && process.cwd(),
+    program: context.app.hookProgram,
+    installation: context.installation,
+    data: context.settings().data,
+    project: project && context.cwd(),
     dryRun,
     holdS: hold,
     events,
   });
-  if (dryRun === true) return showDiff(change);
-  sayBackup(change);
+  if (dryRun === true) return showDiff(context, change);
+  sayBackup(context, change);
 
-  const statuses = await readStatuses(agent);
+  const statuses = await readStatuses(context, agent);
   const { title, hooks, problems, notes } = project === true ? statuses.project : statuses.user;
   const isChanged = change.before !== change.after;
-  say(
+  context.say(
     `${isChanged ? '' : 'nothing to do: '}${title} has ${describeHooks(hooks)} in ${change.file}`,
   );
-  for (const text of [...problems.map(describeProblem), ...notes]) say(text);
+  for (const text of [...problems.map(describeProblem), ...notes]) context.say(text);
 
   warnOfDoubleHooks(
+    context,
     statuses,
     `aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`,
   );
-  await adviseOnUrl(title);
-  if (hold === undefined) await adviseOnHold(agent, title);
-  if (project !== true) await adviseOnAddOns(agent);
-  if (isChanged) sayOnce('hooks report new sessions. To add past ones, run: aep import --from all');
+  await adviseOnUrl(context, title);
+  if (hold === undefined) await adviseOnHold(context, agent, title);
+  if (project !== true) await adviseOnAddOns(context, agent);
+  if (isChanged)
+    context.sayOnce('hooks report new sessions. To add past ones, run: aep import --from all');
 }
 
 function warnOfDoubleHooks(
+  context: MonitorContext,
   { user, project }: Awaited<ReturnType<typeof readStatuses>>,
   remedy: string,
 ): void {
   if (user.file === project.file || user.hooks.length === 0 || project.hooks.length === 0) return;
-  say(
+  context.say(
     `warning: ${user.file} and ${project.file} both have hooks, so that every call is reported twice. Remove one: ${remedy}`,
   );
 }
 
-async function adviseOnUrl(title: string): Promise<void> {
-  const url = variable('AEP_URL');
-  if (url !== undefined && !(await isListening(hookSocket()))) {
-    say(
+async function adviseOnUrl(context: MonitorContext, title: string): Promise<void> {
+  const url = context.variable('AEP_URL');
+  if (url !== undefined && !(await isListening(context.hookSocket()))) {
+    context.say(
       `set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`,
     );
   }
 }
 
-async function adviseOnHold(agent: string, title: string): Promise<void> {
+async function adviseOnHold(context: MonitorContext, agent: string, title: string): Promise<void> {
   const { adapter } = await loadAgent(agent);
   if (adapter.questions.PermissionRequest === 'afterwards') {
-    say(
+    context.say(
       `${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
     );
   }
 }
 
 /** `aep hooks uninstall`. */
-async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise<void> {
-  const change = await uninstallHooks(agent, { project: project && process.cwd(), dryRun });
-  if (dryRun === true) return showDiff(change);
-  sayBackup(change);
-  if (change.before === change.after) say(`nothing to do: no hooks of aep in ${change.file}`);
+async function uninstall(
+  context: MonitorContext,
+  agent: string,
+  { project, dryRun }: HookFlags,
+): Promise<void> {
+  const change = await uninstallHooks(agent, { project: project && context.cwd(), dryRun });
+  if (dryRun === true) return showDiff(context, change);
+  sayBackup(context, change);
+  if (change.before === change.after)
+    context.say(`nothing to do: no hooks of aep in ${change.file}`);
   else if (change.after === undefined) {
-    say(`removed ${change.file}, which had nothing but hooks of aep`);
-  } else say(`removed the hooks of aep from ${change.file}`);
+    context.say(`removed ${change.file}, which had nothing but hooks of aep`);
+  } else context.say(`removed the hooks of aep from ${change.file}`);
 }
 
 /** `aep hooks install --add-on`. */
-function installOnly(addOn: AddOnName) {
+function installOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
-    const change = await addAddOn(agent, addOn, dryRun === true);
-    if (dryRun === true) return showDiff(change);
-    sayBackup(change);
+    const change = await addAddOn(context, agent, addOn, dryRun === true);
+    if (dryRun === true) return showDiff(context, change);
+    sayBackup(context, change);
     const start = change.before === change.after ? 'nothing to do: ' : '';
-    say(`${start}the add-on ${addOn} is in ${change.file}`);
+    context.say(`${start}the add-on ${addOn} is in ${change.file}`);
   };
 }
 
 /** `aep hooks uninstall --add-on`. */
-function uninstallOnly(addOn: AddOnName) {
+function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
     const change = await uninstallAddOn(agent, addOn, { dryRun });
-    if (dryRun === true) return showDiff(change);
-    sayBackup(change);
-    if (change.before === change.after) say(`nothing to do: no add-on ${addOn} in ${change.file}`);
-    else say(`removed the add-on ${addOn} from ${change.file}`);
+    if (dryRun === true) return showDiff(context, change);
+    sayBackup(context, change);
+    if (change.before === change.after)
+      context.say(`nothing to do: no add-on ${addOn} in ${change.file}`);
+    else context.say(`removed the add-on ${addOn} from ${change.file}`);
   };
 }
 
-async function adviseOnAddOns(agent: string): Promise<void> {
+async function adviseOnAddOns(context: MonitorContext, agent: string): Promise<void> {
   const addOns = await findAddOns(agent);
   if (addOns.some(({ name, installed }) => name === 'status-line' && !installed)) {
-    say(`to see its usage limits too, run: aep hooks install ${agent} --add-on status-line`);
+    context.say(
+      `to see its usage limits too, run: aep hooks install ${agent} --add-on status-line`,
+    );
   }
 }
 
-async function showDiff(change: HookChange): Promise<void> {
-  await print(paintedDiff(change));
-  say('dry run: nothing was written');
+async function showDiff(context: MonitorContext, change: HookChange): Promise<void> {
+  await context.print(paintedDiff(change));
+  context.say('dry run: nothing was written');
 }
 
-function sayBackup({ backup }: HookChange): void {
-  if (backup !== undefined) say(`copy of the file before the change: ${backup}`);
+function sayBackup(context: MonitorContext, { backup }: HookChange): void {
+  if (backup !== undefined) context.say(`copy of the file before the change: ${backup}`);
 }

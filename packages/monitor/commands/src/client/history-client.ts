@@ -9,22 +9,27 @@ import {
   matchSessions,
   type SessionQuery,
 } from '@aepkit/api/client';
+import {
+  CliError,
+  type Endpoint,
+  type EndpointFlags,
+  EXIT,
+  findEndpoint,
+  isCreatedToken,
+} from '@aepkit/commands';
 import { loadSomeSettings } from '@aepkit/config';
 import { historyFile } from '@aepkit/storage/data-folder';
 
+import type { MonitorContext } from '../context.js';
 import { connect, RequestError } from './api.js';
-import { CliError, EXIT } from './command.js';
-import { type Endpoint, type EndpointFlags, findEndpoint, isCreatedToken } from './endpoint.js';
-import { USER_SOURCES, userSettings, variable } from './installation.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
-import { say } from './terminal.js';
 
 /** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
 
 /** Returns the note that a response comes from the data folder. */
-export function describeOffline(): string {
-  return mayBeSandboxed()
+export function describeOffline(context: MonitorContext): string {
+  return mayBeSandboxed(context)
     ? `This comes from the data folder. ${SANDBOX_ADVICE}`
     : 'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
 }
@@ -42,29 +47,37 @@ export class HistoryClient {
   /** Time of the collector at the last list of sessions, in milliseconds since 1970. */
   now: number = Date.now();
   readonly #flags: HistoryFlags;
+  readonly #context: MonitorContext;
 
-  constructor(flags: HistoryFlags) {
+  constructor(context: MonitorContext, flags: HistoryFlags) {
+    this.#context = context;
     this.#flags = flags;
   }
 
   /** Returns the data of a route. A data folder has only the routes that read the history. */
   readonly call: Client['call'] = async (name, ...rest) => {
     const { data } = this.#flags;
-    if (data !== undefined) return await connectToFolder(data).call(name, ...rest);
+    if (data !== undefined) return await connectToFolder(this.#context, data).call(name, ...rest);
 
     // A restart of the collector changes the owner token, so look for it before each request.
-    const endpoint = await findEndpoint(this.#flags);
+    const endpoint = await findEndpoint(this.#context, this.#flags);
     try {
-      const result = await connect(endpoint, { missing: 'has no history' }).call(name, ...rest);
+      const result = await connect(this.#context, endpoint, { missing: 'has no history' }).call(
+        name,
+        ...rest,
+      );
       this.isOffline = false;
       return result;
     } catch (error) {
       const isUnreachable = error instanceof RequestError && error.cause.code === 'unreachable';
       if (!isUnreachable || !this.#mayReadFolder(endpoint)) throw error;
 
-      if (!this.isOffline) say(describeOffline());
+      if (!this.isOffline) this.#context.say(describeOffline(this.#context));
       this.isOffline = true;
-      return await connectToFolder(userSettings().data).call(name, ...rest);
+      return await connectToFolder(this.#context, this.#context.settings().data).call(
+        name,
+        ...rest,
+      );
     }
   };
 
@@ -122,34 +135,23 @@ export class HistoryClient {
    * must not read all of it.
    */
   #mayReadFolder({ token }: Endpoint): boolean {
-    const { data, store } = userSettings();
-    const isOwn = (this.#flags.url ?? variable('AEP_URL')) === undefined;
+    const { data, store } = this.#context.settings();
+    const isOwn = (this.#flags.url ?? this.#context.variable('AEP_URL')) === undefined;
     return isOwn && store === undefined && !isCreatedToken(token) && existsSync(historyFile(data));
   }
 }
 
-/** Returns flags with the whole ids in `--session`. */
-export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(
-  flags: Flags,
-): Promise<Flags> {
-  if (flags.session === undefined) return flags;
-
-  const history = new HistoryClient(flags);
-  const session = await Promise.all(flags.session.map((id) => history.wholeId(id)));
-  return { ...flags, session };
-}
-
 /** Returns a client that reads a data folder, without a collector. */
-function connectToFolder(folder: string): Client {
+function connectToFolder(context: MonitorContext, folder: string): Client {
   return createClient({
     async fetch(path) {
       const { askData, PRICE_SETTINGS } = await import('@aepkit/plugin-core');
-      const { prices } = loadSomeSettings(PRICE_SETTINGS, USER_SOURCES).values;
+      const { prices } = loadSomeSettings(PRICE_SETTINGS, context.sources).values;
       return await askData(folder, path, prices);
     },
     // If the folder cannot be opened, the cause says why.
     mapError: (error) =>
-      error.cause instanceof Error ? error.cause : new RequestError('the history', error),
+      error.cause instanceof Error ? error.cause : new RequestError(context, 'the history', error),
   });
 }
 

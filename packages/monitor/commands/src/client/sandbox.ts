@@ -5,17 +5,17 @@ import { accessSync, constants } from 'node:fs';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { errorCode } from '@aepkit/utils/files';
 
-import { userSettings } from './installation.js';
+import type { MonitorContext } from '../context.js';
 
 /** Takes the place of the advice to start the collector. */
 export const SANDBOX_ADVICE =
   'A sandbox may hide the collector from this command. To check, run aep doctor in a terminal of your own';
 
 /** Returns whether this process may be in a sandbox. */
-export function mayBeSandboxed(): boolean {
+export function mayBeSandboxed(context: MonitorContext): boolean {
   if (findRunningAgent() !== undefined) return true;
   try {
-    accessSync(userSettings().data, constants.W_OK);
+    accessSync(context.settings().data, constants.W_OK);
     return false;
   } catch (error) {
     // Sandboxes on Linux mount the folder read-only. On macOS they deny the operation.

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 
 import { removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
-import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
+import { CliError } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import { agentFolderVariables } from '@aepkit/hook-client';
 import { lastingPaths } from '@aepkit/installation';
@@ -12,9 +12,9 @@ import {
   Service,
   type ServiceStatus,
 } from '@aepkit/installation/service';
+import { findCollector, stopCollector, waitForCollector } from '@aepkit/storage/running-collector';
 
-import { CliError } from './command.js';
-import { HOOK_PROGRAM, installation } from './installation.js';
+import type { MonitorContext } from '../context.js';
 
 const service = new Service();
 
@@ -32,24 +32,24 @@ export async function serviceEnvironment(): Promise<Readonly<Record<string, stri
  * Installs the service or renews it, and waits for its collector. It replaces a collector that runs
  * on the data folder. Throws CliError, ServiceError and InstallationError.
  */
-export async function installService(data: string): Promise<void> {
+export async function installService(context: MonitorContext, data: string): Promise<void> {
   const { node, main } = lastingPaths();
   // First, so that nothing is copied on a machine without a service manager.
   await service.write({ node, main, env: await serviceEnvironment() });
-  await installation.keep();
-  await restart(data);
+  await context.installation.keep();
+  await restart(context, data);
 }
 
 /**
  * Restarts the service if its collector is outdated. Otherwise `aep collector` in a terminal would
  * replace that collector, and end with the terminal.
  */
-export async function upgradeService(data: string): Promise<void> {
+export async function upgradeService(context: MonitorContext, data: string): Promise<void> {
   if (isServiceProcess()) return;
   const { running, current } = await serviceStatus();
   if (!running || !current) return;
-  const collector = await findCollector(data, HOOK_PROGRAM);
-  if (collector?.isOutdated === true) await restart(data);
+  const collector = await findCollector(data, context.app.hookProgram);
+  if (collector?.isOutdated === true) await restart(context, data);
 }
 
 /** Stops the service and removes it. Returns whether there was one. Throws ServiceError. */
@@ -62,8 +62,8 @@ export async function uninstallService(data: string): Promise<boolean> {
   return true;
 }
 
-async function restart(data: string): Promise<void> {
-  await writeHookFolder(hookFolder(data), HOOK_PROGRAM);
+async function restart(context: MonitorContext, data: string): Promise<void> {
+  await writeHookFolder(hookFolder(data), context.app.hookProgram);
   await stopCollector(data);
   await service.disable();
   await service.enable();

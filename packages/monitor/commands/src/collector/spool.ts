@@ -1,47 +1,55 @@
 import { basename } from 'node:path';
 
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import {
+  CliError,
+  escapeText,
+  EXIT,
+  notReached,
+  resolveEndpoint,
+  URL_FLAG,
+} from '@aepkit/commands';
 import { spoolFolder } from '@aepkit/config/folders';
 import { deliverSpool, findHookTarget } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, URL_FLAG } from '../command.js';
-import { notReached, resolveEndpoint } from '../endpoint.js';
-import { userSettings } from '../installation.js';
-import { findSpools, readSpoolStats } from '../spools.js';
-import { escapeText, print, say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { findSpools, readSpoolStats } from './spools.js';
 
 /** `aep spool`. */
-export const spoolCommand = new Command('spool').description(
-  'Show or deliver hook calls that wait for a collector.',
-);
+export function spoolCommand(context: MonitorContext) {
+  const command = new Command('spool').description(
+    'Show or deliver hook calls that wait for a collector.',
+  );
 
-spoolCommand
-  .command('status', { isDefault: true })
-  .description(
-    'Show how many calls wait for each collector, and how many were dropped because the spool was full.',
-  )
-  .option('--json', 'Print one JSON object per collector')
-  .allowExcessArguments()
-  .action((flags, { args: [extra] }) => {
-    if (extra === undefined) return spoolStatus(flags);
-    // As the default command, `status` also gets the misspelt names of the others.
-    const problem =
-      spoolCommand.args[0] === 'status'
-        ? `too many arguments for 'status': ${extra}`
-        : `unknown command '${extra}' (spool has: status, flush)`;
-    return spoolCommand.error(`error: ${escapeText(problem)}`);
-  });
+  command
+    .command('status', { isDefault: true })
+    .description(
+      'Show how many calls wait for each collector, and how many were dropped because the spool was full.',
+    )
+    .option('--json', 'Print one JSON object per collector')
+    .allowExcessArguments()
+    .action((flags, { args: [extra] }) => {
+      if (extra === undefined) return spoolStatus(context, flags);
+      // As the default command, `status` also gets the misspelt names of the others.
+      const problem =
+        command.args[0] === 'status'
+          ? `too many arguments for 'status': ${extra}`
+          : `unknown command '${extra}' (spool has: status, flush)`;
+      return command.error(`error: ${escapeText(problem)}`);
+    });
 
-spoolCommand
-  .command('flush')
-  .description(
-    'Deliver the calls that wait for one collector now. Your own collector takes its calls automatically.',
-  )
-  .option(...URL_FLAG)
-  .addHelpText('after', '\nExample: aep spool flush --url https://events.example')
-  .action(flushSpool);
+  command
+    .command('flush')
+    .description(
+      'Deliver the calls that wait for one collector now. Your own collector takes its calls automatically.',
+    )
+    .option(...URL_FLAG)
+    .addHelpText('after', '\nExample: aep spool flush --url https://events.example')
+    .action((options) => flushSpool(context, options));
+  return command;
+}
 
 /** Timeout of one request, in milliseconds. */
 const FLUSH_TIMEOUT_MS = 30_000;
@@ -52,19 +60,22 @@ const FLUSH_TIMEOUT_MS = 30_000;
 const ANY_AGENT = EXAMPLE_AGENT.name;
 
 /** Shows the number of calls that wait for each collector. */
-async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void> {
-  const spools = await findSpools(userSettings().data);
+async function spoolStatus(
+  context: MonitorContext,
+  { json }: { readonly json?: boolean },
+): Promise<void> {
+  const spools = await findSpools(context.settings().data);
   for (const { target, path } of spools) {
     const stats = await readSpoolStats(path).catch((error: unknown) => {
       if (!(error instanceof SpoolError)) throw error;
-      say(`aep: ${error.message}`);
+      context.say(`aep: ${error.message}`);
     });
     if (stats === undefined) continue;
     const line = `${escapeText(target)}  ${stats.lines} waiting  ${stats.bytes} bytes  ${stats.dropped} dropped`;
-    await print(json === true ? JSON.stringify({ target, ...stats }) : line);
+    await context.print(json === true ? JSON.stringify({ target, ...stats }) : line);
   }
   if (spools.length === 0) {
-    say(
+    context.say(
       spoolFolder() === undefined
         ? 'the spool is turned off: AEP_SPOOL=off'
         : 'no hook calls are waiting',
@@ -73,18 +84,21 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
 }
 
 /** Delivers the calls that wait for one collector. */
-async function flushSpool(options: { readonly url?: string }): Promise<void> {
-  const { url } = resolveEndpoint(options.url);
+async function flushSpool(
+  context: MonitorContext,
+  options: { readonly url?: string },
+): Promise<void> {
+  const { url } = resolveEndpoint(context, options.url);
   // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
   const target = await findHookTarget(
     ANY_AGENT,
-    options.url === undefined ? process.env : { ...process.env, AEP_URL: url },
+    options.url === undefined ? context.env : { ...context.env, AEP_URL: url },
   );
   if (target.spool === undefined) {
     throw new CliError('the spool is turned off: AEP_SPOOL=off. Unset that variable', EXIT.usage);
   }
   if (!hasLines(target.spool)) {
-    say(`no hook calls are waiting for ${url}`);
+    context.say(`no hook calls are waiting for ${url}`);
     return;
   }
 
@@ -95,7 +109,7 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
     Infinity,
   ).catch((error: unknown) => {
     throw error instanceof Error && 'syscall' in error
-      ? new CliError(notReached(url, error.message))
+      ? new CliError(notReached(context, url, error.message))
       : error;
   });
   if (busy) {
@@ -103,5 +117,5 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
       `another process is delivering ${basename(target.spool)}. To see what is left, run: aep spool`,
     );
   }
-  say(`${delivered} delivered to ${url}`);
+  context.say(`${delivered} delivered to ${url}`);
 }

@@ -1,19 +1,22 @@
-import { stopCollector } from '@aepkit/collector/running';
+import { DATA_FLAG } from '@aepkit/commands';
+import { stopCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
-import { DATA_FLAG } from '../command.js';
-import { userSettings } from '../installation.js';
-import { say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
 
 /** `aep stop`. */
-export const stopCommand = new Command('stop')
-  .description('Stop the collector. Hook calls wait on disk until it runs again.')
-  .option(...DATA_FLAG)
-  .action(async ({ data }) => {
-    const folder = data ?? userSettings().data;
-    const wasRunning = await stopCollector(folder);
-    say(wasRunning ? 'Stopped the collector.' : `nothing to do: no collector uses ${folder}`);
-    if (data === undefined && userSettings().autostart) {
-      say('Your agents will start it again. To change that, run: aep setup');
-    }
-  });
+export function stopCommand(context: MonitorContext) {
+  return new Command('stop')
+    .description('Stop the collector. Hook calls wait on disk until it runs again.')
+    .option(...DATA_FLAG)
+    .action(async ({ data }) => {
+      const folder = data ?? context.settings().data;
+      const wasRunning = await stopCollector(folder);
+      context.say(
+        wasRunning ? 'Stopped the collector.' : `nothing to do: no collector uses ${folder}`,
+      );
+      if (data === undefined && context.settings().autostart) {
+        context.say('Your agents will start it again. To change that, run: aep setup');
+      }
+    });
+}

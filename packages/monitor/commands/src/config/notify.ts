@@ -1,10 +1,8 @@
+import { CliError, escapeText, EXIT, findEndpoint, URL_FLAG } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
-import { connect } from '../api.js';
-import { CliError, EXIT, URL_FLAG } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { SETTINGS_FILE } from '../installation.js';
-import { escapeText, print } from '../terminal.js';
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 
 const AFTER_HELP = `
 Turn notifications on in the page, under Settings: for your phone, this desktop, ntfy, Slack,
@@ -17,27 +15,32 @@ Discord or Telegram. Or add any of these lines to your settings file:
 For webhooks, quiet hours and buttons that answer, see: aep config reference`;
 
 /** `aep notify`. */
-export const notifyCommand = new Command('notify')
-  .description('Try the notifications that you get when an agent needs you.')
-  .addHelpText('afterAll', AFTER_HELP);
+export function notifyCommand(context: MonitorContext) {
+  const command = new Command('notify')
+    .description('Try the notifications that you get when an agent needs you.')
+    .addHelpText('afterAll', AFTER_HELP);
 
-notifyCommand
-  .command('test')
-  .description('Send a notification in each way that you have turned on, also in quiet hours.')
-  .option(...URL_FLAG)
-  .action(async (flags) => {
-    // The collector sends the notifications, since it may have another environment than this
-    // terminal.
-    const api = connect(await findEndpoint(flags), { missing: 'cannot notify' });
-    const { results } = await api.call('POST /api/notifications/test');
-    if (results.length === 0) {
-      throw new CliError(
-        `notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`,
-      );
-    }
-    for (const { channel, device, error } of results) {
-      const way = device === undefined ? channel : `${channel} to ${device}`;
-      await print(escapeText(`${way}: ${error ?? 'sent'}`));
-    }
-    if (results.some(({ error }) => error !== null)) process.exitCode = EXIT.failure;
-  });
+  command
+    .command('test')
+    .description('Send a notification in each way that you have turned on, also in quiet hours.')
+    .option(...URL_FLAG)
+    .action(async (flags) => {
+      // The collector sends the notifications, since it may have another environment than this
+      // terminal.
+      const api = connect(context, await findEndpoint(context, flags), {
+        missing: 'cannot notify',
+      });
+      const { results } = await api.call('POST /api/notifications/test');
+      if (results.length === 0) {
+        throw new CliError(
+          `notifications are off. Add the line "notify-desktop = true" to ${context.settingsFile}. For other ways, see: aep notify --help`,
+        );
+      }
+      for (const { channel, device, error } of results) {
+        const way = device === undefined ? channel : `${channel} to ${device}`;
+        await context.print(escapeText(`${way}: ${error ?? 'sent'}`));
+      }
+      if (results.some(({ error }) => error !== null)) context.exitCode = EXIT.failure;
+    });
+  return command;
+}

@@ -1,8 +1,9 @@
 import { createInterface } from 'node:readline';
 
+import { EXIT } from '@aepkit/commands';
 import type { Wakeup } from '@aepkit/utils';
 
-import { EXIT } from '../command.js';
+import type { MonitorContext } from '../context.js';
 
 /**
  * Opens standard input for answers. In a terminal, only a line that is typed after a question
@@ -11,10 +12,10 @@ import { EXIT } from '../command.js';
  *
  * @param changed is woken by each line, and by the end of the input
  */
-export function openInput(isTerminal: boolean, changed: Wakeup) {
+export function openInput(context: MonitorContext, isTerminal: boolean, changed: Wakeup) {
   const reader = createInterface({
-    input: process.stdin,
-    output: process.stdout,
+    input: context.stdin,
+    output: context.stdout,
     terminal: isTerminal,
   });
   const lines: string[] = [];
@@ -28,8 +29,8 @@ export function openInput(isTerminal: boolean, changed: Wakeup) {
     changed.wake();
   });
   reader.on('SIGINT', () => {
-    process.exitCode = EXIT.interrupted;
-    process.stdout.write('\n');
+    context.exitCode = EXIT.interrupted;
+    context.stdout.write('\n');
     reader.close();
   });
   const hasEnded = (): boolean => isClosed && (isTerminal || lines.length === 0);
@@ -44,7 +45,7 @@ export function openInput(isTerminal: boolean, changed: Wakeup) {
       for (const name of ['e', 'u']) reader.write(null, { ctrl: true, name });
       reader.prompt();
     } else {
-      process.stdout.write(question);
+      context.stdout.write(question);
     }
     while (lines.length === 0 && !isClosed && !isOver()) await changed.wait();
     return lines.shift();

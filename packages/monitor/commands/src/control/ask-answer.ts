@@ -1,10 +1,10 @@
 import { checkAnswer } from '@aepkit/client/control';
+import { escapeText } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isAllowing } from '@aepkit/preview';
 import { type Choice, type FormField, parseChoices, parseForm } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
-import { escapeText } from '../terminal.js';
 import { choiceText } from './request-text.js';
 
 /** A conversation with a person. */

@@ -1,34 +1,45 @@
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
+import {
+  clientCommand,
+  CliError,
+  type Endpoint,
+  EXIT,
+  findEndpoint,
+  type FlagsOf,
+  paint,
+  TOKEN_FLAG,
+  withWholeIds,
+} from '@aepkit/commands';
+import { openLink, storedEvents } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
-import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
-import { openInput } from '../control/answer-input.js';
-import { askAnswer, type Dialogue } from '../control/ask-answer.js';
-import { openLink, storedEvents } from '../control/control-link.js';
-import { outcomeText } from '../control/outcome-text.js';
-import { loadPreview } from '../control/preview-text.js';
-import { requestLines } from '../control/request-text.js';
-import { SentAnswers } from '../control/sent-answers.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
-import { withWholeIds } from '../history.js';
-import { paint, print, say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { openInput } from './answer-input.js';
+import { askAnswer, type Dialogue } from './ask-answer.js';
+import { outcomeText } from './outcome-text.js';
+import { loadPreview } from './preview-text.js';
+import { requestLines } from './request-text.js';
+import { SentAnswers } from './sent-answers.js';
 
 /** `aep inbox`. */
-export const inboxCommand = clientCommand('inbox')
-  .description('Answer the questions of your agents. In a script, it only lists them.')
-  .option(
-    '--session <session...>',
-    'Only these sessions: their ids, or at least four first characters',
-  )
-  .option('--list', 'Only list the questions, also in a terminal')
-  .option('-i, --interactive', 'Take answers from standard input, also in a script')
-  .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')
-  .option(...TOKEN_FLAG)
-  .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
-inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
+export function inboxCommand(context: MonitorContext) {
+  const command = clientCommand('inbox')
+    .description('Answer the questions of your agents. In a script, it only lists them.')
+    .option(
+      '--session <session...>',
+      'Only these sessions: their ids, or at least four first characters',
+    )
+    .option('--list', 'Only list the questions, also in a terminal')
+    .option('-i, --interactive', 'Take answers from standard input, also in a script')
+    .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')
+    .option(...TOKEN_FLAG)
+    .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
+  command.action(async (flags) => inbox(context, await withWholeIds(context, flags)));
+  return command;
+}
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
@@ -40,37 +51,41 @@ const ENDS: Readonly<Record<string, string>> = {
   'session.ended': 'the session has ended',
 };
 
-const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
+const isTerminal = (context: MonitorContext): boolean =>
+  context.stdin.isTTY && context.stdout.isTTY;
 
-async function inbox(flags: InboxFlags): Promise<void> {
+async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> {
   const onlyLists = flags.json ?? flags.list ?? false;
   if (flags.interactive === true && onlyLists) {
     throw new CliError('use --interactive without --json and --list', EXIT.usage);
   }
-  const endpoint = await findEndpoint(flags);
-  if (flags.interactive ?? (isTerminal() && !onlyLists)) return answerAll(endpoint, flags);
+  const endpoint = await findEndpoint(context, flags);
+  if (flags.interactive ?? (isTerminal(context) && !onlyLists))
+    return answerAll(context, endpoint, flags);
 
   const requests = new OpenRequests();
   const filter = { type: REQUEST_TYPES, session: flags.session };
-  for await (const wire of storedEvents(endpoint, filter)) requests.push(wire);
+  for await (const wire of storedEvents(context, endpoint, filter)) requests.push(wire);
   for (const { json, event } of requests.list()) {
-    await (flags.json === true ? print(json) : show(event, requests, endpoint));
+    await (flags.json === true ? context.print(json) : show(context, event, requests, endpoint));
   }
-  if (requests.list().length === 0) say('no agent waits for an answer');
+  if (requests.list().length === 0) context.say('no agent waits for an answer');
 }
 
 /** Prints a question. Returns why it cannot be allowed here, if there is a reason. */
 async function show(
+  context: MonitorContext,
   event: AepEvent,
   requests: OpenRequests,
   endpoint: Endpoint,
 ): Promise<string | undefined> {
-  const preview = await loadPreview(endpoint, event);
+  const preview = await loadPreview(context, endpoint, event);
   const allowProblem = findAllowProblem(shownIn(event.data), preview !== undefined);
-  await print(requestLines(event, Date.now(), preview));
-  if (requests.isDisputed(event)) await print(paint.red(DISPUTED));
-  if (isAnswerable(event) === false) await print('  answer it in the terminal of the agent');
-  else if (allowProblem !== undefined) await print(paint.red(`  ${allowProblem}`));
+  await context.print(requestLines(event, Date.now(), preview));
+  if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
+  if (isAnswerable(event) === false)
+    await context.print('  answer it in the terminal of the agent');
+  else if (allowProblem !== undefined) await context.print(paint.red(`  ${allowProblem}`));
   return allowProblem;
 }
 
@@ -84,7 +99,11 @@ function explainEnd(event: AepEvent, requests: OpenRequests): string {
 }
 
 /** Asks for the answer to each open question, oldest first. */
-async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Promise<void> {
+async function answerAll(
+  context: MonitorContext,
+  endpoint: Endpoint,
+  { session, watch }: InboxFlags,
+): Promise<void> {
   const requests = new OpenRequests();
   const changed = new Wakeup();
   const sent = new SentAnswers(() => changed.wake());
@@ -94,12 +113,12 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     changed.wake();
   };
   // Subscribe before reading the stored Events, so that none is missed in between.
-  await using link = await openLink(endpoint, {
+  await using link = await openLink(context, endpoint, {
     filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
     onEvent,
   });
-  using input = openInput(isTerminal(), changed);
-  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session })) {
+  using input = openInput(context, isTerminal(context), changed);
+  for await (const wire of storedEvents(context, endpoint, { type: REQUEST_TYPES, session })) {
     requests.push(wire);
   }
 
@@ -109,7 +128,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
     const dialogue: Dialogue = {
       ask: (question) => input.ask(question, isOver),
-      tell: (line) => void print(line),
+      tell: (line) => void context.print(line),
     };
     while (!isOver()) {
       const answer = await askAnswer(event, dialogue, allowProblem);
@@ -120,15 +139,15 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
       const { outcome } = await link.send(event.session ?? '', (sender, window) =>
         sender.respond(event, answer, window),
       );
-      await print(outcome.type === 'accepted' ? 'sent' : outcomeText(outcome));
+      await context.print(outcome.type === 'accepted' ? 'sent' : outcomeText(outcome));
       if (outcome.type !== 'accepted') sent.delete(event);
       // After an invalid answer, the question stays open.
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
 
-    await print(['', explainEnd(event, requests)]);
+    await context.print(['', explainEnd(event, requests)]);
     // Input for this question must not answer the next one.
-    if (isTerminal()) await input.ask('Press Enter to continue: ');
+    if (isTerminal(context)) await input.ask('Press Enter to continue: ');
     return true;
   }
 
@@ -140,7 +159,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
   async function reportResults(): Promise<void> {
     for (;;) {
       const [result, ...more] = sent.takeResults();
-      if (result !== undefined) await print([result, ...more]);
+      if (result !== undefined) await context.print([result, ...more]);
       else if (sent.isWaiting && !input.hasEnded() && unseen() === undefined) await changed.wait();
       else return;
     }
@@ -152,14 +171,14 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     if (event === undefined) {
       const nobody = seen.size === 0 ? 'no agent' : 'no other agent';
       const hint = watch === true ? '. Press Ctrl-C to end' : '';
-      say(`${nobody} waits for an answer${hint}`);
+      context.say(`${nobody} waits for an answer${hint}`);
       if (watch !== true) return;
       while (!input.hasEnded() && unseen() === undefined) await changed.wait();
       continue;
     }
 
     seen.add(dedupeKey(event));
-    const allowProblem = await show(event, requests, endpoint);
+    const allowProblem = await show(context, event, requests, endpoint);
     // If a question does not say whether it takes commands, try it.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
     const wantsMore = await answerOne(event, allowProblem);

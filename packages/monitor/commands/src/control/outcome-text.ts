@@ -1,6 +1,5 @@
 import type { CommandOutcome } from '@aepkit/client/control';
-
-import { escapeText, exactJson } from '../terminal.js';
+import { escapeText, exactJson } from '@aepkit/commands';
 
 /** Why the collector or relay does not pass a command on, by its code (AEP-0004 §4.2). */
 const NOT_SENT = new Map([

@@ -1,4 +1,5 @@
 // Shows the whole input of a call in a terminal. Nothing is cut.
+import { type Endpoint, escapeText, paint } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
 import {
   type Block,
@@ -11,18 +12,21 @@ import {
 import { shownIn } from '@aepkit/taxonomy';
 import { type Line, toLines } from '@aepkit/preview/lines';
 
-import { connect, RequestError } from '../api.js';
-import type { Endpoint } from '../endpoint.js';
-import { escapeText, paint } from '../terminal.js';
+import { connect, RequestError } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 
 /** Returns the preview of a question. Undefined if the endpoint has none for this caller. */
 export async function loadPreview(
+  context: MonitorContext,
   endpoint: Endpoint,
   { id, session = '', data }: AepEvent,
 ): Promise<Preview | undefined> {
   if (shownIn(data) === undefined && data?.kind !== 'form') return undefined;
   try {
-    const { preview } = await connect(endpoint).call('GET /api/preview', { session, event: id });
+    const { preview } = await connect(context, endpoint).call('GET /api/preview', {
+      session,
+      event: id,
+    });
     return preview ?? undefined;
   } catch (error) {
     // A relay has no previews, and a token without the scope `control` gets none.

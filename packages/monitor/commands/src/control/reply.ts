@@ -2,32 +2,36 @@ import { randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 
 import type { Reply, ReplyObstacle, ReplyState } from '@aepkit/api';
+import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG } from '@aepkit/commands';
 import { delay, systemTimers } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, URL_FLAG } from '../command.js';
-import { HistoryClient } from '../history.js';
-import { escapeText, print, say } from '../terminal.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
 const LOOK_MS = 300;
 
 /** `aep reply`. */
-export const replyCommand = new Command('reply')
-  .description('Give an agent its next prompt. If it still works, the prompt waits for the turn.')
-  .argument('<session>', 'Id of the session, or its first characters')
-  .argument('[text...]', 'The prompt. With -, it comes from standard input')
-  .option('--note', 'Send a note if a prompt is not possible. A note does not count as approval')
-  .option('--wait', 'If the reply is queued, wait until it has arrived')
-  .option('--take-back', 'Take the queued reply back, and print it')
-  .option(...URL_FLAG)
-  .addHelpText(
-    'after',
-    '\nReplies are off until you turn them on in the Settings of the page, or set replies = true.\n\nExample: aep reply 3f2a "Yes, go ahead"',
-  );
-replyCommand.action(reply);
+export function replyCommand(context: MonitorContext) {
+  const command = new Command('reply')
+    .description('Give an agent its next prompt. If it still works, the prompt waits for the turn.')
+    .argument('<session>', 'Id of the session, or its first characters')
+    .argument('[text...]', 'The prompt. With -, it comes from standard input')
+    .option('--note', 'Send a note if a prompt is not possible. A note does not count as approval')
+    .option('--wait', 'If the reply is queued, wait until it has arrived')
+    .option('--take-back', 'Take the queued reply back, and print it')
+    .option(...URL_FLAG)
+    .addHelpText(
+      'after',
+      '\nReplies are off until you turn them on in the Settings of the page, or set replies = true.\n\nExample: aep reply 3f2a "Yes, go ahead"',
+    );
+  command.action((id, words, flags) => reply(context, id, words, flags));
+  return command;
+}
 
 async function reply(
+  context: MonitorContext,
   id: string,
   words: readonly string[],
   flags: FlagsOf<typeof replyCommand>,
@@ -35,14 +39,14 @@ async function reply(
   if ((flags.takeBack === true) === words.length > 0) {
     throw new CliError('give either the text of your reply, or --take-back', EXIT.usage);
   }
-  const text = words.join(' ') === '-' ? await readText(process.stdin) : words.join(' ');
-  const history = new HistoryClient(flags);
+  const text = words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
+  const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
   if (history.isOffline) throw new CliError('a reply needs a running collector');
 
   const state = await history.call(REPLIES, { sessionId });
   if (flags.takeBack === true) {
-    await takeBack(history, sessionId, state.latest);
+    await takeBack(context, history, sessionId, state.latest);
     return;
   }
 
@@ -51,11 +55,11 @@ async function reply(
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
   if (when === 'after-turn') {
-    say(`Queued until this turn ends. To take it back, run: aep reply ${id} --take-back`);
+    context.say(`Queued until this turn ends. To take it back, run: aep reply ${id} --take-back`);
     if (flags.wait !== true) return;
   }
   await waitForArrival(history, sessionId, body.id);
-  say(kind === 'note' ? 'Arrived, as a note.' : 'Arrived, as your prompt.');
+  context.say(kind === 'note' ? 'Arrived, as a note.' : 'Arrived, as your prompt.');
 }
 
 function checkWay({ way, obstacle }: ReplyState, acceptsNote: boolean) {
@@ -83,13 +87,18 @@ async function waitForArrival(history: HistoryClient, sessionId: number, id: str
   }
 }
 
-async function takeBack(history: HistoryClient, sessionId: number, latest: Reply | null) {
+async function takeBack(
+  context: MonitorContext,
+  history: HistoryClient,
+  sessionId: number,
+  latest: Reply | null,
+) {
   if (latest?.state !== 'queued' && latest?.state !== 'not-sent') {
     throw new CliError('no reply waits for this session', EXIT.rejected);
   }
   const input = { sessionId, id: latest.id };
   const { text } = await history.call('DELETE /api/sessions/{sessionId}/replies/{id}', input);
-  if (text !== null) await print(text.split('\n').map(escapeText).join('\n'));
+  if (text !== null) await context.print(text.split('\n').map(escapeText).join('\n'));
 }
 
 function notSent(obstacle: ReplyObstacle | null): CliError {

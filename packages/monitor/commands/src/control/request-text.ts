@@ -1,5 +1,6 @@
 // Shows the questions of agents to people.
 import { formatDuration } from '@aepkit/activity';
+import { clip, escapeText, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
 import {
   ALWAYS_ALLOW,
@@ -11,7 +12,6 @@ import {
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
-import { clip, escapeText, paint, stringWidth } from '../terminal.js';
 import { findDescription, markLine, previewLines, quote } from './preview-text.js';
 
 /** Maximum number of lines of a prompt. A permission prompt is never cut. */

@@ -1,33 +1,47 @@
 import { checkAnswer, isSameRequest } from '@aepkit/client/control';
+import {
+  CliError,
+  type Endpoint,
+  EXIT,
+  findEndpoint,
+  type FlagsOf,
+  jsonObjectFlag,
+} from '@aepkit/commands';
+import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, isAllowing } from '@aepkit/preview';
 import { parseChoices, shownIn } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
-import { CliError, EXIT, type FlagsOf, jsonObjectFlag } from '../command.js';
-import { type CreateCommand, storedEvents } from '../control/control-link.js';
-import { controlCommand, type IsAwaited, sendCommand } from '../control/send-command.js';
-import { closesRequest, ENDED_OTHERWISE } from '../control/sent-answers.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
-import { HistoryClient } from '../history.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { controlCommand, type IsAwaited, sendCommand } from './send-command.js';
+import { closesRequest, ENDED_OTHERWISE } from './sent-answers.js';
 
 /** `aep respond`. */
-export const respondCommand = controlCommand('respond')
-  .description('Answer a question of an agent, from a script.')
-  .argument('<request...>', 'Id of the question, or id of its session and id of the question')
-  .option('--option <id>', 'Id of the option to choose')
-  .option('--text <text>', 'Answer in words, or reason for the option')
-  .option('--values <json>', 'Answers to a form, a JSON object')
-  .addHelpText(
-    'after',
-    '\nWith --wait, it succeeds only if the agent confirms your answer.\n\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
-  );
-respondCommand.action(respond);
+export function respondCommand(context: MonitorContext) {
+  const command = controlCommand('respond')
+    .description('Answer a question of an agent, from a script.')
+    .argument('<request...>', 'Id of the question, or id of its session and id of the question')
+    .option('--option <id>', 'Id of the option to choose')
+    .option('--text <text>', 'Answer in words, or reason for the option')
+    .option('--values <json>', 'Answers to a form, a JSON object')
+    .addHelpText(
+      'after',
+      '\nWith --wait, it succeeds only if the agent confirms your answer.\n\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
+    );
+  command.action((targets, flags) => respond(context, targets, flags));
+  return command;
+}
 
 type RespondFlags = FlagsOf<typeof respondCommand>;
 
 /** Answers a question of an agent. */
-async function respond(targets: readonly string[], flags: RespondFlags): Promise<void> {
+async function respond(
+  context: MonitorContext,
+  targets: readonly string[],
+  flags: RespondFlags,
+): Promise<void> {
   // The question is always the last argument.
   const [request = '', sessionId] = targets.toReversed();
   if (targets.length > 2) {
@@ -38,8 +52,13 @@ async function respond(targets: readonly string[], flags: RespondFlags): Promise
   }
   const answer = readAnswer(flags);
 
-  const namedSession = sessionId && (await new HistoryClient(flags).wholeId(sessionId));
-  const question = await findQuestion(await findEndpoint(flags), request, namedSession);
+  const namedSession = sessionId && (await new HistoryClient(context, flags).wholeId(sessionId));
+  const question = await findQuestion(
+    context,
+    await findEndpoint(context, flags),
+    request,
+    namedSession,
+  );
   const session = question?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
@@ -60,7 +79,7 @@ async function respond(targets: readonly string[], flags: RespondFlags): Promise
     });
   };
   const isAwaited: IsAwaited = (event) => event.subject === request && closesRequest(event);
-  const isResult = await sendCommand(session, create, { flags, isAwaited });
+  const isResult = await sendCommand(context, session, create, { flags, isAwaited });
   if (isResult === false) throw new CliError(ENDED_OTHERWISE, EXIT.rejected);
 }
 
@@ -86,12 +105,16 @@ function rejectInvalidAnswer(question: AepEvent, answer: JsonObject): void {
 }
 
 async function findQuestion(
+  context: MonitorContext,
   endpoint: Endpoint,
   id: string,
   session: string | undefined,
 ): Promise<AepEvent | undefined> {
   let found: WireEvent | undefined;
-  for await (const wire of storedEvents(endpoint, { type: 'attention.requested', session })) {
+  for await (const wire of storedEvents(context, endpoint, {
+    type: 'attention.requested',
+    session,
+  })) {
     const { event } = wire;
     if (event.id !== id) continue;
     // If two different questions have this id, the user may have read one of them while the answer

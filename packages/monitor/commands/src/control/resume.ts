@@ -1,7 +1,12 @@
-import { sendToSession, sessionCommand } from '../control/send-command.js';
+import type { MonitorContext } from '../context.js';
+import { sendToSession, sessionCommand } from './send-command.js';
 
 /** `aep resume`. */
-export const resumeCommand = sessionCommand('resume')
-  .description('Ask a paused agent to continue.')
-  .addHelpText('after', '\nExample: aep resume s1')
-  .action((session, flags) => sendToSession('control.resume', { session, data: {} }, { flags }));
+export function resumeCommand(context: MonitorContext) {
+  return sessionCommand('resume')
+    .description('Ask a paused agent to continue.')
+    .addHelpText('after', '\nExample: aep resume s1')
+    .action((session, flags) =>
+      sendToSession(context, 'control.resume', { session, data: {} }, { flags }),
+    );
+}

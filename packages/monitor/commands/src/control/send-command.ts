@@ -1,22 +1,23 @@
 // Parts that `aep respond`, `aep cancel`, `aep pause` and `aep resume` share.
 import type { CommandRequest } from '@aepkit/client/control';
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { systemTimers, within } from '@aepkit/utils';
-
 import {
   clientCommand,
   CliError,
+  escapeText,
   EXIT,
+  findEndpoint,
   type FlagsOf,
   nonNegative,
   positive,
   TOKEN_FLAG,
-} from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { eventLine } from '../event-text.js';
-import { HistoryClient } from '../history.js';
-import { escapeText, print, say } from '../terminal.js';
-import { type CreateCommand, openLink } from './control-link.js';
+} from '@aepkit/commands';
+import { type CreateCommand, openLink } from '@aepkit/commands/control';
+import { eventLine } from '@aepkit/commands/events';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { systemTimers, within } from '@aepkit/utils';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 import { outcomeJson, outcomeText } from './outcome-text.js';
 
 /** Creates a command with the flags of all commands that control an agent. */
@@ -49,7 +50,7 @@ export function controlCommand(name: string) {
 export const sessionCommand = (name: string) =>
   controlCommand(name).argument('<session>', 'Id of the session, or its first characters');
 
-type CommandFlags = FlagsOf<ReturnType<typeof controlCommand>>;
+type CommandFlags = FlagsOf<typeof controlCommand>;
 
 /**
  * Returns whether `--wait` waits for this Event. `isResult`: the Event names the command as its
@@ -65,14 +66,15 @@ interface SendOptions {
 
 /** Like {@link sendCommand}, but completes the id of the session first. */
 export async function sendToSession(
+  context: MonitorContext,
   type: string,
   request: CommandRequest,
   options: SendOptions,
 ): Promise<void> {
-  const session = await new HistoryClient(options.flags).wholeId(request.session);
+  const session = await new HistoryClient(context, options.flags).wholeId(request.session);
   const create: CreateCommand = (sender, window) =>
     sender.command(type, { ...request, session, ...window });
-  await sendCommand(session, create, options);
+  await sendCommand(context, session, create, options);
 }
 
 /**
@@ -80,6 +82,7 @@ export async function sendToSession(
  * Event, and returns whether that is a result of the command.
  */
 export async function sendCommand(
+  context: MonitorContext,
   session: string,
   create: CreateCommand,
   { flags, isAwaited = (_event, isResult) => isResult }: SendOptions,
@@ -88,21 +91,21 @@ export async function sendCommand(
   const onEvent = (wire: WireEvent, isResult: boolean): void => {
     if (isAwaited(wire.event, isResult)) awaited.resolve({ wire, isResult });
   };
-  await using link = await openLink(await findEndpoint(flags), {
+  await using link = await openLink(context, await findEndpoint(context, flags), {
     ...flags,
     filter: { session },
     onEvent,
   });
 
   const { id, outcome } = await link.send(session, create);
-  if (flags.json === true) await print(outcomeJson(id, session, outcome));
-  else if (outcome.type === 'accepted') await print(`sent  ${escapeText(id)}`);
-  else say(`aep: ${outcomeText(outcome)}`);
+  if (flags.json === true) await context.print(outcomeJson(id, session, outcome));
+  else if (outcome.type === 'accepted') await context.print(`sent  ${escapeText(id)}`);
+  else context.say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
     throw new CliError(`to send the same command again, add --id ${id}`, EXIT.timeout);
   }
   if (outcome.type !== 'accepted') {
-    process.exitCode = EXIT.rejected;
+    context.exitCode = EXIT.rejected;
     return undefined;
   }
 
@@ -115,6 +118,6 @@ export async function sendCommand(
     );
   }
   const { wire, isResult } = result;
-  await print(flags.json === true ? wire.json : eventLine(wire.event));
+  await context.print(flags.json === true ? wire.json : eventLine(wire.event));
   return isResult;
 }

@@ -1,9 +1,8 @@
 // An agent first accepts an answer. Whether the answer has counted shows only later.
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import { escapeText } from '@aepkit/commands';
 import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 import { after, backgroundTimers } from '@aepkit/utils';
-
-import { escapeText } from '../terminal.js';
 
 /** Says that a question has ended in another way than by our answer. */
 export const ENDED_OTHERWISE =

@@ -1,12 +1,12 @@
 import { AGENTS } from '@aepkit/agents';
 import type { HookProblem, HookStatus } from '@aepkit/agents/hooks';
+import { findEndpoint } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import type { Finding } from '@aepkit/plugin';
 
-import { describeHooks, readStatuses } from '../agent-hooks.js';
-import { connect } from '../api.js';
-import { findEndpoint } from '../endpoint.js';
-import type { UserSettings } from '../installation.js';
+import { describeHooks, readStatuses } from '../agents/agent-hooks.js';
+import { connect } from '../client/api.js';
+import type { MonitorContext, UserSettings } from '../context.js';
 import { checkArrival } from './check-arrival.js';
 import { ok, problem, warning } from './finding.js';
 
@@ -14,11 +14,14 @@ import { ok, problem, warning } from './finding.js';
 const TIMEOUT_MS = 10_000;
 
 /** Checks the hooks of each agent on this machine, also those of the project in this folder. */
-export async function* checkAgents({ data }: UserSettings): AsyncGenerator<Finding> {
-  const api = connect(await findEndpoint({}), { timeoutMs: TIMEOUT_MS });
+export async function* checkAgents(
+  context: MonitorContext,
+  { data }: UserSettings,
+): AsyncGenerator<Finding> {
+  const api = connect(context, await findEndpoint(context, {}), { timeoutMs: TIMEOUT_MS });
   let isConnected = false;
   for (const agent of AGENTS.keys()) {
-    const { user, project } = await readStatuses(agent);
+    const { user, project } = await readStatuses(context, agent);
     const inProject = project.file !== user.file && project.hooks.length > 0;
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep hooks install ${agent}`);

@@ -2,7 +2,7 @@ import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAllowRules } from '@aepkit/agents/hooks';
 import type { Finding } from '@aepkit/plugin';
 
-import { isOpenCommand } from '../agent-guard.js';
+import type { MonitorContext } from '../context.js';
 import { ok, warning } from './finding.js';
 
 /** `aep` or its package, also with a path or after `npx`. The group has the rest of the rule. */
@@ -10,13 +10,17 @@ const AEP_RULE =
   /^(?:(?:npx|pnpm|bunx)(?: \S+)*? )?(?:(?:\S*\/)?aep(?:\.m?js)?|@aepkit\/cli(?:@[^\s:*]+)?)(?=$|[ :*])(.*)$/s;
 
 /** Finds rules that let an agent run more of `aep` than it needs, also in the current project. */
-export async function* checkRules(): AsyncGenerator<Finding> {
+export async function* checkRules(context: MonitorContext): AsyncGenerator<Finding> {
   let isSafe = true;
   for (const agent of AGENTS.keys()) {
     const { title } = (await loadAgent(agent)).hookSettings;
-    for (const { file, command } of await findAllowRules(agent, process.cwd())) {
+    for (const { file, command } of await findAllowRules(agent, context.cwd())) {
       const words = AEP_RULE.exec(command)?.[1]?.replace(/:\*$/, '').trim();
-      if (words === undefined || isOpenCommand(words) || /^--(?:help|version)$/.test(words)) {
+      if (
+        words === undefined ||
+        context.app.isOpenCommand(words) ||
+        /^--(?:help|version)$/.test(words)
+      ) {
         continue;
       }
       isSafe = false;

@@ -6,77 +6,69 @@ import { createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
-import { formatCount, formatDuration, MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
+import { formatDuration, MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/lost-calls';
-import { findCollector, killCommand } from '@aepkit/collector/running';
+import { findEndpoint, toCliError } from '@aepkit/commands';
 import { dataFolder, hookFolder, isInFolder } from '@aepkit/config/folders';
 import { checkEndpoint, type Configuration, loadConfiguration } from '@aepkit/endpoint';
 import { isListening } from '@aepkit/hook-client';
 import { readCommandSettings } from '@aepkit/hook-client/protocol';
 import type { Finding } from '@aepkit/plugin';
 import { historyFile } from '@aepkit/storage/data-folder';
-import { ownString } from '@aepkit/utils';
+import { findCollector, killCommand } from '@aepkit/storage/running-collector';
+import { formatCount, ownString } from '@aepkit/utils';
 
-import { connect, request } from './api.js';
-import { serviceStatus } from './collector-service.js';
-import { checkAgents } from './doctor/check-agents.js';
-import { checkRules } from './doctor/check-rules.js';
-import { ok, problem, warning } from './doctor/finding.js';
-import { findSyncProgram } from './doctor/synced-folder.js';
-import { findEndpoint } from './endpoint.js';
-import { toCliError } from './errors.js';
-import { HistoryClient } from './history.js';
-import {
-  HOOK_PROGRAM,
-  hookSocket,
-  proxyVariable,
-  SETTINGS_FILE,
-  type UserSettings,
-  userSettings,
-  variable,
-  VERSION,
-} from './installation.js';
-import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
-import { SERVERS } from './servers.js';
-import { findSpools, readSpoolStats } from './spools.js';
+import { connect, request } from '../client/api.js';
+import { HistoryClient } from '../client/history-client.js';
+import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
+import { serviceStatus } from '../collector/collector-service.js';
+import { findSpools, readSpoolStats } from '../collector/spools.js';
+import type { MonitorContext, UserSettings } from '../context.js';
+import { checkAgents } from './check-agents.js';
+import { checkRules } from './check-rules.js';
+import { ok, problem, warning } from './finding.js';
+import { findSyncProgram } from './synced-folder.js';
 
 /** Checks by topic. */
 const CHECKS: Readonly<
-  Record<string, (values: UserSettings) => AsyncIterable<Finding> | Iterable<Finding>>
+  Record<
+    string,
+    (context: MonitorContext, values: UserSettings) => AsyncIterable<Finding> | Iterable<Finding>
+  >
 > = {
   collector: checkCollector,
   start: checkStart,
   agents: checkAgents,
   rules: checkRules,
-  calls: checkCalls,
+  calls: (_context, values) => checkCalls(values),
   disk: checkDisk,
   clock: checkClock,
   proxy: checkProxy,
-  leftovers: checkLeftovers,
+  leftovers: (_context, values) => checkLeftovers(values),
 };
 
 /** A finding, and what it is about. */
 type TopicFinding = [topic: string, finding: Finding];
 
 /** Runs all checks, those of plugins included. */
-export async function* checkAll(): AsyncGenerator<TopicFinding> {
+export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFinding> {
   const system = `Node.js ${process.versions.node}, ${process.platform} ${process.arch}`;
-  yield ['versions', ok(`aepkit ${VERSION}, ${system}`)];
+  yield ['versions', ok(`aepkit ${context.app.version}, ${system}`)];
 
   let configuration: Configuration;
   try {
-    configuration = await loadConfiguration(SERVERS.collector);
+    configuration = await loadConfiguration((await context.servers()).collector);
   } catch (error) {
     const remedy = 'Correct this first: the other checks need your settings.';
     yield ['settings', problem(toCliError(error).message, remedy)];
     return;
   }
 
-  yield* runCheck('settings', () => checkSettings(configuration));
+  yield* runCheck('settings', () => checkSettings(context, configuration));
   for (const [topic, check] of Object.entries(CHECKS)) {
-    yield* runCheck(topic, () => check(userSettings()));
+    yield* runCheck(topic, () => check(context, context.settings()));
   }
-  yield* checkPlugins(configuration);
+  yield* checkPlugins(context, configuration);
 }
 
 /** A check that throws must not hide the findings of the others. */
@@ -92,10 +84,13 @@ async function* runCheck(
   }
 }
 
-async function* checkSettings({ warnings }: Configuration): AsyncGenerator<Finding> {
+async function* checkSettings(
+  context: MonitorContext,
+  { warnings }: Configuration,
+): AsyncGenerator<Finding> {
   try {
-    await checkEndpoint(SERVERS.collector);
-    yield ok(`valid. Their file is ${SETTINGS_FILE}`);
+    await checkEndpoint((await context.servers()).collector);
+    yield ok(`valid. Their file is ${context.settingsFile}`);
   } catch (error) {
     yield problem(toCliError(error).message, 'Correct this, or the collector cannot start.');
   }
@@ -105,8 +100,13 @@ async function* checkSettings({ warnings }: Configuration): AsyncGenerator<Findi
 }
 
 /** Runs the `doctor` of each plugin. The name of the plugin is the topic. */
-async function* checkPlugins({ plugins, values }: Configuration): AsyncGenerator<TopicFinding> {
-  const own = usesOtherCollector() ? undefined : await findCollector(userSettings().data);
+async function* checkPlugins(
+  context: MonitorContext,
+  { plugins, values }: Configuration,
+): AsyncGenerator<TopicFinding> {
+  const own = usesOtherCollector(context)
+    ? undefined
+    : await findCollector(context.settings().data);
   const collector = own?.version === undefined ? undefined : { url: own.url, token: own.token };
   for (const plugin of plugins) {
     yield* runCheck(plugin.name, () => plugin.doctor?.(values, { collector }) ?? []);
@@ -116,25 +116,31 @@ async function* checkPlugins({ plugins, values }: Configuration): AsyncGenerator
 /** Longest wait for the collector, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
-const usesOtherCollector = (): boolean => variable('AEP_URL') !== undefined;
+const usesOtherCollector = (context: MonitorContext): boolean =>
+  context.variable('AEP_URL') !== undefined;
 
 /** Checks that the collector runs, and that commands and hooks find it. */
-async function* checkCollector(values: UserSettings): AsyncGenerator<Finding> {
-  if (usesOtherCollector()) {
+async function* checkCollector(
+  context: MonitorContext,
+  values: UserSettings,
+): AsyncGenerator<Finding> {
+  if (usesOtherCollector(context)) {
     yield await checkAnswer(
+      context,
       undefined,
       'Check AEP_URL and AEP_TOKEN. To use your own collector, unset both.',
     );
     return;
   }
-  const own = await findCollector(values.data, HOOK_PROGRAM);
+  const own = await findCollector(values.data, context.app.hookProgram);
   if (own === undefined) {
-    yield mayBeSandboxed()
+    yield mayBeSandboxed(context)
       ? warning('this command finds none', `${SANDBOX_ADVICE}.`)
-      : await checkAddress(values);
+      : await checkAddress(context, values);
     return;
   }
   yield await checkAnswer(
+    context,
     own.url,
     `If it hangs, run: ${killCommand(own.pid)}. Then run: aep collector`,
   );
@@ -142,14 +148,14 @@ async function* checkCollector(values: UserSettings): AsyncGenerator<Finding> {
   if (port !== '' && Number(port) !== values.port) {
     yield warning(
       `your settings name another port, ${values.port}`,
-      `To keep this one, put port = ${port} into ${SETTINGS_FILE}.`,
+      `To keep this one, put port = ${port} into ${context.settingsFile}.`,
     );
   }
   // A new collector replaces an outdated one, so you need not stop it first.
   if (own.isOutdated) {
     yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
   }
-  if (process.platform !== 'win32' && !(await isListening(hookSocket()))) {
+  if (process.platform !== 'win32' && !(await isListening(context.hookSocket()))) {
     yield warning(
       'hooks cannot use its socket, so agents wait longer',
       'Restart the collector. If that does not help, choose a data folder with a shorter path.',
@@ -157,12 +163,19 @@ async function* checkCollector(values: UserSettings): AsyncGenerator<Finding> {
   }
 }
 
-async function checkAnswer(url: string | undefined, remedy: string): Promise<Finding> {
+async function checkAnswer(
+  context: MonitorContext,
+  url: string | undefined,
+  remedy: string,
+): Promise<Finding> {
   try {
-    const endpoint = await findEndpoint({ url });
-    const api = connect(endpoint, { missing: 'stores no sessions', timeoutMs: TIMEOUT_MS });
+    const endpoint = await findEndpoint(context, { url });
+    const api = connect(context, endpoint, {
+      missing: 'stores no sessions',
+      timeoutMs: TIMEOUT_MS,
+    });
     await api.call('GET /api/sessions', { limit: 1 });
-    const health = await request(endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
+    const health = await request(context, endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
     const version = ownString(health, 'version') ?? 'unknown';
     return ok(`version ${version} answers at ${endpoint.url}`);
   } catch (error) {
@@ -171,7 +184,10 @@ async function checkAnswer(url: string | undefined, remedy: string): Promise<Fin
 }
 
 /** Finds out whether a collector could start. */
-async function checkAddress({ host, port, autostart }: UserSettings): Promise<Finding> {
+async function checkAddress(
+  context: MonitorContext,
+  { host, port, autostart }: UserSettings,
+): Promise<Finding> {
   const server = createServer();
   try {
     await once(server.listen(port, host), 'listening');
@@ -181,11 +197,14 @@ async function checkAddress({ host, port, autostart }: UserSettings): Promise<Fi
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EADDRINUSE') {
-      return problem(`it cannot start: ${message}`, `Change host or port in ${SETTINGS_FILE}.`);
+      return problem(
+        `it cannot start: ${message}`,
+        `Change host or port in ${context.settingsFile}.`,
+      );
     }
     return problem(
       `it does not run, and another program uses its port ${port}`,
-      `Set another port in ${SETTINGS_FILE}. If that program is your collector, set data there to its folder.`,
+      `Set another port in ${context.settingsFile}. If that program is your collector, set data there to its folder.`,
     );
   } finally {
     server.close();
@@ -193,7 +212,10 @@ async function checkAddress({ host, port, autostart }: UserSettings): Promise<Fi
 }
 
 /** Checks that something starts the collector after a restart of the machine. */
-async function* checkStart({ data, autostart }: UserSettings): AsyncGenerator<Finding> {
+async function* checkStart(
+  context: MonitorContext,
+  { data, autostart }: UserSettings,
+): AsyncGenerator<Finding> {
   const { installed, running, current, log } = await serviceStatus();
   // The command that starts the collector begins with two files: Node and aep.
   const missing = readCommandSettings(hookFolder(data))
@@ -209,7 +231,7 @@ async function* checkStart({ data, autostart }: UserSettings): AsyncGenerator<Fi
     yield missing === undefined
       ? ok('agents start aepkit when they need it')
       : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
-  } else if (!usesOtherCollector()) {
+  } else if (!usesOtherCollector(context)) {
     yield warning('nothing starts aepkit when you log in', 'Run: aep service install');
   }
 }
@@ -218,10 +240,13 @@ async function* checkStart({ data, autostart }: UserSettings): AsyncGenerator<Fi
  * Compares the clock with that of the collector, and with the latest Events. Finds nothing if the
  * collector does not answer.
  */
-async function* checkClock({ data }: UserSettings): AsyncGenerator<Finding> {
+async function* checkClock(
+  context: MonitorContext,
+  { data }: UserSettings,
+): AsyncGenerator<Finding> {
   const own = await findCollector(data);
-  if (!usesOtherCollector() && own?.version === undefined) return;
-  const history = new HistoryClient(usesOtherCollector() ? {} : { url: own?.url });
+  if (!usesOtherCollector(context) && own?.version === undefined) return;
+  const history = new HistoryClient(context, usesOtherCollector(context) ? {} : { url: own?.url });
   const sessions = await history.sessions({ limit: 50 }).catch(() => undefined);
   if (sessions === undefined) return;
   const skewMs = Math.abs(history.now - Date.now());
@@ -273,15 +298,15 @@ const REMOTE_FILE_SYSTEMS = new Map([
 ]);
 
 /** Checks that the data folder is writable, local and private, and that its disk has room. */
-async function* checkDisk({
-  data,
-  'min-free-mb': minFreeMb,
-}: UserSettings): AsyncGenerator<Finding> {
+async function* checkDisk(
+  context: MonitorContext,
+  { data, 'min-free-mb': minFreeMb }: UserSettings,
+): AsyncGenerator<Finding> {
   let folder = resolve(data);
   // If the data folder does not exist yet, check its nearest parent.
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
-  const move = `Set data in ${SETTINGS_FILE} to a folder of yours on a local disk.`;
-  if (!mayBeSandboxed() && !(await isWritableFolder(folder))) {
+  const move = `Set data in ${context.settingsFile} to a folder of yours on a local disk.`;
+  if (!mayBeSandboxed(context) && !(await isWritableFolder(folder))) {
     yield problem(`you cannot create files in ${folder}`, move);
   }
 
@@ -304,7 +329,7 @@ async function* checkDisk({
   if (syncProgram !== undefined) {
     yield warning(
       `${syncProgram} syncs ${folder}. That can damage the history, and copies it with your keys`,
-      `Set data in ${SETTINGS_FILE} to a folder that is not synced.`,
+      `Set data in ${context.settingsFile} to a folder that is not synced.`,
     );
   }
   const remote = REMOTE_FILE_SYSTEMS.get(type);
@@ -321,7 +346,7 @@ async function* checkDisk({
   if (process.platform === 'win32' && !isInFolder(resolve(data), homedir())) {
     yield warning(
       `${data} is outside of your user folder, so other users may be able to read and change it`,
-      `Check who has access to it, or remove data from ${SETTINGS_FILE}.`,
+      `Check who has access to it, or remove data from ${context.settingsFile}.`,
     );
   }
 }
@@ -344,11 +369,11 @@ async function isReadableByOthers(path: string): Promise<boolean> {
 }
 
 /** Checks the proxy of the environment. Its address can contain a password, so it is not shown. */
-function* checkProxy(): Generator<Finding> {
-  const variable = proxyVariable();
+function* checkProxy(context: MonitorContext): Generator<Finding> {
+  const variable = context.proxyVariable();
   const isUsed =
-    process.env.NODE_USE_ENV_PROXY === '1' ||
-    process.env.NODE_OPTIONS?.includes('--use-env-proxy') === true;
+    context.env.NODE_USE_ENV_PROXY === '1' ||
+    context.env.NODE_OPTIONS?.includes('--use-env-proxy') === true;
   if (variable === undefined) yield ok('none is set');
   else if (isUsed) yield ok(`${variable} is set. Requests to this machine do not use it`);
   else {

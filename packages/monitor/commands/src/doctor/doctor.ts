@@ -1,37 +1,39 @@
-import { formatCount } from '@aepkit/activity';
+import { escapeText, EXIT, paint } from '@aepkit/commands';
 import type { Finding } from '@aepkit/plugin';
+import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { EXIT } from '../command.js';
-import { checkAll } from '../doctor-checks.js';
-import { escapeText, paint, print } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { checkAll } from './checks.js';
 
 const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 
 /** `aep doctor`. */
-export const doctorCommand = new Command('doctor')
-  .description('Check agents, collector and machine, and say what to do about each problem.')
-  .option('--json', 'Print one JSON object')
-  .addHelpText(
-    'after',
-    '\nIf there is a problem, the exit code is 1. Warnings do not count.\nExample: aep doctor',
-  )
-  .action(async ({ json }) => {
-    const findings: (Finding & { readonly topic: string })[] = [];
-    for await (const [topic, finding] of checkAll()) {
-      findings.push({ topic, ...finding });
-      if (json !== true) await print(findingLines(topic, finding));
-    }
+export function doctorCommand(context: MonitorContext) {
+  return new Command('doctor')
+    .description('Check agents, collector and machine, and say what to do about each problem.')
+    .option('--json', 'Print one JSON object')
+    .addHelpText(
+      'after',
+      '\nIf there is a problem, the exit code is 1. Warnings do not count.\nExample: aep doctor',
+    )
+    .action(async ({ json }) => {
+      const findings: (Finding & { readonly topic: string })[] = [];
+      for await (const [topic, finding] of checkAll(context)) {
+        findings.push({ topic, ...finding });
+        if (json !== true) await context.print(findingLines(topic, finding));
+      }
 
-    const problems = findings.filter(({ level }) => level === 'problem').length;
-    const warnings = findings.filter(({ level }) => level === 'warning').length;
-    await print(
-      json === true
-        ? JSON.stringify({ problems, warnings, findings })
-        : `\n${formatCount(problems, 'problem')}, ${formatCount(warnings, 'warning')}`,
-    );
-    if (problems > 0) process.exitCode = EXIT.failure;
-  });
+      const problems = findings.filter(({ level }) => level === 'problem').length;
+      const warnings = findings.filter(({ level }) => level === 'warning').length;
+      await context.print(
+        json === true
+          ? JSON.stringify({ problems, warnings, findings })
+          : `\n${formatCount(problems, 'problem')}, ${formatCount(warnings, 'warning')}`,
+      );
+      if (problems > 0) context.exitCode = EXIT.failure;
+    });
+}
 
 function findingLines(topic: string, { level, text, remedy }: Finding): string[] {
   const line = COLOURS[level](level.padEnd(9)) + topic.padEnd(11) + escapeText(text);

@@ -1,4 +1,5 @@
 import { STATE_NAMES } from '@aepkit/activity';
+import { escapeText, findEndpoint } from '@aepkit/commands';
 import {
   Argument,
   Command,
@@ -6,9 +7,8 @@ import {
   type Option,
 } from '@commander-js/extra-typings';
 
-import { connect } from '../api.js';
-import { findEndpoint } from '../endpoint.js';
-import { escapeText, print } from '../terminal.js';
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 import { helpWords } from './help.js';
 
 /**
@@ -49,35 +49,46 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 };
 
 /** `aep completion`. */
-export const completionCommand = new Command('completion')
-  .description('Print a script that completes commands, flags and session ids when you press Tab.')
-  .addArgument(
-    new Argument('<shell>', 'Your shell').choices(['bash', 'zsh', 'fish', 'powershell'] as const),
-  )
-  .argument('[before...]', 'For the script: the words before the cursor')
-  .option('--word <text>', 'For the script: print suggestions for this word')
-  .addHelpText(
-    'after',
-    `
+export function completionCommand(context: MonitorContext) {
+  return (
+    new Command('completion')
+      .description(
+        'Print a script that completes commands, flags and session ids when you press Tab.',
+      )
+      .addArgument(
+        new Argument('<shell>', 'Your shell').choices([
+          'bash',
+          'zsh',
+          'fish',
+          'powershell',
+        ] as const),
+      )
+      .argument('[before...]', 'For the script: the words before the cursor')
+      .option('--word <text>', 'For the script: print suggestions for this word')
+      .addHelpText(
+        'after',
+        `
 Add one line to the profile of your shell.
 
   ~/.bashrc                   eval "$(aep completion bash)"
   ~/.zshrc                    eval "$(aep completion zsh)"
   ~/.config/fish/config.fish  aep completion fish | source
   $PROFILE                    aep completion powershell | Out-String | Invoke-Expression`,
-  )
-  // The first word before the cursor is `aep` itself.
-  .action(async (shell, [, ...before], { word }, self): Promise<void> => {
-    if (word === undefined) return print(SCRIPTS[shell]);
-    for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
-      const firstSentence = about.replace(/\.(?: .*)?$/s, '');
-      // Other programs choose the ids of sessions, and bash puts a suggestion into the command line
-      // without quotes. So a value with special characters could run a command, and is left out.
-      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
-        await print(`${value}\t${escapeText(firstSentence)}`);
-      }
-    }
-  });
+      )
+      // The first word before the cursor is `aep` itself.
+      .action(async (shell, [, ...before], { word }, self): Promise<void> => {
+        if (word === undefined) return context.print(SCRIPTS[shell]);
+        for (const [value, about] of await suggest(context, self.parent ?? self, before, word)) {
+          const firstSentence = about.replace(/\.(?: .*)?$/s, '');
+          // Other programs choose the ids of sessions, and bash puts a suggestion into the command line
+          // without quotes. So a value with special characters could run a command, and is left out.
+          if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
+            await context.print(`${value}\t${escapeText(firstSentence)}`);
+          }
+        }
+      })
+  );
+}
 
 /** Longest wait for the sessions, in milliseconds. */
 const TIMEOUT_MS = 3000;
@@ -85,6 +96,7 @@ const TIMEOUT_MS = 3000;
 type Suggestion = readonly [value: string, about: string];
 
 async function suggest(
+  context: MonitorContext,
   program: CommandUnknownOpts,
   before: readonly string[],
   word: string,
@@ -96,7 +108,10 @@ async function suggest(
   }
   if (option === undefined && command.commands.length > 0) return suggestCommands(command);
   if (command.name() === 'help') {
-    return [...suggestCommands(program), ...helpWords().map((name): Suggestion => [name, ''])];
+    return [
+      ...suggestCommands(program),
+      ...(await helpWords(context)).map((name): Suggestion => [name, '']),
+    ];
   }
 
   const wanted =
@@ -105,7 +120,7 @@ async function suggest(
     command.registeredArguments.find(({ variadic }) => variadic);
   if (wanted?.name() === 'session') {
     const url = before.find((_, index) => before[index - 1] === '--url');
-    return await suggestSessions(url).catch(() => []);
+    return await suggestSessions(context, url).catch(() => []);
   }
   return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
 }
@@ -144,9 +159,12 @@ function suggestCommands({ commands }: CommandUnknownOpts): readonly Suggestion[
   return commands.map((command) => [command.name(), command.description()]);
 }
 
-async function suggestSessions(url: string | undefined): Promise<readonly Suggestion[]> {
-  const endpoint = await findEndpoint({ url });
-  const api = connect(endpoint, { timeoutMs: TIMEOUT_MS });
+async function suggestSessions(
+  context: MonitorContext,
+  url: string | undefined,
+): Promise<readonly Suggestion[]> {
+  const endpoint = await findEndpoint(context, { url });
+  const api = connect(context, endpoint, { timeoutMs: TIMEOUT_MS });
   const page = await api.call('GET /api/sessions', { limit: 100 });
   // An id that starts with a dash would be read as a flag.
   return page.sessions

@@ -1,24 +1,25 @@
+import { CliError, EXIT } from '@aepkit/commands';
 import { flagHelp, variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../command.js';
-import { WORDS } from '../glossary.js';
-import { load, SETTINGS_FILE } from '../installation.js';
-import { SERVERS } from '../servers.js';
-import { print } from '../terminal.js';
+import { type MonitorContext } from '../context.js';
+import { WORDS } from './glossary.js';
 
 /** `aep help`. */
-export const helpCommand = new Command('help')
-  .description(
-    'Explain a command, a word, a setting or an error code. aep help all lists the commands, and aep help words the words.',
-  )
-  .argument('[word...]', 'Command, word, setting or error code')
-  .addHelpText(
-    'after',
-    '\nExamples: aep help hooks install\n          aep help your turn\n          aep help host-not-allowed',
-  );
-helpCommand.action(explain);
+export function helpCommand(context: MonitorContext) {
+  const command = new Command('help')
+    .description(
+      'Explain a command, a word, a setting or an error code. aep help all lists the commands, and aep help words the words.',
+    )
+    .argument('[word...]', 'Command, word, setting or error code')
+    .addHelpText(
+      'after',
+      '\nExamples: aep help hooks install\n          aep help your turn\n          aep help host-not-allowed',
+    );
+  command.action((words) => explain(context, command.parent ?? command, words));
+  return command;
+}
 
 /** Maximum number of similar words that an error names. */
 const MAX_SIMILAR = 8;
@@ -34,8 +35,8 @@ interface Entry {
 }
 
 /** Returns all that `aep help` explains, except commands. */
-export function helpWords(): readonly string[] {
-  const words = entries().map(({ word }) => word);
+export async function helpWords(context: MonitorContext): Promise<readonly string[]> {
+  const words = (await entries(context)).map(({ word }) => word);
   return [...new Set(['all', 'words', ...words])];
 }
 
@@ -43,30 +44,29 @@ function glossary(): readonly Entry[] {
   return Object.entries(WORDS).map(([word, text]) => ({ word, text }));
 }
 
-function entries(): readonly Entry[] {
-  // The build collects the error codes from the documentation of the packages: see
-  // scripts/collect-codes.mjs.
-  const codes = load('../dist/codes.json') as readonly Entry[];
-  const settings = Object.entries(collectSettings(SERVERS.collector)).flatMap(
-    ([key, setting]): Entry[] => {
-      const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${variableName(key, setting)}.`;
-      return [
-        { word: key, text },
-        { word: variableName(key, setting), text },
-      ];
-    },
-  );
-  return [...glossary(), ...settings, ...codes];
+async function entries(context: MonitorContext): Promise<readonly Entry[]> {
+  const { collector } = await context.servers();
+  const settings = Object.entries(collectSettings(collector)).flatMap(([key, setting]): Entry[] => {
+    const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${context.settingsFile}, or the variable ${variableName(key, setting)}.`;
+    return [
+      { word: key, text },
+      { word: variableName(key, setting), text },
+    ];
+  });
+  return [...glossary(), ...settings, ...context.app.errorCodes()];
 }
 
-async function explain(words: readonly string[]): Promise<void> {
-  const program = helpCommand.parent ?? helpCommand;
+async function explain(
+  context: MonitorContext,
+  program: CommandUnknownOpts,
+  words: readonly string[],
+): Promise<void> {
   const wanted = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
-  if (wanted === 'all') return print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
+  if (wanted === 'all') return context.print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
 
-  const found = findEntries(wanted);
+  const found = await findEntries(context, wanted);
   for (const [word, meanings] of Map.groupBy(found, (entry) => entry.word)) {
-    await print([word, ...meanings.map(({ text }) => `  ${text}`), '']);
+    await context.print([word, ...meanings.map(({ text }) => `  ${text}`), '']);
   }
 
   // A word can also be a command, as `spool` is. Without words, this is the help of `aep`.
@@ -74,7 +74,7 @@ async function explain(words: readonly string[]): Promise<void> {
   command?.outputHelp();
   if (command !== undefined || found.length > 0) return;
   throw new CliError(
-    `there is no help for "${words.join(' ')}". ${suggest(program, wanted)}`,
+    `there is no help for "${words.join(' ')}". ${await suggest(context, program, wanted)}`,
     EXIT.usage,
   );
 }
@@ -84,9 +84,9 @@ function formatAllCommands(program: CommandUnknownOpts): string {
   return program.configureHelp({ subcommandTerm: (command) => command.name() }).helpInformation();
 }
 
-function findEntries(wanted: string): readonly Entry[] {
+async function findEntries(context: MonitorContext, wanted: string): Promise<readonly Entry[]> {
   if (wanted === 'words') return glossary();
-  const byWord = Map.groupBy(entries(), ({ word }) => word.toLowerCase());
+  const byWord = Map.groupBy(await entries(context), ({ word }) => word.toLowerCase());
   // If the word is unknown, try it without a plural s.
   return byWord.get(wanted) ?? byWord.get(wanted.replace(/s$/, '')) ?? [];
 }
@@ -101,8 +101,15 @@ function findCommand(
 }
 
 /** Returns what to try instead of an unknown word. */
-function suggest(program: CommandUnknownOpts, wanted: string): string {
-  const known = new Set([...program.commands.map((command) => command.name()), ...helpWords()]);
+async function suggest(
+  context: MonitorContext,
+  program: CommandUnknownOpts,
+  wanted: string,
+): Promise<string> {
+  const known = new Set([
+    ...program.commands.map((command) => command.name()),
+    ...(await helpWords(context)),
+  ]);
   const similar = [...known].filter(
     (word) => word.includes(wanted) || word.startsWith(wanted.slice(0, 4)),
   );

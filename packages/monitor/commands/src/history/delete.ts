@@ -1,34 +1,48 @@
-import { formatCount } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import type { Deleted, Session } from '@aepkit/api';
+import {
+  clientCommand,
+  CliError,
+  type Endpoint,
+  EXIT,
+  findEndpoint,
+  type FlagsOf,
+  pastTime,
+} from '@aepkit/commands';
 import { folderNames } from '@aepkit/config/folders';
+import { formatCount } from '@aepkit/utils';
 
-import { connect } from '../api.js';
-import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '../command.js';
-import { DELETING, printDeleted } from '../deletion.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
-import { HistoryClient } from '../history.js';
+import { connect } from '../client/api.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
-import { sessionLines } from '../session-text.js';
-import { say } from '../terminal.js';
+import { sessionLines } from '../sessions/session-text.js';
+import { DELETING, printDeleted } from './deletion.js';
 
 /** `aep delete`. */
-export const deleteCommand = clientCommand('delete')
-  .description(
-    'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
-  )
-  .argument('[session...]', 'Ids of sessions, or their first characters')
-  .option('--folder <path>', 'All sessions in this folder and below it')
-  .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
-  .option(
-    '--since <time>',
-    'All sessions that began at this time or later: 2026-01-31, or 2h',
-    pastTime,
-  )
-  .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d', pastTime)
-  .option('--yes', 'Delete without a question')
-  .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
-deleteCommand.action(deleteSessions);
+export function deleteCommand(context: MonitorContext) {
+  const command = clientCommand('delete')
+    .description(
+      'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
+    )
+    .argument('[session...]', 'Ids of sessions, or their first characters')
+    .option('--folder <path>', 'All sessions in this folder and below it')
+    .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
+    .option(
+      '--since <time>',
+      'All sessions that began at this time or later: 2026-01-31, or 2h',
+      pastTime,
+    )
+    .option(
+      '--before <time>',
+      'All sessions whose last Event is older: 2026-01-31, or 90d',
+      pastTime,
+    )
+    .option('--yes', 'Delete without a question')
+    .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
+  command.action((ids, flags) => deleteSessions(context, ids, flags));
+  return command;
+}
 
 type DeleteFlags = FlagsOf<typeof deleteCommand>;
 
@@ -39,7 +53,11 @@ const TRANSCRIPTS_STAY =
   "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
-async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promise<void> {
+async function deleteSessions(
+  context: MonitorContext,
+  ids: readonly string[],
+  flags: DeleteFlags,
+): Promise<void> {
   const { folder, agent, since, before } = flags;
   const hasIds = ids.length > 0;
   const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
@@ -52,16 +70,17 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   // An unset variable in a script would otherwise mean the current folder.
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
 
-  const endpoint = await findEndpoint(flags);
+  const endpoint = await findEndpoint(context, flags);
   // With a URL, the client needs a running collector, and never reads the data folder instead. That
   // folder lacks the hook calls that still wait in the spool.
-  const history = new HistoryClient({ url: endpoint.url });
+  const history = new HistoryClient(context, { url: endpoint.url });
   const sessions = await selectSessions(history, ids, flags);
-  if (flags.yes !== true && sessions.length > 0) await confirmDeletion(sessions, history.now);
+  if (flags.yes !== true && sessions.length > 0)
+    await confirmDeletion(context, sessions, history.now);
 
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
-  await printDeleted(await sendDeletions(endpoint, sessionIds), flags);
-  if (sessions.length > 0) say(TRANSCRIPTS_STAY);
+  await printDeleted(context, await sendDeletions(context, endpoint, sessionIds), flags);
+  if (sessions.length > 0) context.say(TRANSCRIPTS_STAY);
 }
 
 async function selectSessions(
@@ -86,17 +105,28 @@ async function selectSessions(
 }
 
 /** Lists the sessions, and throws CliError unless the person agrees. */
-async function confirmDeletion(sessions: readonly Session[], now: number): Promise<void> {
-  for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), now)) {
-    process.stderr.write(`${line}\n`);
+async function confirmDeletion(
+  context: MonitorContext,
+  sessions: readonly Session[],
+  now: number,
+): Promise<void> {
+  for (const line of sessionLines(context, sessions.slice(0, MAX_SHOWN), now)) {
+    context.stderr.write(`${line}\n`);
   }
-  if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
-  const isAgreed = await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`);
+  if (sessions.length > MAX_SHOWN) context.say(`… and ${sessions.length - MAX_SHOWN} more`);
+  const isAgreed = await confirm(
+    context,
+    `Delete ${formatCount(sessions.length, 'session')} for good?`,
+  );
   if (!isAgreed) throw new CliError('nothing was deleted');
 }
 
-async function sendDeletions(endpoint: Endpoint, all: readonly number[]): Promise<Deleted> {
-  const api = connect(endpoint, DELETING);
+async function sendDeletions(
+  context: MonitorContext,
+  endpoint: Endpoint,
+  all: readonly number[],
+): Promise<Deleted> {
+  const api = connect(context, endpoint, DELETING);
   const deleted = { sessions: 0, events: 0 };
   for (let start = 0; start < all.length; start += SESSIONS_PER_REQUEST) {
     const sessionIds = all.slice(start, start + SESSIONS_PER_REQUEST);

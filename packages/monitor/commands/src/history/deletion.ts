@@ -1,9 +1,9 @@
 // Parts that `aep delete` and `aep prune` share.
-import { formatCount } from '@aepkit/activity';
 import type { Deleted } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
 
-import type { ConnectOptions } from './api.js';
-import { print } from './terminal.js';
+import type { ConnectOptions } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 
 /** Options for requests that delete. The time has a wide margin: a GB takes about a second. */
 export const DELETING: ConnectOptions = {
@@ -13,10 +13,11 @@ export const DELETING: ConnectOptions = {
 
 /** Prints the numbers of deleted sessions and Events. */
 export async function printDeleted(
+  context: MonitorContext,
   deleted: Deleted,
   { json }: { readonly json?: boolean },
 ): Promise<void> {
-  await print(
+  await context.print(
     json === true
       ? JSON.stringify(deleted)
       : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`,

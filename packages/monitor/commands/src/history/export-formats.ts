@@ -4,17 +4,18 @@ import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit
 import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/otlp';
 import { SessionSpans } from '@aepkit/otlp/genai';
 
-import { say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
 
 /** Returns the lines for the next Events. */
 export type Formatter = (events: readonly WireEvent[]) => string[];
 
 /** Creates a formatter for Events that are lowered to `ceiling` already. */
 export function createFormatter(
+  context: MonitorContext,
   format: 'cloudevents' | 'otlp-traces' | 'otlp-logs',
   ceiling: Capture,
 ): Formatter {
-  if (format === 'cloudevents') return createCloudEventFormatter();
+  if (format === 'cloudevents') return createCloudEventFormatter(context);
   if (format === 'otlp-traces') return createTraceFormatter();
   return (events) => {
     const records = events.map(({ event }) => toLogRecord(event, { maxCapture: ceiling }));
@@ -22,10 +23,11 @@ export function createFormatter(
   };
 }
 
-function createCloudEventFormatter(): Formatter {
+function createCloudEventFormatter(context: MonitorContext): Formatter {
   const dropped = new Set<string>();
   const onDropped = (name: string): void => {
-    if (!dropped.has(name)) say(`left out the attribute ${name}: a CloudEvent needs that name`);
+    if (!dropped.has(name))
+      context.say(`left out the attribute ${name}: a CloudEvent needs that name`);
     dropped.add(name);
   };
   return (events) => events.map((wire) => toCloudEvent(wire, { onDropped }));

@@ -1,60 +1,63 @@
-import { formatCount } from '@aepkit/activity';
 import { type Leftover, writeLogs } from '@aepkit/binding-jsonl/logs';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
-import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
-import { gate } from '@aepkit/taxonomy';
-import { defined } from '@aepkit/utils';
-import { Option } from '@commander-js/extra-typings';
-
-import { connect } from '../api.js';
-import { inBatches } from '../batches.js';
 import {
   CliError,
+  type Endpoint,
   EXIT,
   filterCommand,
+  findEndpoint,
   type FlagsOf,
-  interruptSignal,
   SINCE_FLAG,
   toFilter,
   UNTIL_FLAG,
-} from '../command.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
-import type { Formatter } from '../export/formats.js';
-import { withWholeIds } from '../history.js';
-import { createMatcher } from '../log-input.js';
-import { print, say, showProgress } from '../terminal.js';
+  withWholeIds,
+} from '@aepkit/commands';
+import { createMatcher, inBatches } from '@aepkit/commands/events';
+import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+import { defined, formatCount } from '@aepkit/utils';
+import { Option } from '@commander-js/extra-typings';
+
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
+import type { Formatter } from './export-formats.js';
 
 /** `aep export`. */
-export const exportCommand = filterCommand('export')
-  .description(
-    'Write stored Events as JSON lines: a folder with one file per session, or one stream.',
-  )
-  .argument('[target]', 'Folder, or - for standard output', '-')
-  .option(
-    '--data <folder>',
-    'Read this data folder instead of asking a collector. A collector can use it at the same time',
-  )
-  .option(...SINCE_FLAG)
-  .option(...UNTIL_FLAG)
-  .addOption(
-    new Option(
-      '--format <format>',
-      'Write CloudEvents, or OTLP requests in JSON, to standard output',
-    ).choices(['cloudevents', 'otlp-traces', 'otlp-logs'] as const),
-  )
-  .addOption(
-    new Option(
-      '--capture <level>',
-      'The most to write of each Event (default: all that is stored; for OTLP: metadata)',
-    ).choices(CAPTURES),
-  )
-  .option('--force', 'Replace an earlier export in this folder')
-  .addHelpText(
-    'after',
-    '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history\n          aep export --format otlp-traces --since 7d > traces.jsonl',
+export function exportCommand(context: MonitorContext) {
+  const command = filterCommand('export')
+    .description(
+      'Write stored Events as JSON lines: a folder with one file per session, or one stream.',
+    )
+    .argument('[target]', 'Folder, or - for standard output', '-')
+    .option(
+      '--data <folder>',
+      'Read this data folder instead of asking a collector. A collector can use it at the same time',
+    )
+    .option(...SINCE_FLAG)
+    .option(...UNTIL_FLAG)
+    .addOption(
+      new Option(
+        '--format <format>',
+        'Write CloudEvents, or OTLP requests in JSON, to standard output',
+      ).choices(['cloudevents', 'otlp-traces', 'otlp-logs'] as const),
+    )
+    .addOption(
+      new Option(
+        '--capture <level>',
+        'The most to write of each Event (default: all that is stored; for OTLP: metadata)',
+      ).choices(CAPTURES),
+    )
+    .option('--force', 'Replace an earlier export in this folder')
+    .addHelpText(
+      'after',
+      '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history\n          aep export --format otlp-traces --since 7d > traces.jsonl',
+    );
+  command.action((target, flags) =>
+    exportEvents(context, target, flags, context.interruptSignal()),
   );
-exportCommand.action((target, flags) => exportEvents(target, flags, interruptSignal()));
+  return command;
+}
 
 type ExportFlags = FlagsOf<typeof exportCommand>;
 
@@ -71,6 +74,7 @@ const FORMAT_BATCH_CHARS = 524_288;
  * output.
  */
 async function exportEvents(
+  context: MonitorContext,
   target: string,
   flags: ExportFlags,
   signal: AbortSignal,
@@ -79,10 +83,10 @@ async function exportEvents(
   const { data, since, until, format, force = false } = flags;
   // AEP-0005 §3.3 sets the default for OTLP.
   const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
-  const selection = { filter: toFilter(await withWholeIds(flags)), since, until };
+  const selection = { filter: toFilter(await withWholeIds(context, flags)), since, until };
   const events =
     data === undefined
-      ? collectorEvents(await findEndpoint(flags), selection, signal)
+      ? collectorEvents(context, await findEndpoint(context, flags), selection, signal)
       : folderEvents(data, selection);
 
   let count = 0;
@@ -91,21 +95,21 @@ async function exportEvents(
     for await (const batch of inBatches(events, maxChars, ({ json }) => json.length)) {
       signal.throwIfAborted();
       count += batch.length;
-      if (target !== '-') showProgress(formatCount(count, 'Event'));
+      if (target !== '-') context.showProgress(formatCount(count, 'Event'));
       yield batch.map((wire) => gate(wire, ceiling));
     }
   }
 
   try {
     if (target === '-') {
-      const toLines = await loadFormatter(format, ceiling);
-      for await (const batch of batches()) await print(toLines(batch), signal);
+      const toLines = await loadFormatter(context, format, ceiling);
+      for await (const batch of batches()) await context.print(toLines(batch), signal);
     } else {
       const files = await writeLogs(target, batches(), {
         replace: force,
-        onLeftover: reportLeftover,
+        onLeftover: (flags) => reportLeftover(context, flags),
       });
-      say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
+      context.say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
     }
   } catch (error) {
     if (signal.aborted) {
@@ -142,16 +146,20 @@ function checkFlags(target: string, { data, url, force, format }: ExportFlags): 
   }
 }
 
-async function loadFormatter(format: ExportFlags['format'], ceiling: Capture): Promise<Formatter> {
+async function loadFormatter(
+  context: MonitorContext,
+  format: ExportFlags['format'],
+  ceiling: Capture,
+): Promise<Formatter> {
   if (format === undefined) return (events) => events.map(({ json }) => json);
-  const { createFormatter } = await import('../export/formats.js');
-  return createFormatter(format, ceiling);
+  const { createFormatter } = await import('./export-formats.js');
+  return createFormatter(context, format, ceiling);
 }
 
-function reportLeftover({ type, path }: Leftover): void {
+function reportLeftover(context: MonitorContext, { type, path }: Leftover): void {
   const subject =
     type === 'partial' ? 'an unfinished export' : 'the export that an unfinished one was replacing';
-  say(`aep: ${subject} is in ${path}. Move or delete it, unless an export is running`);
+  context.say(`aep: ${subject} is in ${path}. Move or delete it, unless an export is running`);
 }
 
 /** Selects the Events to export. */
@@ -171,13 +179,14 @@ const PAGE_TIMEOUT_MS = 120_000;
  * page is invalid or incomplete.
  */
 async function* collectorEvents(
+  context: MonitorContext,
   endpoint: Endpoint,
   selection: Selection,
   signal: AbortSignal,
 ): AsyncGenerator<WireEvent> {
   const invalid = (reason: string): CliError =>
     new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
-  const api = connect(endpoint, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS });
+  const api = connect(context, endpoint, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS });
   // Both are offsets in the history. The first page says where the export ends, so that new Events
   // cannot make it endless.
   let after = 0;

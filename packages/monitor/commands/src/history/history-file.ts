@@ -1,9 +1,8 @@
 // Parts that `aep backup`, `aep restore` and `aep rescue` share.
+import { CliError, DATA_FLAG, EXIT } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, DATA_FLAG, EXIT } from './command.js';
-import { userSettings } from './installation.js';
-import { say } from './terminal.js';
+import type { MonitorContext } from '../context.js';
 
 /** Creates a command with the flags `--data` and `--json`. */
 export const dataCommand = (name: string) =>
@@ -16,10 +15,14 @@ export const loadHistory = () => import('@aepkit/storage/maintenance');
  * Warns that the old file may not last: `aep delete` removes it, because it would still contain the
  * deleted text.
  */
-export function reportOldFile(kind: 'replaced' | 'damaged', path: string): void {
-  say(`The ${kind} history is in ${path}.`);
-  say('To keep it, move it to another folder now, with its -wal file if it has one.');
-  say(
+export function reportOldFile(
+  context: MonitorContext,
+  kind: 'replaced' | 'damaged',
+  path: string,
+): void {
+  context.say(`The ${kind} history is in ${path}.`);
+  context.say('To keep it, move it to another folder now, with its -wal file if it has one.');
+  context.say(
     'Deleting a session removes it. So does the next start of the collector, if a deletion was unfinished.',
   );
 }
@@ -28,8 +31,8 @@ export function reportOldFile(kind: 'replaced' | 'damaged', path: string): void 
  * Returns the data folder of your collector. Throws if the collector uses PostgreSQL, because a
  * history in that folder would be outdated.
  */
-export function ownData(): string {
-  const { data, store } = userSettings();
+export function ownData(context: MonitorContext): string {
+  const { data, store } = context.settings();
   if (store !== undefined) {
     throw new CliError(
       'the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data',

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { formatCount } from '@aepkit/activity';
 import { rememberAccount, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { ImportProgress, Transcripts } from '@aepkit/api';
 import {
@@ -10,11 +9,11 @@ import {
   describeResult,
   formatBytes,
 } from '@aepkit/api/import-text';
+import { CliError, escapeText, findEndpoint } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 
-import { connect } from '../api.js';
-import { CliError, interruptSignal } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { escapeText, print, say, showProgress } from '../terminal.js';
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
 
 /** The flags of `aep import` that select past sessions. */
 interface PastFlags {
@@ -45,37 +44,33 @@ const STORED = {
  * Imports the past sessions of agents from the files in which they keep them. Returns `stopped`
  * after Ctrl-C.
  */
-export async function importPast({
-  url,
-  since,
-  capture,
-  dryRun,
-  json,
-  ...flags
-}: PastFlags): Promise<'done' | 'stopped'> {
-  const endpoint = await findEndpoint({ url });
+export async function importPast(
+  context: MonitorContext,
+  { url, since, capture, dryRun, json, ...flags }: PastFlags,
+): Promise<'done' | 'stopped'> {
+  const endpoint = await findEndpoint(context, { url });
   const from = flags.from === undefined || flags.from === 'all' ? undefined : [flags.from];
   const project = flags.project === undefined ? undefined : resolve(flags.project);
-  const api = connect(endpoint, { missing: 'cannot import past sessions' });
-  await addAccounts(from, dryRun);
+  const api = connect(context, endpoint, { missing: 'cannot import past sessions' });
+  await addAccounts(context, from, dryRun);
   const selection = { from, since, project, capture };
   const found = await api.call('GET /api/transcripts', selection);
   if (!Array.isArray(found.agents satisfies object)) {
     throw new CliError(`${endpoint.url} is not a collector. Check --url`);
   }
 
-  if (dryRun === true && json === true) await print(JSON.stringify(found));
-  else foundLines(found).forEach(say);
+  if (dryRun === true && json === true) await context.print(JSON.stringify(found));
+  else for (const line of foundLines(found)) context.say(line);
   if (dryRun === true) return 'done';
 
-  const signal = interruptSignal();
+  const signal = context.interruptSignal();
   // After a restart, the collector continues an import automatically.
   const { import: earlier } = await api.call('GET /api/import');
-  if (earlier !== null) await followImport(api, earlier, signal);
+  if (earlier !== null) await followImport(context, api, earlier, signal);
   if (signal.aborted) return 'stopped';
   const started = await api.call('POST /api/import', { body: selection });
-  const progress = await followImport(api, started.import, signal);
-  await print(json === true ? JSON.stringify(progress) : resultLines(progress));
+  const progress = await followImport(context, api, started.import, signal);
+  await context.print(json === true ? JSON.stringify(progress) : resultLines(progress));
   if (progress.state === 'failed') {
     throw new CliError(
       `the import failed: ${progress.error ?? 'unknown error'}. The collector tries again automatically`,
@@ -85,11 +80,15 @@ export async function importPast({
 }
 
 /** The collector does not have the variables of this shell, such as `CLAUDE_CONFIG_DIR`. */
-async function addAccounts(from: readonly string[] | undefined, dryRun = false): Promise<void> {
+async function addAccounts(
+  context: MonitorContext,
+  from: readonly string[] | undefined,
+  dryRun = false,
+): Promise<void> {
   for (const agent of from ?? TRANSCRIPT_FORMATS.keys()) {
     const [folder] = await rememberAccount(agent, { dryRun });
     if (folder === undefined || !dryRun) continue;
-    say(
+    context.say(
       `${agent}: the collector may not know ${escapeText(folder)} yet. An import adds this folder`,
     );
   }
@@ -97,13 +96,14 @@ async function addAccounts(from: readonly string[] | undefined, dryRun = false):
 
 /** Shows the progress until the import ends. Stops the import if the signal aborts. */
 async function followImport(
+  context: MonitorContext,
   api: ReturnType<typeof connect>,
   first: ImportProgress,
   signal: AbortSignal,
 ): Promise<ImportProgress> {
   let progress = first;
   while (progress.state === 'running') {
-    showProgress(progressLine(progress));
+    context.showProgress(progressLine(progress));
     await sleep(POLL_MS);
     const latest = await api.call(signal.aborted ? 'DELETE /api/import' : 'GET /api/import');
     if (latest.import === null) {
@@ -111,7 +111,7 @@ async function followImport(
     }
     progress = latest.import;
   }
-  showProgress('');
+  context.showProgress('');
   return progress;
 }
 

@@ -1,82 +1,85 @@
-import { formatCount } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { findLogs, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
+import { clientCommand, CliError, EXIT, type FlagsOf, pastTime, positive } from '@aepkit/commands';
+import { MAX_LINE_BYTES } from '@aepkit/commands/events';
+import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
-import {
-  clientCommand,
-  CliError,
-  EXIT,
-  type FlagsOf,
-  interruptSignal,
-  pastTime,
-  positive,
-} from '../command.js';
-import { importPast } from '../import/import-past.js';
-import { readCloudEvents } from '../import/read-cloud-events.js';
-import { FROM_OWN_FOLDERS, sendLogs } from '../import/send-logs.js';
-import { MAX_LINE_BYTES } from '../log-input.js';
-import { print, say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { importPast } from './import-past.js';
+import { readCloudEvents } from './read-cloud-events.js';
+import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
 
 /** `aep import`. */
-export const importCommand = clientCommand('import')
-  .description(
-    'Import past sessions of an agent, or log files. If you repeat an import, it adds only what is new.',
-  )
-  .argument('[path...]', 'Log files (JSONL), folders of them, or - for standard input')
-  .addOption(
-    new Option(
-      '--from <agent>',
-      'Import the past sessions that this agent has stored on this machine',
-    ).choices([...TRANSCRIPT_FORMATS.keys(), 'all']),
-  )
-  .option(
-    '--since <time>',
-    'With --from: only sessions used since then, such as 30d or 2026-01-31',
-    pastTime,
-  )
-  .option('--project <folder>', 'With --from: only sessions in this folder')
-  .addOption(
-    new Option(
-      '--capture [level]',
-      'With --from: store text, also for sessions that were imported without it',
+export function importCommand(context: MonitorContext) {
+  const command = clientCommand('import')
+    .description(
+      'Import past sessions of an agent, or log files. If you repeat an import, it adds only what is new.',
     )
-      .choices(['redacted', 'full'] as const)
-      .preset('redacted' as const),
-  )
-  .option('--dry-run', 'With --from: show how much there is, and import nothing')
-  .addOption(
-    new Option('--format <format>', 'The files have CloudEvents in JSON, alone or in batches')
-      .choices(['cloudevents'])
-      .conflicts('from'),
-  )
-  .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
-  .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
-  .addHelpText(
-    'after',
-    `\nExamples: aep import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep import backup\n          zcat old.jsonl.gz | aep import -`,
-  );
-importCommand.action(importEvents);
+    .argument('[path...]', 'Log files (JSONL), folders of them, or - for standard input')
+    .addOption(
+      new Option(
+        '--from <agent>',
+        'Import the past sessions that this agent has stored on this machine',
+      ).choices([...TRANSCRIPT_FORMATS.keys(), 'all']),
+    )
+    .option(
+      '--since <time>',
+      'With --from: only sessions used since then, such as 30d or 2026-01-31',
+      pastTime,
+    )
+    .option('--project <folder>', 'With --from: only sessions in this folder')
+    .addOption(
+      new Option(
+        '--capture [level]',
+        'With --from: store text, also for sessions that were imported without it',
+      )
+        .choices(['redacted', 'full'] as const)
+        .preset('redacted' as const),
+    )
+    .option('--dry-run', 'With --from: show how much there is, and import nothing')
+    .addOption(
+      new Option('--format <format>', 'The files have CloudEvents in JSON, alone or in batches')
+        .choices(['cloudevents'])
+        .conflicts('from'),
+    )
+    .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
+    .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
+    .addHelpText(
+      'after',
+      `\nExamples: aep import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep import backup\n          zcat old.jsonl.gz | aep import -`,
+    );
+  command.action((paths, flags) => importEvents(context, paths, flags));
+  return command;
+}
 
 type ImportFlags = FlagsOf<typeof importCommand>;
 
 /** Maximum number of skipped files that are named. */
 const MAX_NAMED = 20;
 
-async function importEvents(paths: readonly string[], flags: ImportFlags): Promise<void> {
+async function importEvents(
+  context: MonitorContext,
+  paths: readonly string[],
+  flags: ImportFlags,
+): Promise<void> {
   const { from } = flags;
-  if (from === undefined) return importLogs(paths, flags);
+  if (from === undefined) return importLogs(context, paths, flags);
   if (paths.length > 0) {
     throw new CliError(
       `--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`,
       EXIT.usage,
     );
   }
-  if ((await importPast(flags)) === 'stopped') process.exitCode = EXIT.interrupted;
+  if ((await importPast(context, flags)) === 'stopped') context.exitCode = EXIT.interrupted;
 }
 
-async function importLogs(paths: readonly string[], flags: ImportFlags): Promise<void> {
+async function importLogs(
+  context: MonitorContext,
+  paths: readonly string[],
+  flags: ImportFlags,
+): Promise<void> {
   if (paths.length === 0) {
     throw new CliError('name an agent with --from, or files to import', EXIT.usage);
   }
@@ -90,40 +93,51 @@ async function importLogs(paths: readonly string[], flags: ImportFlags): Promise
     throw new CliError('use - only once: it is standard input', EXIT.usage);
   }
 
-  const signal = interruptSignal();
+  const signal = context.interruptSignal();
   const send = flags.format === undefined ? sendJsonl : sendCloudEvents;
   // After an error, an open pipe would keep this process running.
-  const { accepted, duplicates, bad } = await send(paths, flags, signal).finally(() =>
-    process.stdin.destroy(),
+  const { accepted, duplicates, bad } = await send(context, paths, flags, signal).finally(() =>
+    context.stdin.destroy(),
   );
   if (flags.json === true) {
-    await print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
+    await context.print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
   } else {
     const added = (accepted - duplicates).toLocaleString('en');
     const skipped = bad === 0 ? '' : `, ${formatCount(bad, 'invalid line')} skipped`;
-    say(
+    context.say(
       `${formatCount(accepted, 'Event')} accepted: ${added} new, ${duplicates.toLocaleString('en')} already stored${skipped}`,
     );
   }
-  if (bad > 0) process.exitCode = EXIT.failure;
+  if (bad > 0) context.exitCode = EXIT.failure;
 }
 
-async function sendJsonl(paths: readonly string[], flags: ImportFlags, signal: AbortSignal) {
+async function sendJsonl(
+  context: MonitorContext,
+  paths: readonly string[],
+  flags: ImportFlags,
+  signal: AbortSignal,
+) {
   const leftOut: string[] = [];
   const groups = await findLogs(paths, (path) => leftOut.push(path));
-  for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
+  for (const path of leftOut.slice(0, MAX_NAMED))
+    context.say(`skipped, because it is not a log: ${path}`);
   if (leftOut.length > MAX_NAMED) {
-    say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
+    context.say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
   }
 
-  const options = { maxLineBytes: flags.maxLineBytes, signal };
+  const options = { maxLineBytes: flags.maxLineBytes, signal, stdin: context.stdin };
   const logs = groups.map(
     (group) => () => mergeByTime(group.map((files) => readLines(files, options))),
   );
-  return await sendLogs(logs, flags, signal);
+  return await sendLogs(context, logs, flags, signal);
 }
 
-async function sendCloudEvents(paths: readonly string[], flags: ImportFlags, signal: AbortSignal) {
+async function sendCloudEvents(
+  context: MonitorContext,
+  paths: readonly string[],
+  flags: ImportFlags,
+  signal: AbortSignal,
+) {
   const dropped = new Set<string>();
   let foreign = 0;
   const options = {
@@ -136,14 +150,16 @@ async function sendCloudEvents(paths: readonly string[], flags: ImportFlags, sig
       if (dropped.size < MAX_NAMED) dropped.add(name);
     },
   };
-  const logs = paths.map((path) => () => readCloudEvents(path, options));
-  const counts = await sendLogs(logs, flags, signal);
+  const logs = paths.map((path) => () => readCloudEvents(context, path, options));
+  const counts = await sendLogs(context, logs, flags, signal);
 
   if (foreign > 0) {
-    say(`skipped ${formatCount(foreign, 'CloudEvent')} whose type does not start with dev.aep.`);
+    context.say(
+      `skipped ${formatCount(foreign, 'CloudEvent')} whose type does not start with dev.aep.`,
+    );
   }
   if (dropped.size > 0) {
-    say(`left out attributes that no Event can have: ${[...dropped].join(', ')}`);
+    context.say(`left out attributes that no Event can have: ${[...dropped].join(', ')}`);
   }
   return counts;
 }

@@ -3,10 +3,11 @@ import { addAbortSignal } from 'node:stream';
 
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
+import { CliError } from '@aepkit/commands';
 import { decodeUtf8, EnvelopeError } from '@aepkit/envelope';
 import { type BufferedLine, LineBuffer } from '@aepkit/utils';
 
-import { CliError } from '../command.js';
+import type { MonitorContext } from '../context.js';
 
 const LF = 0x0a;
 
@@ -26,12 +27,13 @@ type Place = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 
  * first line is only an opening bracket is one indented value. `-` is standard input.
  */
 export async function* readCloudEvents(
+  context: MonitorContext,
   file: string,
   options: CloudEventOptions,
 ): AsyncGenerator<Line, void> {
   let place: Place = { file, line: 0, start: 0, end: 0 };
   try {
-    for await (const value of readValues(file, options)) {
+    for await (const value of readValues(context, file, options)) {
       place = { file, line: place.line + 1, start: place.end, end: place.end + value.size + 1 };
       yield* toLines(value, place, options);
     }
@@ -43,10 +45,11 @@ export async function* readCloudEvents(
 }
 
 async function* readValues(
+  context: MonitorContext,
   file: string,
   { maxLineBytes, signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
-  const input = addAbortSignal(signal, file === '-' ? process.stdin : createReadStream(file));
+  const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
   const pending = new LineBuffer(maxLineBytes);
   let isIndented: boolean | undefined;
   for await (const chunk of input as AsyncIterable<Buffer>) {

@@ -1,14 +1,16 @@
-import { dataCommand, loadHistory, ownData, reportOldFile } from '../history-file.js';
-import { print, say } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
+import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
 
 /** `aep restore`. */
-export const restoreCommand = dataCommand('restore')
-  .description('Replace the history with a backup. Run aep stop first.')
-  .argument('<file>', 'File that aep backup wrote')
-  .action(async (file, { data = ownData(), json }) => {
-    const { restoreData } = await loadHistory();
-    const replaced = restoreData(data, file);
-    if (json === true) await print(JSON.stringify({ file, replaced: replaced ?? null }));
-    say(`Restored the history from ${file}.`);
-    if (replaced !== undefined) reportOldFile('replaced', replaced);
-  });
+export function restoreCommand(context: MonitorContext) {
+  return dataCommand('restore')
+    .description('Replace the history with a backup. Run aep stop first.')
+    .argument('<file>', 'File that aep backup wrote')
+    .action(async (file, { data = ownData(context), json }) => {
+      const { restoreData } = await loadHistory();
+      const replaced = restoreData(data, file);
+      if (json === true) await context.print(JSON.stringify({ file, replaced: replaced ?? null }));
+      context.say(`Restored the history from ${file}.`);
+      if (replaced !== undefined) reportOldFile(context, 'replaced', replaced);
+    });
+}

@@ -1,15 +1,13 @@
 import { Readable } from 'node:stream';
 
-import { formatCount } from '@aepkit/activity';
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { ClientError, connect } from '@aepkit/client/http';
+import { CliError, EXIT, findEndpoint, sendErrorText } from '@aepkit/commands';
+import { inBatches, issueText } from '@aepkit/commands/events';
+import { formatCount } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 
-import { inBatches } from '../batches.js';
-import { CliError, EXIT } from '../command.js';
-import { findEndpoint, sendErrorText } from '../endpoint.js';
-import { issueText } from '../event-text.js';
-import { say, showProgress } from '../terminal.js';
+import type { MonitorContext } from '../context.js';
 
 /** The flags of `aep import` that concern logs. */
 interface LogFlags {
@@ -33,11 +31,12 @@ export const FROM_OWN_FOLDERS =
  * duplicates, so an import can be repeated.
  */
 export async function sendLogs(
+  context: MonitorContext,
   logs: readonly (() => AsyncIterable<Line>)[],
   { url, keepGoing }: LogFlags,
   signal: AbortSignal,
 ) {
-  const endpoint = await findEndpoint({ url });
+  const endpoint = await findEndpoint(context, { url });
   const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
   const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
   // The number of duplicates is in a header that only our collector sends, and the emitter does not
@@ -71,7 +70,7 @@ export async function sendLogs(
     counts.bad += 1;
     const where = `${line.file}:${line.line}`;
     if (keepGoing === true) {
-      say(`${where}: ${reason}`);
+      context.say(`${where}: ${reason}`);
       return;
     }
     if (counts.accepted === 0 && lacksVersion(line)) {
@@ -101,7 +100,7 @@ export async function sendLogs(
       const rejected = events[index];
       if (rejected === undefined || !isAboutOneEvent(error)) {
         throw new CliError(
-          `${sendErrorText(endpoint, error)}. ${soFar()} before the error. Run the command again to continue`,
+          `${sendErrorText(context, endpoint, error)}. ${soFar()} before the error. Run the command again to continue`,
         );
       }
       // The collector rejects a request as a whole, so the valid Events before the rejected one are
@@ -122,7 +121,7 @@ export async function sendLogs(
       reportInvalid(line, issueText(line));
     }
     await sendEvents(events);
-    showProgress(`${soFar()}, log ${counts.logs} of ${logs.length}`);
+    context.showProgress(`${soFar()}, log ${counts.logs} of ${logs.length}`);
   }
 
   // The stream reads the next batch while one is in flight.
@@ -130,7 +129,7 @@ export async function sendLogs(
     highWaterMark: 1,
   });
   for await (const batch of batches) await sendBatch(batch as Line[]);
-  showProgress('');
+  context.showProgress('');
   if (signal.aborted) {
     throw new CliError(
       `interrupted. ${soFar()}. Run the command again to continue`,

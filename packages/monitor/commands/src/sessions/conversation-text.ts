@@ -1,9 +1,9 @@
 // A conversation as lines for a terminal.
-import { formatCallDuration, formatCost, formatCount } from '@aepkit/activity';
+import { formatCallDuration, formatCost } from '@aepkit/activity';
 import type { Call, ChangedFiles, ConversationItem, Cost, Todo, Turn } from '@aepkit/api';
 import { describeItem, type LineStyle } from '@aepkit/api/client';
-
-import { clip, column, escapeText, formatTime, oneLine, paint } from './terminal.js';
+import { clip, column, escapeText, formatTime, oneLine, paint } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 
 /** Errors of single calls are cut to this width. */
 const MAX_ERROR_COLUMNS = 300;

@@ -11,8 +11,7 @@ import {
   roundPercent,
 } from '@aepkit/activity';
 import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
-
-import { column, oneLine, paint, shortId } from './terminal.js';
+import { column, oneLine, paint, shortId } from '@aepkit/commands';
 
 /** Figures that are older than this get their age, in milliseconds. */
 const FRESH_MS = 60_000;

@@ -3,28 +3,34 @@ import { spawnSync } from 'node:child_process';
 import { isKeyless } from '@aepkit/access/principal';
 import { resumeCommand } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
+import { CliError, escapeText, EXIT, type FlagsOf, oneLine, URL_FLAG } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, URL_FLAG } from '../command.js';
-import { HistoryClient } from '../history.js';
-import { variable } from '../installation.js';
-import { escapeText, oneLine, print, say } from '../terminal.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 
 /** `aep open`. */
-export const openCommand = new Command('open')
-  .description('Go to the tmux pane of a session, or print the command that resumes it.')
-  .argument('<session>', 'Id of the session, or its first characters')
-  .option('--print', 'Only print the resume command')
-  .option(...URL_FLAG)
-  .addHelpText('after', '\nExamples: aep open 3f2a\n          eval "$(aep open 3f2a --print)"');
-openCommand.action(open);
+export function openCommand(context: MonitorContext) {
+  const command = new Command('open')
+    .description('Go to the tmux pane of a session, or print the command that resumes it.')
+    .argument('<session>', 'Id of the session, or its first characters')
+    .option('--print', 'Only print the resume command')
+    .option(...URL_FLAG)
+    .addHelpText('after', '\nExamples: aep open 3f2a\n          eval "$(aep open 3f2a --print)"');
+  command.action((id, flags) => open(context, id, flags));
+  return command;
+}
 
-async function open(id: string, flags: FlagsOf<typeof openCommand>): Promise<void> {
-  const history = new HistoryClient(flags);
+async function open(
+  context: MonitorContext,
+  id: string,
+  flags: FlagsOf<typeof openCommand>,
+): Promise<void> {
+  const history = new HistoryClient(context, flags);
   const [session] = await history.find(id);
   // The terminals of a collector elsewhere are not those of this machine.
-  const isOwn = (flags.url ?? variable('AEP_URL')) === undefined && !history.isOffline;
-  if (flags.print !== true && isOwn && (await goToTerminal(history, session))) return;
+  const isOwn = (flags.url ?? context.variable('AEP_URL')) === undefined && !history.isOffline;
+  if (flags.print !== true && isOwn && (await goToTerminal(context, history, session))) return;
 
   const command = isKeyless(session.sender) ? undefined : await resumeCommand(session);
   if (command === undefined) {
@@ -32,23 +38,27 @@ async function open(id: string, flags: FlagsOf<typeof openCommand>): Promise<voi
     throw new CliError(oneLine(`aepkit has no resume command for ${session.session}${place}`));
   }
   if (flags.print !== true) {
-    say(
+    context.say(
       session.state === 'ended'
         ? 'This session has ended. To resume it, run:'
         : 'aepkit does not know the terminal of this session. If its agent has ended, run:',
     );
   }
-  await print(command);
+  await context.print(command);
 }
 
 /** Returns false if the agent does not run in tmux. */
-async function goToTerminal(history: HistoryClient, { sessionId }: Session): Promise<boolean> {
+async function goToTerminal(
+  context: MonitorContext,
+  history: HistoryClient,
+  { sessionId }: Session,
+): Promise<boolean> {
   const { terminal } = await history.call('GET /api/sessions/{sessionId}/terminal', { sessionId });
   if (terminal === null) return false;
 
-  if (process.stdin.isTTY && variable('TMUX') === undefined) {
+  if (context.stdin.isTTY && context.variable('TMUX') === undefined) {
     const args = ['-S', terminal.socket, 'attach', '-t', terminal.pane];
-    process.exitCode = spawnSync('tmux', args, { stdio: 'inherit' }).status ?? EXIT.failure;
+    context.exitCode = spawnSync('tmux', args, { stdio: 'inherit' }).status ?? EXIT.failure;
     return true;
   }
 
@@ -57,10 +67,10 @@ async function goToTerminal(history: HistoryClient, { sessionId }: Session): Pro
     { sessionId },
   );
   if (shown) {
-    say(`tmux shows ${oneLine(terminal.name)}.`);
+    context.say(`tmux shows ${oneLine(terminal.name)}.`);
   } else {
-    say(`The agent runs in ${oneLine(terminal.name)}. In a terminal outside of tmux, run:`);
-    await print(escapeText(attachCommand));
+    context.say(`The agent runs in ${oneLine(terminal.name)}. In a terminal outside of tmux, run:`);
+    await context.print(escapeText(attachCommand));
   }
   return true;
 }

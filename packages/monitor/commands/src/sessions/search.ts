@@ -3,60 +3,69 @@ import { resolve } from 'node:path';
 
 import { shortenPaths } from '@aepkit/activity';
 import type { Hit, Session } from '@aepkit/api';
-import { folderNames } from '@aepkit/config/folders';
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-
 import {
   CliError,
+  clip,
+  column,
+  escapeText,
   EXIT,
   filterCommand,
   type FlagsOf,
+  formatTime,
+  paint,
   positive,
+  shortId,
   SINCE_FLAG,
   toFilter,
   UNTIL_FLAG,
-} from '../command.js';
-import { HistoryClient } from '../history.js';
-import { clip, column, escapeText, formatTime, paint, print, say, shortId } from '../terminal.js';
+} from '@aepkit/commands';
+import { folderNames } from '@aepkit/config/folders';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 
 /** `aep search`. */
-export const searchCommand = filterCommand('search')
-  .description(
-    'Find words in prompts, commands, output, answers, thinking, errors and questions. The latest results come first.',
-  )
-  .argument(
-    '[words...]',
-    'Words, or parts of words. Put quotes around words that follow each other, and -- before a word that begins with -',
-  )
-  .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
-  .option('--folder <path>', 'Only sessions in this folder and below it')
-  .option('--tool <name>', 'Only calls of this tool, such as Bash')
-  .option(
-    '--outcome <outcomes>',
-    'Only calls and turns with these outcomes, such as failed,denied',
-    checkOutcomes,
-  )
-  .addOption(
-    new Option('--place <place>', 'Only words in this part').choices([
-      'prompt',
-      'command',
-      'path',
-      'output',
-      'answer',
-      'thinking',
-      'error',
-      'question',
-    ]),
-  )
-  .option(...SINCE_FLAG)
-  .option(...UNTIL_FLAG)
-  .option('--limit <n>', 'Maximum number of results', positive, 20)
-  .option('--json', 'Print each result as a JSON object')
-  .addHelpText(
-    'after',
-    '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed\n          aep search --changed src/cart.ts',
-  );
-searchCommand.action(search);
+export function searchCommand(context: MonitorContext) {
+  const command = filterCommand('search')
+    .description(
+      'Find words in prompts, commands, output, answers, thinking, errors and questions. The latest results come first.',
+    )
+    .argument(
+      '[words...]',
+      'Words, or parts of words. Put quotes around words that follow each other, and -- before a word that begins with -',
+    )
+    .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
+    .option('--folder <path>', 'Only sessions in this folder and below it')
+    .option('--tool <name>', 'Only calls of this tool, such as Bash')
+    .option(
+      '--outcome <outcomes>',
+      'Only calls and turns with these outcomes, such as failed,denied',
+      checkOutcomes,
+    )
+    .addOption(
+      new Option('--place <place>', 'Only words in this part').choices([
+        'prompt',
+        'command',
+        'path',
+        'output',
+        'answer',
+        'thinking',
+        'error',
+        'question',
+      ]),
+    )
+    .option(...SINCE_FLAG)
+    .option(...UNTIL_FLAG)
+    .option('--limit <n>', 'Maximum number of results', positive, 20)
+    .option('--json', 'Print each result as a JSON object')
+    .addHelpText(
+      'after',
+      '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed\n          aep search --changed src/cart.ts',
+    );
+  command.action((words, flags) => search(context, words, flags));
+  return command;
+}
 
 /** Maximum number of results that one request returns. */
 const MAX_PAGE = 200;
@@ -84,6 +93,7 @@ function checkOutcomes(text: string): string {
  * first.
  */
 async function search(
+  context: MonitorContext,
   words: readonly string[],
   flags: FlagsOf<typeof searchCommand>,
 ): Promise<void> {
@@ -92,7 +102,7 @@ async function search(
   if (words.length === 0 && changed === undefined) {
     throw new CliError('name the words to find, or a file with --changed', EXIT.usage);
   }
-  const history = new HistoryClient(flags);
+  const history = new HistoryClient(context, flags);
   const session = flags.session && (await findWholeIds(history, flags.session));
   const query = {
     text: words.length === 0 ? undefined : words.map(quotePhrase).join(' '),
@@ -113,7 +123,7 @@ async function search(
     const { hits, sessions, next } = await history.call('GET /api/find', page);
     for (const hit of hits) {
       const session = sessions.find(({ sessionId }) => sessionId === hit.sessionId);
-      await print(
+      await context.print(
         flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session),
       );
     }
@@ -122,7 +132,7 @@ async function search(
   } while (before !== undefined && left > 0);
 
   if (left === flags.limit && flags.json !== true) {
-    say(`aep: found nothing. ${await adviseOnNoResults(history)}`);
+    context.say(`aep: found nothing. ${await adviseOnNoResults(history)}`);
   }
 }
 

@@ -1,8 +1,10 @@
 import { OWNER, UNKNOWN } from '@aepkit/access/principal';
-import { describeState, formatCount, formatDuration } from '@aepkit/activity';
+import { describeState, formatDuration } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
+import { clip, column, oneLine, paint, shortId, stringWidth } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 
-import { clip, column, oneLine, paint, shortId, stringWidth } from './terminal.js';
+import type { MonitorContext } from '../context.js';
 
 const COLOURS = {
   'asks-you': 'yellow',
@@ -21,7 +23,11 @@ const MIN_SUBJECT_COLUMNS = 10;
  * Returns a line per session: state and since when, name, agent, id, and what it is about. With
  * several machines, it names the machine. With several senders, it names the sender.
  */
-export function sessionLines(found: readonly Session[], now: number): string[] {
+export function sessionLines(
+  context: MonitorContext,
+  found: readonly Session[],
+  now: number,
+): string[] {
   const machines = found.map(findMachine);
   const hasMachines = new Set(machines.filter((name) => name !== '')).size > 1;
   const senders = found.map(({ sender }) => (sender === UNKNOWN ? OWNER : sender));
@@ -34,7 +40,7 @@ export function sessionLines(found: readonly Session[], now: number): string[] {
     found.map(({ agent }) => agent),
     found.map(({ session }) => shortId(session)),
   ].map(align);
-  const width = process.stdout.columns || PIPE_COLUMNS;
+  const width = context.stdout.columns || PIPE_COLUMNS;
 
   return found.map((session, index) => {
     const { state } = session;

@@ -1,50 +1,60 @@
-import { formatCount } from '@aepkit/activity';
 import type { ConversationItem, Session, Turn } from '@aepkit/api';
 import { MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
-import { renderSessionHtml } from '@aepkit/console';
+import {
+  clientCommand,
+  CliError,
+  EXIT,
+  type FlagsOf,
+  oneLine,
+  paint,
+  positive,
+} from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
-import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
 import {
   callLines,
   changeLines,
   escapeLines,
   itemLines,
   turnHeading,
-} from '../conversation-text.js';
-import { HistoryClient } from '../history.js';
-import { sessionLines } from '../session-text.js';
-import { oneLine, paint, print } from '../terminal.js';
+} from './conversation-text.js';
+import { sessionLines } from './session-text.js';
 
 /** `aep show`. */
-export const showCommand = clientCommand('show')
-  .description('Show the conversation of a session, and the files that it changed.')
-  .argument('<session>', 'Id of the session, or its first characters')
-  .option('--turn <n>', 'Show only the turn with this number', positive)
-  .option('--calls', 'List each call. Without this, calls that follow each other share a line')
-  .option('--thinking', 'Show all thinking, not only its first words')
-  .addOption(
-    new Option(
-      '--format <format>',
-      'Print a document. Markdown has no thinking and no output. HTML opens without a collector',
+export function showCommand(context: MonitorContext) {
+  const command = clientCommand('show')
+    .description('Show the conversation of a session, and the files that it changed.')
+    .argument('<session>', 'Id of the session, or its first characters')
+    .option('--turn <n>', 'Show only the turn with this number', positive)
+    .option('--calls', 'List each call. Without this, calls that follow each other share a line')
+    .option('--thinking', 'Show all thinking, not only its first words')
+    .addOption(
+      new Option(
+        '--format <format>',
+        'Print a document. Markdown has no thinking and no output. HTML opens without a collector',
+      )
+        .choices(['text', 'markdown', 'html'] as const)
+        .default('text' as const)
+        .conflicts('json'),
     )
-      .choices(['text', 'markdown', 'html'] as const)
-      .default('text' as const)
-      .conflicts('json'),
-  )
-  .addHelpText(
-    'after',
-    '\nExamples: aep show 3f2a\n          aep show 3f2a --format markdown > session.md',
-  );
-showCommand.action(show);
+    .addHelpText(
+      'after',
+      '\nExamples: aep show 3f2a\n          aep show 3f2a --format markdown > session.md',
+    );
+  command.action((id, flags) => show(context, id, flags));
+  return command;
+}
 
 type Flags = FlagsOf<typeof showCommand>;
 
 /** Kinds of items that stand for calls. */
 const WITH_CALLS = new Set<ConversationItem['kind']>(['calls', 'edits', 'subagent']);
 
-async function show(id: string, flags: Flags): Promise<void> {
-  const history = new HistoryClient(flags);
+async function show(context: MonitorContext, id: string, flags: Flags): Promise<void> {
+  const history = new HistoryClient(context, flags);
   // If several sources report this session, show the one with the latest Event.
   const [session] = await history.find(id);
   const query = { sessionId: session.sessionId, turn: flags.turn };
@@ -52,12 +62,12 @@ async function show(id: string, flags: Flags): Promise<void> {
 
   if (flags.format === 'markdown') {
     const { markdown } = await history.call('GET /api/sessions/{sessionId}/markdown', query);
-    await print(escapeLines(markdown ?? '').trimEnd());
+    await context.print(escapeLines(markdown ?? '').trimEnd());
     return;
   }
 
   if (flags.format === 'html') {
-    await print((await renderSessionHtml(history, query)).trimEnd());
+    await context.print((await context.app.renderSessionHtml(history, query)).trimEnd());
     return;
   }
 
@@ -72,21 +82,21 @@ async function show(id: string, flags: Flags): Promise<void> {
   if (flags.json === true) {
     const all: ConversationItem[] = [];
     for await (const item of items) all.push(item);
-    await print(JSON.stringify({ session, turns, items: all, changes, usage }));
+    await context.print(JSON.stringify({ session, turns, items: all, changes, usage }));
     return;
   }
 
-  await print(headingLines(session, history.now));
+  await context.print(headingLines(context, session, history.now));
   // Without text, the calls are all that there is to see.
   const listsCalls = flags.calls === true || changes.textState !== 'shown';
   for await (const item of items) {
     const turn = 'startsTurn' in item && item.startsTurn ? findTurn(turns, item) : undefined;
     const cost = usage.find((row) => row.turn === item.turn)?.cost;
-    if (turn !== undefined) await print(['', turnHeading(turn, cost)]);
-    await print(itemLines(item, flags.thinking === true));
-    if (listsCalls && WITH_CALLS.has(item.kind)) await printCalls(history, session, item);
+    if (turn !== undefined) await context.print(['', turnHeading(turn, cost)]);
+    await context.print(itemLines(item, flags.thinking === true));
+    if (listsCalls && WITH_CALLS.has(item.kind)) await printCalls(context, history, session, item);
   }
-  await print(changes.textState === 'not-stored' ? noTextLines() : changeLines(changes));
+  await context.print(changes.textState === 'not-stored' ? noTextLines() : changeLines(changes));
 }
 
 function findTurn(turns: readonly Turn[], { turn }: ConversationItem): Turn | undefined {
@@ -117,14 +127,15 @@ async function loadTurns(
   return turns.sort((a, b) => a.startedAt - b.startedAt);
 }
 
-function headingLines(session: Session, now: number): string[] {
+function headingLines(context: MonitorContext, session: Session, now: number): string[] {
   const about = [session.session, session.folder, session.branch, session.model].filter(
     (part) => part !== null,
   );
-  return [...sessionLines([session], now), paint.dim(about.map(oneLine).join('  '))];
+  return [...sessionLines(context, [session], now), paint.dim(about.map(oneLine).join('  '))];
 }
 
 async function printCalls(
+  context: MonitorContext,
   history: HistoryClient,
   { sessionId }: Session,
   { id }: ConversationItem,
@@ -135,7 +146,7 @@ async function printCalls(
       'GET /api/sessions/{sessionId}/conversation/{item}/calls',
       query,
     );
-    await print(calls.flatMap(callLines));
+    await context.print(calls.flatMap(callLines));
     if (calls.length < MAX_PAGE_ROWS) return;
   }
 }

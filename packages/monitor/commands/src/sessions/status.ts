@@ -1,25 +1,26 @@
-import { formatCount, formatDuration, isCurrent } from '@aepkit/activity';
+import { formatDuration, isCurrent } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/lost-calls';
 import type { Seen, Session } from '@aepkit/api';
 import { MAX_PAGE_ROWS } from '@aepkit/api/client';
+import { clientCommand, exactJson, findEndpoint, type FlagsOf, oneLine } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
-import { delay, systemTimers } from '@aepkit/utils';
+import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
-import { connect, RequestError } from '../api.js';
-import { clientCommand, type FlagsOf, interruptSignal } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { describeOffline, HistoryClient } from '../history.js';
-import { userSettings, variable } from '../installation.js';
-import { findGauges, limitLines, remarkLines } from '../limit-text.js';
-import { sessionLines } from '../session-text.js';
-import { exactJson, oneLine, print, say } from '../terminal.js';
+import { connect, RequestError } from '../client/api.js';
+import { describeOffline, HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { findGauges, limitLines, remarkLines } from './limit-text.js';
+import { sessionLines } from './session-text.js';
 
 /** `aep status`. */
-export const statusCommand = clientCommand('status')
-  .description('Show which agent needs you, what the others do, and how near their limits are.')
-  .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
-  .option('--seen', 'Mark all that has happened as seen, here and on the page');
-statusCommand.action(status);
+export function statusCommand(context: MonitorContext) {
+  const command = clientCommand('status')
+    .description('Show which agent needs you, what the others do, and how near their limits are.')
+    .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
+    .option('--seen', 'Mark all that has happened as seen, here and on the page');
+  command.action((flags) => status(context, flags));
+  return command;
+}
 
 const REFRESH_MS = 2000;
 /** Time for which `status` shows ended sessions. */
@@ -39,37 +40,45 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 type StatusFlags = FlagsOf<typeof statusCommand>;
 
-async function status(flags: StatusFlags): Promise<void> {
-  const history = new HistoryClient(flags);
+async function status(context: MonitorContext, flags: StatusFlags): Promise<void> {
+  const history = new HistoryClient(context, flags);
   if (flags.seen === true) {
-    const api = connect(await findEndpoint(flags));
+    const api = connect(context, await findEndpoint(context, flags));
     await api.call('PUT /api/seen', { body: { at: Date.now() } });
   }
-  if (flags.watch === true) await watch(history, flags);
-  else await print(await loadLines(history, flags));
+  if (flags.watch === true) await watch(context, history, flags);
+  else await context.print(await loadLines(context, history, flags));
 }
 
-async function watch(history: HistoryClient, flags: StatusFlags): Promise<void> {
-  const isRedrawn = flags.json !== true && process.stdout.isTTY;
-  const signal = interruptSignal();
+async function watch(
+  context: MonitorContext,
+  history: HistoryClient,
+  flags: StatusFlags,
+): Promise<void> {
+  const isRedrawn = flags.json !== true && context.stdout.isTTY;
+  const signal = context.interruptSignal();
   do {
     try {
-      const lines = await loadLines(history, flags);
+      const lines = await loadLines(context, history, flags);
       if (isRedrawn) {
-        process.stdout.write(
-          history.isOffline ? `${CLEAR_SCREEN}${describeOffline()}\n` : CLEAR_SCREEN,
+        context.stdout.write(
+          history.isOffline ? `${CLEAR_SCREEN}${describeOffline(context)}\n` : CLEAR_SCREEN,
         );
       }
-      await print(lines);
+      await context.print(lines);
     } catch (error) {
       // After an upgrade or many Events, the collector needs a while.
       if (!(error instanceof RequestError && error.cause.code === 'catching-up')) throw error;
-      say(error.message);
+      context.say(error.message);
     }
   } while (await delay(systemTimers, REFRESH_MS, signal));
 }
 
-async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Promise<string[]> {
+async function loadLines(
+  context: MonitorContext,
+  history: HistoryClient,
+  { json, url }: StatusFlags,
+): Promise<string[]> {
   const [all, seen] = await Promise.all([
     history.sessions({ limit: MAX_PAGE_ROWS }),
     history.call('GET /api/seen'),
@@ -81,9 +90,9 @@ async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Pr
   }
   const notes = [...remarkLines(limits, current), ...limitLines(limits)];
   return [
-    ...statusLines(current, history.now, { seen, noteRows: notes.length }),
+    ...statusLines(context, current, history.now, { seen, noteRows: notes.length }),
     ...notes,
-    ...lostLines(url, seen),
+    ...lostLines(context, url, seen),
     ...(await uplinkLines(history)),
   ];
 }
@@ -109,13 +118,14 @@ function byUrgency(a: Session, b: Session): number {
 }
 
 function statusLines(
+  context: MonitorContext,
   current: readonly Session[],
   now: number,
   { seen, noteRows }: { readonly seen: Seen; readonly noteRows: number },
 ): string[] {
   const { seenAt, finished, failed } = seen;
-  const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS - noteRows);
-  const lines = sessionLines(current.slice(0, room), now);
+  const room = Math.max(1, (context.stdout.rows || Infinity) - SPARE_ROWS - noteRows);
+  const lines = sessionLines(context, current.slice(0, room), now);
   if (current.length === 0) lines.push('No agent needs you, and none works.');
   if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);
   const failures = failed === 0 ? '' : `, ${failed} failed`;
@@ -132,9 +142,9 @@ function statusLines(
  * Returns a warning if your own collector has lost hook calls since the last `--seen`. The listed
  * sessions may then be out of date.
  */
-function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
-  if ((url ?? variable('AEP_URL')) !== undefined) return [];
-  const lost = lostCalls(hookFolder(userSettings().data));
+function lostLines(context: MonitorContext, url: string | undefined, { seenAt }: Seen): string[] {
+  if ((url ?? context.variable('AEP_URL')) !== undefined) return [];
+  const lost = lostCalls(hookFolder(context.settings().data));
   if (lost === undefined || lost.time <= seenAt) return [];
   return [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
 }

@@ -1,46 +1,61 @@
-import { formatCost, formatCount } from '@aepkit/activity';
+import { formatCost } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/api';
+import {
+  clientCommand,
+  column,
+  type FlagsOf,
+  oneLine,
+  paint,
+  pastTime,
+  positive,
+  shortId,
+  stringWidth,
+  UNTIL_FLAG,
+} from '@aepkit/commands';
 import { folderNames } from '@aepkit/config/folders';
+import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
-import { clientCommand, type FlagsOf, pastTime, positive, UNTIL_FLAG } from '../command.js';
-import { HistoryClient } from '../history.js';
-import { limitLines } from '../limit-text.js';
-import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { limitLines } from './limit-text.js';
 
 /** `aep usage`. */
-export const usageCommand = clientCommand('usage')
-  .description(
-    'Show how many tokens your agents used, what they cost, and how near the limits are.',
-  )
-  .addOption(
-    new Option('--by <group>', 'Print one line for each of these. A project is a folder')
-      .choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn'])
-      .default('day'),
-  )
-  .option(
-    '--since <time>',
-    'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)',
-    firstDay,
-  )
-  .option(...UNTIL_FLAG)
-  .option('--person <name>', 'Only sessions of this person or token')
-  .option('--agent <name>', `Only this agent, such as ${EXAMPLE_AGENT.name}`)
-  .option('--folder <path>', 'Only sessions in exactly this folder')
-  .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
-  .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
-  .addHelpText(
-    'after',
-    '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5',
-  );
-usageCommand.action(usage);
+export function usageCommand(context: MonitorContext) {
+  const command = clientCommand('usage')
+    .description(
+      'Show how many tokens your agents used, what they cost, and how near the limits are.',
+    )
+    .addOption(
+      new Option('--by <group>', 'Print one line for each of these. A project is a folder')
+        .choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn'])
+        .default('day'),
+    )
+    .option(
+      '--since <time>',
+      'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)',
+      firstDay,
+    )
+    .option(...UNTIL_FLAG)
+    .option('--person <name>', 'Only sessions of this person or token')
+    .option('--agent <name>', `Only this agent, such as ${EXAMPLE_AGENT.name}`)
+    .option('--folder <path>', 'Only sessions in exactly this folder')
+    .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
+    .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
+    .addHelpText(
+      'after',
+      '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5',
+    );
+  command.action((flags) => usage(context, flags));
+  return command;
+}
 
 const MAX_NAME_COLUMNS = 40;
 
 /** Prints tokens and cost of a period. */
-async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
-  const history = new HistoryClient(flags);
+async function usage(context: MonitorContext, flags: FlagsOf<typeof usageCommand>): Promise<void> {
+  const history = new HistoryClient(context, flags);
   const report = await history.call('GET /api/usage', {
     by: flags.by === 'project' ? 'folder' : flags.by,
     limit: flags.limit,
@@ -53,9 +68,9 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
   });
   const { now, agents: all } = await history.limits();
   const agents = all.filter(({ agent }) => agent === (flags.agent ?? agent));
-  if (flags.json === true) return print(JSON.stringify({ ...report, limits: agents }));
+  if (flags.json === true) return context.print(JSON.stringify({ ...report, limits: agents }));
   const lines = usageLines(report, flags.explain ? explanation : summary);
-  await print([...lines, ...limitLines({ now, agents })]);
+  await context.print([...lines, ...limitLines({ now, agents })]);
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */

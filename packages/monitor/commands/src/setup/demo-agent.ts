@@ -1,14 +1,13 @@
 import type { SocketStatus } from '@aepkit/client';
+import { type EndpointFlags, findEndpoint } from '@aepkit/commands';
+import { checkOpen } from '@aepkit/commands/control';
 import { type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
 import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
-import { interruptSignal } from './command.js';
-import { checkOpen } from './control/control-link.js';
-import { type EndpointFlags, findEndpoint } from './endpoint.js';
-import { say } from './terminal.js';
+import type { MonitorContext } from '../context.js';
 
 const AGENT = 'aep-demo';
 const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
@@ -67,8 +66,11 @@ const CLOSE_TIMEOUT_MS = 3000;
  * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`,
  * `pause` and `resume`. It has one turn.
  */
-export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
-  const endpoint = await findEndpoint(flags);
+export async function playInteractiveAgent(
+  context: MonitorContext,
+  flags: EndpointFlags,
+): Promise<void> {
+  const endpoint = await findEndpoint(context, flags);
   const status = Promise.withResolvers<SocketStatus>();
   const run = createId();
   const ended = Promise.withResolvers<undefined>();
@@ -88,7 +90,7 @@ export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> 
         severity: 'notice',
         data: { ...question.data, respond_via: ['control'] },
       });
-      say(`${question.subject}: aep respond ${asked} ${question.hint}`);
+      context.say(`${question.subject}: aep respond ${asked} ${question.hint}`);
     }
   }
 
@@ -113,7 +115,7 @@ export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> 
   }
 
   const onCommand: CommandHandler = ({ type, id }, session, respond) => {
-    say(`${type} ${id}`);
+    context.say(`${type} ${id}`);
     if (type === 'control.cancel') {
       return { type: 'accepted', execute: (result) => cancel(result, 'control') };
     }
@@ -134,7 +136,7 @@ export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> 
       type: 'accepted',
       execute(result) {
         result.settle();
-        say(`answered: ${JSON.stringify(respond.answer)}`);
+        context.say(`answered: ${JSON.stringify(respond.answer)}`);
         askNext(session);
       },
     };
@@ -154,12 +156,12 @@ export async function playInteractiveAgent(flags: EndpointFlags): Promise<void> 
     onCommand,
   });
   try {
-    checkOpen(endpoint, await status.promise);
+    checkOpen(context, endpoint, await status.promise);
     const session = await emitter.session();
-    interruptSignal().addEventListener('abort', () => cancel(session, 'user'));
-    say(`session ${session.name} accepts commands. Press Ctrl-C to end it`);
+    context.interruptSignal().addEventListener('abort', () => cancel(session, 'user'));
+    context.say(`session ${session.name} accepts commands. Press Ctrl-C to end it`);
     if (endpoint.token === undefined) {
-      say('without a token, no command can reach it. See --token-file in: aep demo --help');
+      context.say('without a token, no command can reach it. See --token-file in: aep demo --help');
     }
     session.emit('session.started', { data: { client: { name: AGENT } } });
     session.emit('run.started', { run });

@@ -6,30 +6,32 @@ import {
   installHooks,
 } from '@aepkit/agents/hooks';
 import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
-import { findCollector, waitForCollector } from '@aepkit/collector/running';
+import { CliError, escapeText, findEndpoint, pastTime } from '@aepkit/commands';
 import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { lastingPaths } from '@aepkit/installation';
 import { hookSettings } from '@aepkit/plugin-live/settings';
+import { findCollector, waitForCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
-import { offerAddOns } from '../add-ons.js';
-import { findAgents, paintedDiff } from '../agent-hooks.js';
-import { connect } from '../api.js';
-import { CliError, pastTime } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { importPast } from '../import/import-past.js';
-import { HOOK_PROGRAM, installation, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
+import { printConsoleAddress } from '../access/console.js';
+import { offerAddOns } from '../agents/add-ons.js';
+import { findAgents, paintedDiff } from '../agents/agent-hooks.js';
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
+import { importPast } from '../history/import-past.js';
 import { choose } from '../prompts.js';
-import { escapeText, print } from '../terminal.js';
-import { printConsoleAddress } from './console.js';
 
 /** `aep setup`. */
-export const setupCommand = new Command('setup')
-  .description('Connect your agents, and choose what aepkit stores.')
-  // If a script pipes the answers in, the open pipe would keep this process running.
-  .action(() => setup().finally(() => process.stdin.destroy()));
+export function setupCommand(context: MonitorContext) {
+  return (
+    new Command('setup')
+      .description('Connect your agents, and choose what aepkit stores.')
+      // If a script pipes the answers in, the open pipe would keep this process running.
+      .action(() => setup(context).finally(() => context.stdin.destroy()))
+  );
+}
 
 const YES_OR_NO = { y: 'Yes', n: 'No' };
 
@@ -37,47 +39,52 @@ const YES_OR_NO = { y: 'Yes', n: 'No' };
  * Asks which agents to connect, what to store, whether agents start the collector, whether to put
  * `aep` on the PATH, and which past to import. Each answer applies immediately.
  */
-async function setup(): Promise<void> {
-  const { values, origins } = loadSomeSettings({ ...dataSettings, ...hookSettings }, USER_SOURCES);
-  await connectAgents(values.data);
+async function setup(context: MonitorContext): Promise<void> {
+  const { values, origins } = loadSomeSettings(
+    { ...dataSettings, ...hookSettings },
+    context.sources,
+  );
+  await connectAgents(context, values.data);
 
-  await chooseCapture(origins.capture === 'default' ? undefined : values.capture);
+  await chooseCapture(context, origins.capture === 'default' ? undefined : values.capture);
 
   const autostart =
     (await choose(
+      context,
       'Should your agents start aepkit in the background if it does not run?',
       YES_OR_NO,
       values.autostart ? 'y' : 'n',
     )) === 'y';
-  await saveSettings(hookSettings, SETTINGS_FILE, { autostart });
-  await offerCommand();
-  await print(`\nYour settings are in ${escapeText(SETTINGS_FILE)}`);
+  await saveSettings(hookSettings, context.settingsFile, { autostart });
+  await offerCommand(context);
+  await context.print(`\nYour settings are in ${escapeText(context.settingsFile)}`);
   if ((await findCollector(values.data)) === undefined) {
     if (!autostart) {
-      const aep = await installation.commandName();
-      await print(
+      const aep = await context.installation.commandName();
+      await context.print(
         `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} service install`,
       );
-      return print(`Then bring in your past sessions: ${aep} import --from all`);
+      return context.print(`Then bring in your past sessions: ${aep} import --from all`);
     }
     // Editors set such variables for people, too. Without a terminal, they would count.
-    const env = Object.entries(process.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
-    await installation.keep();
+    const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
+    await context.installation.keep();
     const { node, main } = lastingPaths();
     await launchCollector([node, main, 'collector'], Object.fromEntries(env));
     if (!(await waitForCollector(values.data))) {
       throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
     }
   }
-  await offerImport();
-  await print('aepkit runs. Open this address to see your agents:');
-  await printConsoleAddress({});
+  await offerImport(context);
+  await context.print('aepkit runs. Open this address to see your agents:');
+  await printConsoleAddress(context, {});
 }
 
 /** @param current the setting `capture`. Undefined if the user has not chosen yet */
-async function chooseCapture(current: string | undefined): Promise<void> {
+async function chooseCapture(context: MonitorContext, current: string | undefined): Promise<void> {
   const preselected = { redacted: '1', full: '3' }[current ?? 'redacted'] ?? '2';
   const answer = await choose(
+    context,
     'What should aepkit store?',
     {
       1: 'Readable prompts, commands and answers, without the secrets that it recognises (recommended)',
@@ -89,27 +96,34 @@ async function chooseCapture(current: string | undefined): Promise<void> {
   // Answer 2 keeps a stricter level, such as `none`.
   if (answer === '2' && preselected === '2') return;
   const capture = { 1: 'redacted', 2: 'default', 3: 'full' }[answer] ?? 'default';
-  await saveSettings(hookSettings, SETTINGS_FILE, { capture });
+  await saveSettings(hookSettings, context.settingsFile, { capture });
 }
 
-async function connectAgents(data: string): Promise<void> {
+async function connectAgents(context: MonitorContext, data: string): Promise<void> {
   const found = await findAgents();
   if (found.length === 0) {
-    await print('No agent was found on this machine. Install one, and run this command again.');
+    await context.print(
+      'No agent was found on this machine. Install one, and run this command again.',
+    );
   }
   for (const { agent, title, file, hooks, outdated, problems } of found) {
     if (hooks.length > 0 && !outdated && problems.length === 0) {
-      await print(`${title} has its hooks`);
-    } else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
-    await offerHiding(agent, privateFolders(data));
-    await offerAddOns(agent);
+      await context.print(`${title} has its hooks`);
+    } else await offerHooks(context, agent, `Connect ${title}? This adds hooks to ${file}`, data);
+    await offerHiding(context, agent, privateFolders(data));
+    await offerAddOns(context, agent);
   }
 }
 
-async function offerHiding(agent: string, folders: readonly string[]): Promise<void> {
+async function offerHiding(
+  context: MonitorContext,
+  agent: string,
+  folders: readonly string[],
+): Promise<void> {
   const { title, file, hooks } = await hookStatus(agent);
   if (hooks.length === 0 || !(await canHideFolders(agent, folders))) return;
   const answer = await choose(
+    context,
     `Hide the history and the settings of aepkit from ${title} and its sandbox? This adds rules to ${file}`,
     { ...YES_OR_NO, s: 'Show the change first' },
     'y',
@@ -117,60 +131,78 @@ async function offerHiding(agent: string, folders: readonly string[]): Promise<v
   if (answer === 'n') return;
   const change = await hideFolders(agent, { folders, dryRun: answer === 's' });
   if (answer === 'y') {
-    return print('Hidden. An agent that runs any code outside of a sandbox can still read them.');
+    return context.print(
+      'Hidden. An agent that runs any code outside of a sandbox can still read them.',
+    );
   }
-  await print(paintedDiff(change));
-  await offerHiding(agent, folders);
+  await context.print(paintedDiff(change));
+  await offerHiding(context, agent, folders);
 }
 
-async function offerHooks(agent: string, question: string, data: string): Promise<void> {
-  const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
+async function offerHooks(
+  context: MonitorContext,
+  agent: string,
+  question: string,
+  data: string,
+): Promise<void> {
+  const answer = await choose(context, question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
   if (answer === 'n') return;
   // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the
   // installed hooks.
   const change = await installHooks(agent, {
-    program: HOOK_PROGRAM,
-    installation,
+    program: context.app.hookProgram,
+    installation: context.installation,
     data,
     holdS: (await hookStatus(agent)).holdS,
     dryRun: answer === 's',
   });
   if (answer === 's') {
-    await print(paintedDiff(change));
-    return offerHooks(agent, question, data);
+    await context.print(paintedDiff(change));
+    return offerHooks(context, agent, question, data);
   }
   const { title, problems, notes } = await hookStatus(agent);
-  await print(
+  await context.print(
     problems.length === 0
       ? `${title} has its hooks. It reports from its next start on`
       : `${title} has its hooks, but cannot report yet:`,
   );
-  await print([...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`));
+  await context.print(
+    [...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`),
+  );
 }
 
-async function offerCommand(): Promise<void> {
-  const { state, file, profile } = await installation.commandStatus();
-  if (state === 'taken') await print(`aep is the name of another program: ${escapeText(file)}`);
+async function offerCommand(context: MonitorContext): Promise<void> {
+  const { state, file, profile } = await context.installation.commandStatus();
+  if (state === 'taken')
+    await context.print(`aep is the name of another program: ${escapeText(file)}`);
   if (state !== 'missing') return;
 
   const line = profile === undefined ? '' : `, and adds a line to ${profile.file}`;
-  const answer = await choose(`Put aep on your PATH? This writes ${file}${line}`, YES_OR_NO, 'y');
+  const answer = await choose(
+    context,
+    `Put aep on your PATH? This writes ${file}${line}`,
+    YES_OR_NO,
+    'y',
+  );
   if (answer === 'n') return;
-  const added = await installation.addCommand();
-  await print(
+  const added = await context.installation.addCommand();
+  await context.print(
     added.state === 'ready'
       ? 'aep is on your PATH.'
       : 'Open a new terminal to use aep. If it does not find aep, add its folder to your PATH.',
   );
 }
 
-async function offerImport(): Promise<void> {
-  const { agents } = await connect(await findEndpoint({})).call('GET /api/transcripts');
+async function offerImport(context: MonitorContext): Promise<void> {
+  const { agents } = await connect(context, await findEndpoint(context, {})).call(
+    'GET /api/transcripts',
+  );
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
   const period = await choose(
+    context,
     'Which past sessions should aepkit bring in?',
     { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' },
     '1',
   );
-  if (period !== '3') await importPast(period === '1' ? { since: pastTime('30d') } : {});
+  if (period !== '3') await importPast(context, period === '1' ? { since: pastTime('30d') } : {});
 }

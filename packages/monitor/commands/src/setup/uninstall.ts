@@ -11,7 +11,7 @@ import {
   uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
-import { stopCollector } from '@aepkit/collector/running';
+import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
 import { configPath, endpointSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import {
   dataFolder,
@@ -23,13 +23,12 @@ import {
 import { lastingPaths } from '@aepkit/installation';
 import { closeTunnel } from '@aepkit/plugin-tailscale';
 import { isDataFile } from '@aepkit/storage/data-folder';
+import { stopCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
-import { serviceStatus, uninstallService } from '../collector-service.js';
-import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { installation, MAIN_PROGRAM, USER_SOURCES, userSettings } from '../installation.js';
+import { serviceStatus, uninstallService } from '../collector/collector-service.js';
+import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
-import { say } from '../terminal.js';
 
 /**
  * Names that aepkit uses in a hook folder. Only these are deleted, because `hook` in a data folder
@@ -48,52 +47,62 @@ const SUBFOLDERS = new Map([
 ]);
 
 /** `aep uninstall`. */
-export const uninstallCommand = new Command('uninstall')
-  .description(
-    'Remove the hooks of all agents, the service and this command, and stop aepkit. It asks before it deletes your history.',
-  )
-  .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
-  .option('--delete-data', 'Delete history and settings as well')
-  .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
-uninstallCommand.action(uninstall);
+export function uninstallCommand(context: MonitorContext) {
+  const command = new Command('uninstall')
+    .description(
+      'Remove the hooks of all agents, the service and this command, and stop aepkit. It asks before it deletes your history.',
+    )
+    .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
+    .option('--delete-data', 'Delete history and settings as well')
+    .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
+  command.action((flags) => uninstall(context, flags));
+  return command;
+}
 
 type UninstallFlags = FlagsOf<typeof uninstallCommand>;
 
-async function uninstall(flags: UninstallFlags): Promise<void> {
-  const data = resolve(userSettings().data);
-  if (flags.yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) {
+async function uninstall(context: MonitorContext, flags: UninstallFlags): Promise<void> {
+  const data = resolve(context.settings().data);
+  if (flags.yes !== true && !(await confirm(context, 'Disconnect all agents and stop aepkit?'))) {
     throw new CliError('nothing was changed');
   }
 
-  const failures = [...(await removeHooks()), ...(await removeAddOns())];
+  const failures = [...(await removeHooks(context)), ...(await removeAddOns(context))];
   await removeHookPrograms(data);
-  if (await uninstallService(data)) say('Removed the service.');
-  if (await stopCollector(data)) say('Stopped the collector.');
-  failures.push(...(await removeTunnel(data)));
+  if (await uninstallService(data)) context.say('Removed the service.');
+  if (await stopCollector(data)) context.say('Stopped the collector.');
+  failures.push(...(await removeTunnel(context, data)));
 
-  const places = await dataPlaces(data);
-  const isDeleting = places.length > 0 && (await wantsDeletion(places, flags));
+  const places = await dataPlaces(context, data);
+  const isDeleting = places.length > 0 && (await wantsDeletion(context, places, flags));
   if (isDeleting) {
     // The default data folder is deleted too. If `data` is another folder, a second collector may
     // run on the default one.
     await stopCollector(dataFolder());
-    for (const place of places) if (existsSync(place)) await deletePlace(place, data);
-    say('Deleted history and settings.');
+    for (const place of places) if (existsSync(place)) await deletePlace(context, place, data);
+    context.say('Deleted history and settings.');
   }
 
   // Last, because this program may run from the lasting copy.
-  failures.push(...(await removeLastingCopy()));
+  failures.push(...(await removeLastingCopy(context)));
 
-  sayList('Left on this machine:', [...failures, ...describeRemains(places, isDeleting)]);
-  if (failures.length > 0) process.exitCode = EXIT.failure;
+  sayList(context, 'Left on this machine:', [
+    ...failures,
+    ...describeRemains(context, places, isDeleting),
+  ]);
+  if (failures.length > 0) context.exitCode = EXIT.failure;
 }
 
 /** Returns what is left of aepkit, and how to remove it. */
-function describeRemains(places: readonly string[], isDataDeleted: boolean): string[] {
+function describeRemains(
+  context: MonitorContext,
+  places: readonly string[],
+  isDataDeleted: boolean,
+): string[] {
   const reason = isDataDeleted
     ? 'has files that may not belong to aepkit'
     : 'history or settings. To delete them, run: aep uninstall --delete-data';
-  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL]
+  const chosen = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
     .filter((path) => path !== undefined)
     .filter((path) => isAbsolute(path) && existsSync(path));
   return [
@@ -101,7 +110,7 @@ function describeRemains(places: readonly string[], isDataDeleted: boolean): str
     ...chosen.map(
       (path) => `${path}: named by a variable of your shell. Delete it if you no longer need it`,
     ),
-    ...describeProgram(),
+    ...describeProgram(context),
     'lines about aep in the profile of your shell, if you have added any',
   ];
 }
@@ -122,13 +131,13 @@ async function removeHookPrograms(data: string): Promise<void> {
  * Removes the hooks of the user, and those that were installed in projects on this machine. Returns
  * what went wrong, for people.
  */
-async function removeHooks(): Promise<string[]> {
+async function removeHooks(context: MonitorContext): Promise<string[]> {
   const failures: string[] = [];
   for (const agent of AGENTS.keys()) {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
       try {
         const { file, before, after } = await uninstallHooks(agent, { project });
-        if (before !== after) say(`Removed the hooks from ${file}.`);
+        if (before !== after) context.say(`Removed the hooks from ${file}.`);
       } catch (error) {
         failures.push(
           `any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`,
@@ -142,14 +151,14 @@ async function removeHooks(): Promise<string[]> {
 /**
  * Removes the add-ons that are not in the file of the hooks. Returns what went wrong, for people.
  */
-async function removeAddOns(): Promise<readonly string[]> {
+async function removeAddOns(context: MonitorContext): Promise<readonly string[]> {
   const failures: string[] = [];
   for (const agent of AGENTS.keys()) {
     for (const { name, title, file, installed } of await findAddOns(agent)) {
       if (!installed) continue;
       try {
         await uninstallAddOn(agent, name);
-        say(`Removed the ${title} from ${file}.`);
+        context.say(`Removed the ${title} from ${file}.`);
       } catch (error) {
         failures.push(`the ${title} of ${agent}: ${(error as Error).message}`);
       }
@@ -162,12 +171,12 @@ async function removeAddOns(): Promise<readonly string[]> {
  * Otherwise Tailscale would serve the next program on the port of the collector. Returns what went
  * wrong, for people.
  */
-async function removeTunnel(data: string): Promise<readonly string[]> {
+async function removeTunnel(context: MonitorContext, data: string): Promise<readonly string[]> {
   try {
     const closed = await closeTunnel(data);
-    const file = configPath(USER_SOURCES);
+    const file = configPath(context.sources);
     if (closed === undefined || file === undefined) return [];
-    say(`Tailscale no longer serves ${closed}.`);
+    context.say(`Tailscale no longer serves ${closed}.`);
     const { values } = loadSomeSettings(endpointSettings, { userConfig: file });
     const urls = values['public-url'].filter((url) => url !== closed);
     await saveSettings(endpointSettings, file, { 'public-url': urls.length === 0 ? null : urls });
@@ -178,9 +187,9 @@ async function removeTunnel(data: string): Promise<readonly string[]> {
 }
 
 /** Returns the folders and files in which aepkit keeps something. */
-async function dataPlaces(data: string): Promise<readonly string[]> {
+async function dataPlaces(context: MonitorContext, data: string): Promise<readonly string[]> {
   const { log } = await serviceStatus();
-  return [...new Set([data, ...defaultFolders(), log])].filter(
+  return [...new Set([data, ...defaultFolders(context), log])].filter(
     (path) => isAbsolute(path) && existsSync(path),
   );
 }
@@ -189,37 +198,38 @@ async function dataPlaces(data: string): Promise<readonly string[]> {
  * Returns the folders that only aepkit uses. AEP_STATE is ignored, because it can name a folder
  * with other files.
  */
-function defaultFolders(): readonly string[] {
+function defaultFolders(context: MonitorContext): readonly string[] {
   return [
     dataFolder(),
     dirname(hookFolder()),
     dirname(settingsFile()),
-    stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } }),
+    stateFolder({ home: homedir(), env: { ...context.env, AEP_STATE: '' } }),
   ];
 }
 
 async function wantsDeletion(
+  context: MonitorContext,
   places: readonly string[],
   { yes, deleteData }: UninstallFlags,
 ): Promise<boolean> {
   if (deleteData === true) return true;
   if (yes === true) return false;
-  sayList('Your history and settings are in:', places);
-  return await confirm('Delete them for good?');
+  sayList(context, 'Your history and settings are in:', places);
+  return await confirm(context, 'Delete them for good?');
 }
 
 /**
  * Deletes a folder or file of aepkit. If a folder can have other files too, only those of aepkit
  * are deleted.
  */
-async function deletePlace(place: string, data: string): Promise<void> {
+async function deletePlace(context: MonitorContext, place: string, data: string): Promise<void> {
   // A person can choose any folder, even the home folder, by a setting or by a link. Removing only
   // the link would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
   const isShared =
     isLinked ||
-    (place === data && !defaultFolders().includes(place)) ||
-    isInFolder(MAIN_PROGRAM, place);
+    (place === data && !defaultFolders(context).includes(place)) ||
+    isInFolder(context.app.main, place);
   if (isShared) {
     for (const path of await ownFiles(place)) await rm(path, { recursive: true, force: true });
     // `rmdir` removes only empty folders.
@@ -259,9 +269,9 @@ async function ownPaths(folder: string, name: string): Promise<readonly string[]
 }
 
 /** Removes the lasting copy and its command. Returns what went wrong, for people. */
-async function removeLastingCopy(): Promise<readonly string[]> {
+async function removeLastingCopy(context: MonitorContext): Promise<readonly string[]> {
   try {
-    if (await installation.remove()) say(`Removed ${lastingPaths().folder}.`);
+    if (await context.installation.remove()) context.say(`Removed ${lastingPaths().folder}.`);
     return [];
   } catch (error) {
     return [`${(error as Error).message}. Remove that yourself`];
@@ -269,13 +279,13 @@ async function removeLastingCopy(): Promise<readonly string[]> {
 }
 
 /** Returns how to remove the program that runs. */
-function describeProgram(): readonly string[] {
-  switch (installation.origin) {
+function describeProgram(context: MonitorContext): readonly string[] {
+  switch (context.installation.origin) {
     case 'package':
       return ['the aep command. To remove it, run: npm uninstall -g @aepkit/cli'];
     case 'clone':
       return [
-        `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`,
+        `${resolve(context.app.main, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`,
       ];
     case 'cache':
     case 'copy':
@@ -283,8 +293,8 @@ function describeProgram(): readonly string[] {
   }
 }
 
-function sayList(heading: string, items: readonly string[]): void {
-  say('');
-  say(heading);
-  for (const item of items) say(`  ${item}`);
+function sayList(context: MonitorContext, heading: string, items: readonly string[]): void {
+  context.say('');
+  context.say(heading);
+  for (const item of items) context.say(`  ${item}`);
 }

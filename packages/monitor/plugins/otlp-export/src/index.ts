@@ -1,10 +1,10 @@
-import { formatCount } from '@aepkit/activity';
 import { type OtlpExportState, ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
 import { nodeFetch } from '@aepkit/api/node';
 import { definePlugin, type Finding, type Host, optional } from '@aepkit/plugin';
 import { API, RETENTION } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
+import { formatCount } from '@aepkit/utils';
 
 import type { Exporter } from './exporter.js';
 import { loadExports, settings } from './settings.js';

@@ -1,10 +1,10 @@
-import { formatCount } from '@aepkit/activity';
 import { ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
 import { nodeFetch } from '@aepkit/api/node';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { API, RETENTION } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
+import { formatCount } from '@aepkit/utils';
 
 import type { RemoteDecisions } from './remote-decisions.js';
 import { readSentOffset, UplinkSender } from './sender.js';

@@ -1,5 +1,6 @@
 // Lines for people about several calls. They have only numbers and names of tools, so no content.
-import { findToolAction, formatCount, type Todo, type ToolAction } from '@aepkit/activity';
+import { findToolAction, type Todo, type ToolAction } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
 
 import type { CallRow } from './session-rows.js';
 import type { TodoLists } from './todo-lists.js';

@@ -6,10 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { type OwnerToken, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { hookFolder } from '@aepkit/config/folders';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
+
+import { ownerTokenFile } from './data-folder.js';
 
 /** Longest wait for the response of a collector, in milliseconds. */
 const MAX_ANSWER_MS = 5000;

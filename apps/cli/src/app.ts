@@ -1,0 +1,21 @@
+// What the commands can't import themselves: the apps, and the files of this package.
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+
+import type { App } from '@aepkit/monitor-commands';
+
+import { isOpenCommand } from './agent-guard.js';
+
+const load = createRequire(import.meta.url);
+
+export const app: App = {
+  version: (load('../package.json') as { version: string }).version,
+  main: fileURLToPath(new URL('../bin/aep.js', import.meta.url)),
+  hookProgram: load.resolve('@aepkit/hook-client/run-hook'),
+  loadServers: async (sources) => (await import('./servers.js')).defineServers(app, sources),
+  renderSessionHtml: async (...args) =>
+    (await import('@aepkit/console')).renderSessionHtml(...args),
+  // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
+  errorCodes: () => load('../dist/codes.json') as ReturnType<App['errorCodes']>,
+  isOpenCommand,
+};

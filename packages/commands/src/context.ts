@@ -1,0 +1,116 @@
+import { once } from 'node:events';
+import { homedir } from 'node:os';
+import type { Readable, Writable } from 'node:stream';
+
+import type { UserEnvironment } from '@aepkit/config/folders';
+import { BoundedMap } from '@aepkit/utils';
+
+import type { LocalCollector } from './local-collector.js';
+import { escapeText } from './terminal.js';
+
+type Input = Readable & { readonly isTTY: boolean };
+type Output = Writable & {
+  readonly isTTY: boolean;
+  readonly columns: number;
+  readonly rows: number;
+};
+
+/** The part of `process` that commands use. Pass `process` itself, or a stand-in. */
+export interface Host {
+  readonly stdin: Input;
+  readonly stdout: Output;
+  readonly stderr: Output;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  cwd(): string;
+  once(signal: 'SIGINT' | 'SIGTERM', listener: () => void): unknown;
+  off(signal: 'SIGINT' | 'SIGTERM', listener: () => void): unknown;
+  exit(): void;
+}
+
+/** How many topics `sayOnce` remembers. Beyond that, a message can appear twice. */
+const MAX_REPORTED = 1000;
+
+/** Everything that one run of a command knows about the world outside. */
+export class Context {
+  /** A command sets this if it fails after printing its result. Otherwise it throws CliError. */
+  exitCode = 0;
+  /** The user's own collector. Without it, commands need `--url` or `AEP_URL`. */
+  readonly local: LocalCollector | undefined;
+  readonly host: Host;
+  readonly #reported = new BoundedMap<true>(MAX_REPORTED);
+  readonly #interruption = new AbortController();
+  readonly #interrupt = (): void => this.#interruption.abort();
+  #progress = '';
+
+  constructor(host: Host, local?: LocalCollector) {
+    this.host = host;
+    this.local = local;
+  }
+
+  // Getters, because Node opens a standard stream when it is first accessed.
+  get stdin(): Input {
+    return this.host.stdin;
+  }
+
+  get stdout(): Output {
+    return this.host.stdout;
+  }
+
+  get stderr(): Output {
+    return this.host.stderr;
+  }
+
+  get env(): Host['env'] {
+    return this.host.env;
+  }
+
+  /** The argument for the functions of `@aepkit/config/folders`. */
+  get user(): UserEnvironment {
+    const home = this.variable(process.platform === 'win32' ? 'USERPROFILE' : 'HOME');
+    return { platform: process.platform, env: this.env, home: home ?? homedir() };
+  }
+
+  cwd(): string {
+    return this.host.cwd();
+  }
+
+  /** Returns an environment variable. An empty one counts as unset. */
+  variable(name: string): string | undefined {
+    return this.env[name] === '' ? undefined : this.env[name];
+  }
+
+  /** Writes lines to standard output. Waits for a slow reader, and rejects if `signal` aborts. */
+  async print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
+    const all = typeof lines === 'string' ? [lines] : lines;
+    const text = all.map((line) => `${line}\n`).join('');
+    if (!this.stdout.write(text)) await once(this.stdout, 'drain', { signal });
+  }
+
+  /** Writes one line for people to standard error, with control characters escaped. */
+  say(text: string): void {
+    this.showProgress('');
+    this.stderr.write(`${escapeText(text)}\n`);
+  }
+
+  /** Like {@link say}, but only the first time for each topic. */
+  sayOnce(text: string, topic = text): void {
+    if (!this.#reported.has(topic)) this.say(text);
+    this.#reported.set(topic, true);
+  }
+
+  /** Shows a progress line, in a terminal only. An empty text removes it, as does {@link say}. */
+  showProgress(text: string): void {
+    if (text !== this.#progress && this.stderr.isTTY) this.stderr.write(`\r\u001b[K${text}`);
+    this.#progress = text;
+  }
+
+  /** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program. */
+  interruptSignal(): AbortSignal {
+    // There must never be two listeners: once the only one has fired, Node exits at the next signal.
+    for (const name of ['SIGINT', 'SIGTERM'] as const) {
+      this.host.off(name, this.#interrupt);
+      this.host.once(name, this.#interrupt);
+    }
+    return this.#interruption.signal;
+  }
+}

@@ -1,0 +1,46 @@
+export {
+  clientCommand,
+  CliError,
+  DATA_FLAG,
+  EXIT,
+  filterCommand,
+  type FlagsOf,
+  futureTime,
+  jsonObjectFlag,
+  nonNegative,
+  pastTime,
+  positive,
+  SINCE_FLAG,
+  toFilter,
+  TOKEN_FLAG,
+  UNTIL_FLAG,
+  URL_FLAG,
+} from './command.js';
+export { Context, type Host } from './context.js';
+export {
+  describeCause,
+  describeResponse,
+  type Endpoint,
+  type EndpointFlags,
+  findEndpoint,
+  isCreatedToken,
+  notReached,
+  resolveEndpoint,
+  sendErrorText,
+  withWholeIds,
+} from './endpoint.js';
+export { toCliError } from './errors.js';
+export type { LocalCollector } from './local-collector.js';
+export { type LoadCommand, type Program, runProgram } from './program.js';
+export { loadRelayCommand, protocolCommands } from './protocol-commands.js';
+export {
+  clip,
+  column,
+  escapeText,
+  exactJson,
+  formatTime,
+  oneLine,
+  paint,
+  shortId,
+  stringWidth,
+} from './terminal.js';

@@ -1,0 +1,101 @@
+import {
+  Command,
+  CommanderError,
+  type CommandUnknownOpts,
+  type Option,
+} from '@commander-js/extra-typings';
+
+import { EXIT } from './command.js';
+import type { Context } from './context.js';
+import { toCliError } from './errors.js';
+
+/** Imports a command and creates it for one run. */
+export type LoadCommand<C extends Context = Context> = (context: C) => Promise<CommandUnknownOpts>;
+
+/** A command-line program, as a list of commands that are loaded on demand. */
+export interface Program<C extends Context = Context> {
+  /** The commands by name, grouped under their headings in the help. */
+  readonly commands: Readonly<Record<string, Readonly<Record<string, LoadCommand<C>>>>>;
+  /** Adds a description, a version, hooks or custom help to the root command. */
+  readonly customize?: (root: Command) => void;
+  /**
+   * Returns the names of the commands to load for these arguments. An unknown name loads them all.
+   * Default: the first argument.
+   */
+  readonly select?: (args: readonly string[]) => readonly string[];
+}
+
+/** Runs the command that `args` name. Reports any error in one line, and returns the exit code. */
+export async function runProgram<C extends Context>(
+  context: C,
+  program: Program<C>,
+  args: readonly string[],
+): Promise<number> {
+  try {
+    const root = await createRoot(context, program, program.select?.(args) ?? [args[0] ?? '']);
+    await root.parseAsync(args, { from: 'user' });
+    return context.exitCode;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+    const { message, exitCode } = toCliError(error);
+    context.say(`aep: ${message}`);
+    return exitCode;
+  }
+}
+
+async function createRoot<C extends Context>(
+  context: C,
+  { commands, customize }: Program<C>,
+  names: readonly string[],
+): Promise<Command> {
+  const root = new Command('aep');
+  const isKnown = names.every((name) =>
+    Object.values(commands).some((group) => Object.hasOwn(group, name)),
+  );
+  for (const [heading, group] of Object.entries(commands)) {
+    root.commandsGroup(heading);
+    for (const [name, load] of Object.entries(group)) {
+      if (!isKnown || names.includes(name)) root.addCommand(await load(context));
+    }
+  }
+  configure(context, root);
+  customize?.(root);
+  return root;
+}
+
+/** Flags that many commands share. The help lists them last, in this order. */
+const SHARED_FLAGS = ['url', 'json', 'help'];
+const HELP_ORDER = {
+  sortOptions: true,
+  compareOptions: (a: Option, b: Option) =>
+    SHARED_FLAGS.indexOf(a.name()) - SHARED_FLAGS.indexOf(b.name()),
+};
+const PIPE_HELP_COLUMNS = 80;
+
+/** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
+function configure(context: Context, command: CommandUnknownOpts, words = 'aep'): void {
+  const width = ({ isTTY, columns }: Context['stdout']) => (isTTY ? columns : PIPE_HELP_COLUMNS);
+  command
+    .configureHelp(HELP_ORDER)
+    .helpOption('-h, --help', 'Print help')
+    .exitOverride()
+    .showHelpAfterError(`For help, run: ${words} --help`)
+    .configureOutput({
+      writeOut: (text) => context.stdout.write(text),
+      writeErr: (text) => context.stderr.write(text),
+      getOutHelpWidth: () => width(context.stdout),
+      getErrHelpWidth: () => width(context.stderr),
+      outputError(message, write) {
+        // Commander has no code for an error before it prints it.
+        const word = /^error: unknown option '(.*)'/.exec(message)?.[1];
+        const takesWords = command.registeredArguments.some(({ variadic }) => variadic);
+        const hint = `If it is an argument, put it last, after --: ${words} -- ${word ?? ''}\n`;
+        write(word !== undefined && takesWords ? message + hint : message);
+      },
+    });
+  // A default `list` subcommand also runs for a misspelled subcommand, so its errors point to the
+  // help of its parent.
+  for (const inner of command.commands) {
+    configure(context, inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
+  }
+}

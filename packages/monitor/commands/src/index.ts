@@ -1,0 +1,3 @@
+export { findLocalCollector } from './client/local-collector.js';
+export { type App, MonitorContext, type Servers } from './context.js';
+export { monitorCommands } from './monitor-commands.js';

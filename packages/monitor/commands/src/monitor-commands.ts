@@ -1,0 +1,45 @@
+import type { LoadCommand } from '@aepkit/commands';
+
+import type { MonitorContext } from './context.js';
+
+/** The commands of the monitor. Each is imported only when it is needed. */
+export const monitorCommands = {
+  console: async (context) => (await import('./access/console.js')).consoleCommand(context),
+  keys: async (context) => (await import('./access/keys.js')).keysCommand(context),
+  token: async (context) => (await import('./access/token.js')).tokenCommand(context),
+  hook: async () => (await import('./agents/hook.js')).hookCommand(),
+  hooks: async (context) => (await import('./agents/hooks.js')).hooksCommand(context),
+  collector: async (context) =>
+    (await import('./collector/collector.js')).collectorCommand(context, await context.servers()),
+  service: async (context) => (await import('./collector/service.js')).serviceCommand(context),
+  spool: async (context) => (await import('./collector/spool.js')).spoolCommand(context),
+  stop: async (context) => (await import('./collector/stop.js')).stopCommand(context),
+  config: async (context) => (await import('./config/config.js')).configCommand(context),
+  notify: async (context) => (await import('./config/notify.js')).notifyCommand(context),
+  cancel: async (context) => (await import('./control/cancel.js')).cancelCommand(context),
+  inbox: async (context) => (await import('./control/inbox.js')).inboxCommand(context),
+  pause: async (context) => (await import('./control/pause.js')).pauseCommand(context),
+  reply: async (context) => (await import('./control/reply.js')).replyCommand(context),
+  respond: async (context) => (await import('./control/respond.js')).respondCommand(context),
+  resume: async (context) => (await import('./control/resume.js')).resumeCommand(context),
+  doctor: async (context) => (await import('./doctor/doctor.js')).doctorCommand(context),
+  completion: async (context) => (await import('./help/completion.js')).completionCommand(context),
+  help: async (context) => (await import('./help/help.js')).helpCommand(context),
+  backup: async (context) => (await import('./history/backup.js')).backupCommand(context),
+  delete: async (context) => (await import('./history/delete.js')).deleteCommand(context),
+  export: async (context) => (await import('./history/export.js')).exportCommand(context),
+  import: async (context) => (await import('./history/import.js')).importCommand(context),
+  prune: async (context) => (await import('./history/prune.js')).pruneCommand(context),
+  rescue: async (context) => (await import('./history/rescue.js')).rescueCommand(context),
+  restore: async (context) => (await import('./history/restore.js')).restoreCommand(context),
+  mcp: async (context) => (await import('./sessions/mcp.js')).mcpCommand(context),
+  open: async (context) => (await import('./sessions/open.js')).openCommand(context),
+  search: async (context) => (await import('./sessions/search.js')).searchCommand(context),
+  sessions: async (context) => (await import('./sessions/sessions.js')).sessionsCommand(context),
+  show: async (context) => (await import('./sessions/show.js')).showCommand(context),
+  status: async (context) => (await import('./sessions/status.js')).statusCommand(context),
+  usage: async (context) => (await import('./sessions/usage.js')).usageCommand(context),
+  demo: async (context) => (await import('./setup/demo.js')).demoCommand(context),
+  setup: async (context) => (await import('./setup/setup.js')).setupCommand(context),
+  uninstall: async (context) => (await import('./setup/uninstall.js')).uninstallCommand(context),
+} satisfies Record<string, LoadCommand<MonitorContext>>;
