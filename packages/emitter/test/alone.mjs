@@ -1,18 +1,70 @@
-// Runs in a project that has only this package installed: see tools/packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { hostname } from 'node:os';
+import { text } from 'node:stream/consumers';
 
-// The first program of the README sends its Events here when it is imported.
-const server = createServer((request, response) =>
-  request.resume().on('end', () => response.writeHead(202).end()),
-).listen(0, '127.0.0.1');
+// The README's first program sends its Events here when it is imported.
+const lines = [];
+const server = createServer(async (request, response) => {
+  lines.push(...(await text(request)).trim().split('\n'));
+  response.writeHead(202).end();
+}).listen(0, '127.0.0.1');
 await once(server, 'listening');
 process.env.AEP_URL = `http://127.0.0.1:${server.address().port}`;
 
-export const expected = [[{ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 }]];
+export const expected = {
+  first: {
+    logged: [[{ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 }]],
+    events: ['0 tool.requested', '1 tool.completed', '2 session.ended'],
+    hasCause: true,
+    leaksContent: false,
+  },
+  durable: { hasHost: true, done: true, spooled: 1, lost: 0, issue: 'network', newEpoch: true },
+  answerable: { done: false, left: 1 },
+};
 
-export function run({ logged }) {
+function checkFirst(logged) {
+  const events = lines.map((line) => JSON.parse(line));
+  return {
+    logged,
+    events: events.map(({ seq, type }) => `${seq} ${type}`),
+    hasCause: events[1].cause === events[0].id,
+    leaksContent: lines.join('\n').includes('"ls"'),
+  };
+}
+
+async function checkDurable(durable) {
+  const emitter = await durable('http://127.0.0.1:1/events', 'state');
+  const session = await emitter.session('work');
+  session.emit('progress.status');
+  const { done, spooled, lost, issue } = await emitter.close();
+
+  const restarted = await durable('http://127.0.0.1:1/events', 'state');
+  const newEpoch = (await restarted.session('work')).epoch > session.epoch;
+  await restarted.close();
+  const hasHost = session.source.includes(encodeURIComponent(hostname()));
+  return { hasHost, done, spooled, lost, issue: issue.code, newEpoch };
+}
+
+async function checkAnswerable(answerable) {
+  const emitter = answerable(
+    'ws://127.0.0.1:1/socket',
+    'a-token-of-the-test-0123',
+    () => undefined,
+  );
+  (await emitter.session()).emit('progress.status');
+  const { done, left } = await emitter.close({ timeoutMs: 50 });
+  return { done, left };
+}
+
+export async function run({ programs, logged }) {
   server.closeAllConnections();
   server.close();
-  return logged;
+  const { durable, answerable } = Object.assign({}, ...programs);
+  return {
+    first: checkFirst(logged),
+    durable: await checkDurable(durable),
+    answerable: await checkAnswerable(answerable),
+  };
 }

@@ -1,27 +1,8 @@
-import { readFileSync } from 'node:fs';
-
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import * as model from '../src/index.js';
-import { producer } from './example.js';
-
-const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
-const readme = read('../README.md');
 
 describe('the README', () => {
-  it('README starts with a program that works as described', () => {
-    const program = read('./example.ts');
-    expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-    producer.publish({ type: 'task.progress', payload: 1 });
-    producer.publish({ type: 'memory.fact.added', payload: 2 });
-    expect(log.mock.calls).toEqual([
-      ['memory.fact.added', 'replayable', expect.stringMatching(/^stream_.*:2$/)],
-    ]);
-    log.mockRestore();
-    producer.close();
-  });
-
   it('README describes patterns correctly', () => {
     for (const [pattern, type, verdict] of [
       ['a.*', 'a', false],

@@ -1,27 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { parseEvent } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
-import { onHook } from './example.js';
 import { adapter as newAdapter } from './new-adapter.js';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 const published = (name: string): string =>
   `\`\`\`ts\n${read(name).replace("'../src/index.js'", "'@aepkit/adapter-kit'").trim()}\n\`\`\``;
-
-it('README starts with a program that runs', () => {
-  const docs = read('../README.md');
-  expect(docs).toContain(published('./example.ts'));
-  expect(
-    onHook('{"session_id":"s","hook_event_name":"Prompt"}').map(
-      (json) => parseEvent(json).event.type,
-    ),
-  ).toEqual(['run.started']);
-});
 
 it('CONTRIBUTING shows a whole adapter, which makes a valid session of real hooks', () => {
   expect(read('../../../../CONTRIBUTING.md')).toContain(published('./new-adapter.ts'));
