@@ -1,6 +1,6 @@
 // `npm run test:macos`: runs tests on Linux as a Mac would see them. See README.md.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -17,11 +17,16 @@ const LIKELIEST = [
   'packages/monitor/agents/test/transcripts.test.ts',
   'packages/config/test/folders.test.ts',
   'packages/monitor/installation/test/',
-  'packages/monitor/installation/test/service/',
   'packages/spool/test/drain-lock.test.ts',
 ];
 /** Length of `/var/folders/…/T`. It leaves little room for the path of a socket. */
 const TMPDIR_LENGTH = 48;
+
+/** vitest ignores a path that matches nothing, so a test that has moved would silently drop out. */
+function hasTests(path) {
+  const pattern = path.endsWith('/') ? `${path}**/*.test.*` : path;
+  return globSync(pattern, { cwd: join(import.meta.dirname, '../..') }).length > 0;
+}
 
 /** Returns a long folder behind a link: on a Mac, `/var` leads to `/private/var`. */
 function createTmpdir(root) {
@@ -41,6 +46,12 @@ function withBashAsSh() {
 }
 
 const chosen = process.argv.slice(2);
+const missing = chosen.length > 0 ? [] : LIKELIEST.filter((path) => !hasTests(path));
+if (missing.length > 0) {
+  console.error(`No tests at ${missing.join(', ')}. Update the list in tools/macos/run.mjs.`);
+  process.exit(1);
+}
+
 const root = mkdtempSync(join(tmpdir(), 'mac-'));
 const command = [
   ...withBashAsSh(),
