@@ -1,6 +1,6 @@
 import { createClient } from '@aepkit/api/client';
 import { type AepEvent, createId } from '@aepkit/envelope';
-import { GATE_HEADER, GATE_TYPE, LISTEN_TYPE } from '@aepkit/hook-client/protocol';
+import { TICKET_HEADER, TICKET_TYPE, LISTEN_TYPE } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 
@@ -22,7 +22,7 @@ afterAll(async () => {
   await dir.remove();
 });
 
-interface GateOptions {
+interface WaitOptions {
   readonly waitMs?: number;
   readonly signal?: AbortSignal;
   readonly headers?: object;
@@ -31,7 +31,7 @@ interface GateOptions {
 /** Starts a session with an open turn, and returns what its hooks and a person can do. */
 async function startTurn(agent = 'claude-code', sender: object = owner) {
   const session = createId();
-  const post = (type: string, body: string, { waitMs, signal, headers = sender }: GateOptions) =>
+  const post = (type: string, body: string, { waitMs, signal, headers = sender }: WaitOptions) =>
     fetch(`${collector.url}/hooks/${agent}`, {
       method: 'POST',
       body,
@@ -41,7 +41,7 @@ async function startTurn(agent = 'claude-code', sender: object = owner) {
   /** Makes a hook call, and returns its ticket. */
   const hook = async (name: string, members: object = {}): Promise<string | null> => {
     const call = { session_id: session, hook_event_name: name, turn_id: 't1', ...members };
-    return (await post('application/json', JSON.stringify(call), {})).headers.get(GATE_HEADER);
+    return (await post('application/json', JSON.stringify(call), {})).headers.get(TICKET_HEADER);
   };
   const bash = (command: string) => ({
     tool_name: 'Bash',
@@ -62,11 +62,11 @@ async function startTurn(agent = 'claude-code', sender: object = owner) {
     send: (command: 'stop' | 'pause' | 'resume', turn = 1) =>
       api.call(`POST ${COMMANDS}`, { sessionId, body: { command, turn } }),
     startCall: () => hook('PreToolUse', bash('make')),
-    wait: (ticket: string | null, options: GateOptions = {}) =>
-      post(GATE_TYPE, ticket ?? '', { waitMs: HALF_HOUR_MS, ...options }),
+    wait: (ticket: string | null, options: WaitOptions = {}) =>
+      post(TICKET_TYPE, ticket ?? '', { waitMs: HALF_HOUR_MS, ...options }),
     poll: (headers: object = owner) => post(LISTEN_TYPE, session, { headers }),
-    /** Starts a call, and returns the response of its gate. */
-    async pass(options?: GateOptions): Promise<unknown> {
+    /** Starts a call, and returns the response of its pause point. */
+    async pass(options?: WaitOptions): Promise<unknown> {
       return (await self.wait(await self.startCall(), options)).json();
     },
     async run(command: string, end: 'PostToolUse' | 'PostToolUseFailure') {
@@ -214,7 +214,7 @@ describe('pause', () => {
     await expect.poll(turn.phase).toBeUndefined();
   });
 
-  it('a gate rejects an invalid ticket', async () => {
+  it('a pause point rejects an invalid ticket', async () => {
     const turn = await startTurn();
     for (const text of ['', 'a/b', 'a/b/%', 'x'.repeat(5000)]) {
       expect((await turn.wait(text)).status).toBe(400);

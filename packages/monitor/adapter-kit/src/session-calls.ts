@@ -3,7 +3,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
 import { type AgentMessage, hasText } from './messages.js';
-import type { GateVerdict } from './steering.js';
+import type { PauseVerdict } from './steering.js';
 import type { ResponseTokens } from './tokens.js';
 import { type TranscriptStep, transcriptStep } from './transcript.js';
 
@@ -260,7 +260,7 @@ export interface PluginMessage extends JsonObject {
 /**
  * Connection of a plugin to aepkit. An agent without hook commands loads a plugin into its own
  * process. Its package exports `createPlugin(host)` from the entry `./plugin`, and `@aepkit/agents`
- * provides the host. No method throws, and only `passGate` waits for the collector.
+ * provides the host. No method throws, and only `passPausePoint` waits for the collector.
  */
 export interface PluginHost {
   /** Returns milliseconds since 1970. */
@@ -287,7 +287,7 @@ export interface PluginHost {
    * Call it before a tool call runs. It resolves immediately, unless the session is paused or
    * stopped. After `stop`, the call must not run. It needs a listener of {@link onMessage}.
    */
-  passGate(session: string): Promise<GateVerdict>;
+  passPausePoint(session: string): Promise<PauseVerdict>;
   /**
    * Resolves when the calls so far are written to the hook command, so that the agent can exit
    * without losing them. Waits at most a second.

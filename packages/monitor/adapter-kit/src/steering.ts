@@ -2,7 +2,7 @@
 // ways. `@aepkit/plugin-live` takes them.
 import type { JsonObject } from '@aepkit/envelope';
 
-/** Longest time that an agent waits at a gate, in seconds: 30 minutes. */
+/** Longest time that an agent waits at a pause point, in seconds: 30 minutes. */
 export const MAX_PAUSE_S = 1800;
 
 /** Subject of a `progress.status` whose `phase` says that an agent stops, pauses or continues. */
@@ -17,10 +17,10 @@ export const STOP_REASON = 'Stopped from aepkit';
  */
 export interface Steering {
   /** Hooks for whose output the agent waits, by name. Default: none. */
-  readonly gates?: Readonly<Record<string, Gate>>;
+  readonly pausePoints?: Readonly<Record<string, PausePoint>>;
   /**
    * Whether the plugin of the adapter ends the turn at the message `stop`, and calls
-   * `PluginHost.passGate` before each tool call. Default false.
+   * `PluginHost.passPausePoint` before each tool call. Default false.
    */
   readonly plugin?: boolean;
   /** Key that ends a turn in the terminal, by its name in tmux. Default: none is safe. */
@@ -30,7 +30,7 @@ export interface Steering {
 }
 
 /** A hook at which the collector can stop an agent, or let it wait. */
-export interface Gate {
+export interface PausePoint {
   /** Whether the hook comes before a tool call, and may wait for {@link MAX_PAUSE_S}. */
   readonly pauses?: boolean;
   /** Output that ends the turn. A call that is about to start must not run. */
@@ -52,8 +52,8 @@ export interface AgentServer {
 /** Sends a request, and returns its result. Rejects after an error, or if none comes in time. */
 export type CallServer = (method: string, params: JsonObject) => Promise<unknown>;
 
-/** Whether an agent makes the call that waits at a gate. */
-export type GateVerdict = 'go' | 'stop';
+/** Whether an agent makes the call that waits at a pause point. */
+export type PauseVerdict = 'go' | 'stop';
 
 /** Output of `PreToolUse` that denies a call, in the form that Claude Code has introduced. */
 export const DENY_CALL: JsonObject = {

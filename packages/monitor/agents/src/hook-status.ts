@@ -122,7 +122,8 @@ function suggestUpgrade(
   }
   const pauseTimeout = (1000 * MAX_PAUSE_S) / (hookSettings.timeoutUnitMs ?? 1000);
   const endsPause = hooks.some(
-    ({ event, timeout = 0 }) => steering?.gates?.[event]?.pauses === true && timeout < pauseTimeout,
+    ({ event, timeout = 0 }) =>
+      steering?.pausePoints?.[event]?.pauses === true && timeout < pauseTimeout,
   );
   return endsPause ? `to pause the agent from aepkit, run: aep hooks install ${name}` : undefined;
 }

@@ -186,8 +186,8 @@ function createHook(
     getsHereDocument: hookSettings.getsHereDocument,
     ...waits,
   };
-  // A usual call at a gate is as quick as any other: the launcher has its own limit.
-  const waitS = steering?.gates?.[event]?.pauses === true ? MAX_PAUSE_S : waits.approvalWaitS;
+  // A usual call at a pause point is as quick as any other: the launcher has its own limit.
+  const waitS = steering?.pausePoints?.[event]?.pauses === true ? MAX_PAUSE_S : waits.approvalWaitS;
   const timeoutS =
     waitS === undefined
       ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S)

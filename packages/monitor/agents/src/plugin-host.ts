@@ -5,7 +5,7 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import {
-  type GateVerdict,
+  type PauseVerdict,
   type PluginHost,
   type PluginMessage,
   SessionCalls,
@@ -46,10 +46,10 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const replyListeners = new Set<(reply: never) => Promise<void>>();
   const messageListeners = new Set<(message: PluginMessage) => Promise<void>>();
   const listening = new BoundedMap<true>(MAX_LISTENING);
-  /** By session: the latest message that has closed its gate. */
-  const closedGates = new BoundedMap<PluginMessage>(MAX_LISTENING);
+  /** By session: the latest message that has armed its pause point. */
+  const armed = new BoundedMap<PluginMessage>(MAX_LISTENING);
   /** By ticket: the verdict for which tool calls wait. */
-  const verdicts = new Map<string, PromiseWithResolvers<GateVerdict>>();
+  const verdicts = new Map<string, PromiseWithResolvers<PauseVerdict>>();
   let input: Writable | undefined;
   let idle: NodeJS.Timeout | undefined;
   let written: Promise<unknown> = Promise.resolve();
@@ -63,21 +63,21 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     } else if (message === undefined) {
       for (const listener of replyListeners) void listener(value as never);
     } else if (message.type === 'gate') {
-      closedGates.set(message.session, message);
+      armed.set(message.session, message);
     } else {
       for (const listener of messageListeners) void listener(message);
     }
   });
 
   /** Without a hook command, no verdict can come. */
-  const openGates = (): void => {
+  const releaseAll = (): void => {
     for (const { resolve } of verdicts.values()) resolve('go');
   };
 
   /** Returns false if the line is dropped. */
   const write = (value: unknown): boolean => {
     if (input?.writable !== true) {
-      input = startHookCommand(agent, url, receive).on('close', openGates);
+      input = startHookCommand(agent, url, receive).on('close', releaseAll);
       if (listening.size > 0) input.write(toLine({ listen: [...listening.keys()] }));
     }
     if (input.writableLength > MAX_WAITING_CHARS) return false;
@@ -96,21 +96,21 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     write({ listen: [...listening.keys()] });
   });
 
-  const waitForVerdict = (ticket: string): Promise<GateVerdict> => {
+  const waitForVerdict = (ticket: string): Promise<PauseVerdict> => {
     const known = verdicts.get(ticket);
     if (known !== undefined) return known.promise;
     if (!write({ gate: ticket })) return Promise.resolve('go');
-    const verdict = Promise.withResolvers<GateVerdict>();
+    const verdict = Promise.withResolvers<PauseVerdict>();
     verdicts.set(ticket, verdict);
     return verdict.promise.finally(() => verdicts.delete(ticket));
   };
 
-  const passGate = async (session: string): Promise<GateVerdict> => {
-    const closed = closedGates.get(session);
-    if (closed === undefined) return 'go';
-    const verdict = await waitForVerdict(ownString(closed, 'ticket') ?? '');
-    // The gate may have closed again in the meantime.
-    if (verdict === 'go' && closedGates.get(session) === closed) closedGates.delete(session);
+  const passPausePoint = async (session: string): Promise<PauseVerdict> => {
+    const arming = armed.get(session);
+    if (arming === undefined) return 'go';
+    const verdict = await waitForVerdict(ownString(arming, 'ticket') ?? '');
+    // The pause point may have been armed again in the meantime.
+    if (verdict === 'go' && armed.get(session) === arming) armed.delete(session);
     return verdict;
   };
 
@@ -127,7 +127,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     session: (id) => new SessionCalls(id, ({ payload }) => void send(id, payload)),
     onReply: (listener) => addListener(replyListeners, guard(listener)),
     onMessage: (listener) => addListener(messageListeners, guard(listener)),
-    passGate: (session) => passGate(session).catch(() => 'go'),
+    passPausePoint: (session) => passPausePoint(session).catch(() => 'go'),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
 }

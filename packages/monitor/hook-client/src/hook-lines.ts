@@ -1,5 +1,5 @@
 import { exitWithParent } from './exit-with-parent.js';
-import type { GateResponse } from './protocol/gate.js';
+import type { PauseResponse } from './protocol/pause-point.js';
 
 /**
  * Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent.
@@ -19,7 +19,7 @@ export interface LineHandlers {
    * for a decision, as a permission prompt does.
    */
   readonly pass: (body: Buffer, onPending: () => void) => Promise<unknown>;
-  readonly waitAtGate: (ticket: string) => Promise<GateResponse>;
+  readonly waitAtPausePoint: (ticket: string) => Promise<PauseResponse>;
   /** Sets the sessions that get messages. */
   readonly listen: (sessions: readonly string[]) => void;
 }
@@ -69,6 +69,6 @@ async function serveHost(line: string, handlers: LineHandlers, onStart: () => vo
     handlers.listen(request.listen);
     return;
   }
-  const { verdict } = await handlers.waitAtGate(request.gate);
+  const { verdict } = await handlers.waitAtPausePoint(request.gate);
   process.stdout.write(`${JSON.stringify({ gate: request.gate, verdict })}\n`);
 }

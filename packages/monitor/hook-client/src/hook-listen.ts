@@ -5,7 +5,7 @@ import { ownString } from '@aepkit/utils';
 
 import { type HookRequest, postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
-import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/gate.js';
+import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/pause-point.js';
 
 /** Time between two attempts to reach the collector, in milliseconds. */
 export const RETRY_MS = 2000;

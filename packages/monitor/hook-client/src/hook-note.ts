@@ -5,7 +5,7 @@ import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
 import { poll, RETRY_MS } from './hook-listen.js';
-import { RELEASED } from './protocol/gate.js';
+import { RELEASED } from './protocol/pause-point.js';
 
 /** For a hook in the background, this exit code means "wake the agent". */
 const WAKE = 2;

@@ -5,7 +5,7 @@ import { addAbortSignal } from 'node:stream';
 import { describeParent } from '@aepkit/agents/process';
 
 import type { HookCall, HookTarget } from './hook-target.js';
-import { GATE_HEADER, GATE_TYPE, type LISTEN_TYPE } from './protocol/gate.js';
+import { TICKET_HEADER, TICKET_TYPE, type LISTEN_TYPE } from './protocol/pause-point.js';
 import { EXPECTS_JSON_HEADER } from './protocol/output.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
 import { ResponseReader } from './response-reader.js';
@@ -18,7 +18,7 @@ export interface HookRequest extends Partial<
   Pick<HookCall, 'idempotencyKey' | 'approvalWaitMs' | 'onPending'>
 > {
   readonly type:
-    'application/json' | 'application/x-ndjson' | typeof GATE_TYPE | typeof LISTEN_TYPE;
+    'application/json' | 'application/x-ndjson' | typeof TICKET_TYPE | typeof LISTEN_TYPE;
   readonly body: Uint8Array;
   /** Ends the request. */
   readonly signal?: AbortSignal;
@@ -28,7 +28,7 @@ export interface HookRequest extends Partial<
 export interface HookResponse {
   /** Empty unless the request has waited, or is a ticket. */
   readonly body: string;
-  /** Set if the agent is at a closed gate. */
+  /** Set if the agent is at an armed pause point. */
   readonly ticket: string | undefined;
   /** Whether the agent that has called expects `{}`. */
   readonly expectsJson: boolean;
@@ -104,10 +104,10 @@ export async function postHook(
 
     const { status, headers } = head;
     if (status < 300) {
-      const hasBody = isPending || request.type === GATE_TYPE;
+      const hasBody = isPending || request.type === TICKET_TYPE;
       const body = await responses.body(hasBody ? MAX_DECISION_BYTES : 0);
       const expectsJson = headers.has(EXPECTS_JSON_HEADER);
-      return { body, ticket: headers.get(GATE_HEADER), expectsJson };
+      return { body, ticket: headers.get(TICKET_HEADER), expectsJson };
     }
     const detail = await responses.body(MAX_ERROR_BYTES);
     throw new StatusError(status, `${url.host} answered ${status}: ${detail}`);

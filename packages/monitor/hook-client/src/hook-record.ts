@@ -31,7 +31,7 @@ import { defined } from '@aepkit/utils';
 import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { captureOptions } from './protocol/capture-options.js';
-import { CLOSED_GATES_FILE, formatTicket } from './protocol/gate.js';
+import { ARMED_FILE, formatTicket } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
 import { collectorLog, startCollector } from './start-collector.js';
@@ -72,7 +72,7 @@ export async function passRecord(
   const { hasBacklog } = target;
   if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
 
-  if (await mayBeAtClosedGate(record, target)) call.onGate(formatTicket(record));
+  if (await mayBeArmed(record, target)) call.onTicket(formatTicket(record));
   const spool = await addToSpool(call, {
     text: JSON.stringify(record),
     expendable: isExpendable(record),
@@ -101,10 +101,10 @@ async function readRecord(call: HookCall, adapter: HookAdapter): Promise<HookRec
   }
 }
 
-async function mayBeAtClosedGate(record: HookRecord, { folder }: HookTarget): Promise<boolean> {
-  const { gates = {} } = (await loadAgent(record.agent)).steering ?? {};
-  if (folder === undefined || !Object.hasOwn(gates, record.hook)) return false;
-  return existsSync(join(folder, CLOSED_GATES_FILE));
+async function mayBeArmed(record: HookRecord, { folder }: HookTarget): Promise<boolean> {
+  const { pausePoints = {} } = (await loadAgent(record.agent)).steering ?? {};
+  if (folder === undefined || !Object.hasOwn(pausePoints, record.hook)) return false;
+  return existsSync(join(folder, ARMED_FILE));
 }
 
 /** Rejects if the call is lost, and counts that. */
@@ -162,7 +162,9 @@ async function sendRecord(
   return result !== 'failed';
 }
 
-/** Returns how long an agent may wait at a gate, in milliseconds. 0 if no person attends it. */
+/**
+ * Returns how long an agent may wait at a pause point, in milliseconds. 0 if no person attends it.
+ */
 export async function findPauseMs(agent: string): Promise<number> {
   const { hookSettings } = await loadAgent(agent);
   const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');

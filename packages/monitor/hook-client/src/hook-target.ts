@@ -97,8 +97,8 @@ export interface HookCall {
    * parent.
    */
   readonly onPending: (() => void) | undefined;
-  /** Called if the agent has to ask at its gate before it continues. */
-  readonly onGate: (ticket: string) => void;
+  /** Called if the agent has to ask at its pause point before it continues. */
+  readonly onTicket: (ticket: string) => void;
   /** Called if the agent that has called expects `{}` from a hook that has nothing to say. */
   readonly onExpectsJson: () => void;
   /**

@@ -1,7 +1,7 @@
 import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
-import { waitAtGate } from './hook-gate.js';
+import { waitAtPausePoint } from './hook-pause.js';
 import { passLines } from './hook-lines.js';
 import { createListener } from './hook-listen.js';
 import { waitForNote } from './hook-note.js';
@@ -49,7 +49,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
     await passLines({
       pass: async (line, onPending) =>
         (await takeCall(agent, PLUGIN_OPTIONS, { line, onPending })).ticket,
-      waitAtGate: (ticket) => waitAtGate(ticket, findPauseMs),
+      waitAtPausePoint: (ticket) => waitAtPausePoint(ticket, findPauseMs),
       listen: createListener(agent),
     });
     return;
@@ -57,7 +57,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   if (options[0] === '--notes') return listenForNote(agent).catch(report);
   const { ticket, expectsJson }: CallResult =
     options[0] === '--gate' ? { ticket: options[1] } : await takeCall(agent, options);
-  const verdict = ticket === undefined ? undefined : await passGate(ticket);
+  const verdict = ticket === undefined ? undefined : await passPausePoint(ticket);
   const output = verdict ?? (expectsJson === true ? {} : undefined);
   if (output === undefined) return;
   // The agent may have closed the pipe. That must not change the exit code.
@@ -79,18 +79,18 @@ async function findPauseMs(agent: string): Promise<number> {
   return (await loadSlowPart()).findPauseMs(agent);
 }
 
-/** Returns what the hook prints after the gate, if anything. */
-async function passGate(ticket: string): Promise<object | undefined> {
+/** Returns what the hook prints after the pause point, if anything. */
+async function passPausePoint(ticket: string): Promise<object | undefined> {
   // After Esc, the agent may end only the parent shell of this process.
   const parentCheck = exitWithParent();
-  const { output } = await waitAtGate(ticket, findPauseMs);
+  const { output } = await waitAtPausePoint(ticket, findPauseMs);
   clearInterval(parentCheck);
   return output;
 }
 
 /** Result of passing a call on. */
 interface CallResult {
-  /** Set if the agent is at a closed gate. */
+  /** Set if the agent is at an armed pause point. */
   ticket?: string | undefined;
   expectsJson?: boolean;
 }
@@ -125,7 +125,7 @@ async function takeCall(
       idempotencyKey: sentIdempotencyKey ?? createIdempotencyKey(),
       ...wait,
       onPending: pluginCall?.onPending,
-      onGate: (ticket) => {
+      onTicket: (ticket) => {
         result.ticket = ticket;
       },
       onExpectsJson: () => {

@@ -14,15 +14,15 @@ export {
   writeCommandSettings,
 } from './protocol/command-settings.js';
 export {
-  CLOSED_GATES_FILE,
+  ARMED_FILE,
   formatTicket,
-  GATE_HEADER,
-  GATE_TYPE,
-  type GateResponse,
+  TICKET_HEADER,
+  TICKET_TYPE,
+  type PauseResponse,
   LISTEN_MS,
   LISTEN_TYPE,
   RELEASED,
-} from './protocol/gate.js';
+} from './protocol/pause-point.js';
 export { EXPECTS_JSON_HEADER } from './protocol/output.js';
 export {
   createProofNonce,

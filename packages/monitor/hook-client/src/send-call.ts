@@ -23,7 +23,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
   try {
     if (approvalWaitMs === 0) {
       const response = await postHook(target, { ...request, idempotencyKey }, target.timeoutMs);
-      if (response.ticket !== undefined) call.onGate(response.ticket);
+      if (response.ticket !== undefined) call.onTicket(response.ticket);
       if (response.expectsJson) call.onExpectsJson();
     } else {
       const response = await waitForDecision(call, request);

@@ -4,7 +4,7 @@ import { elementsOf } from '@aepkit/utils';
 /** How Codex can be stopped and paused. Read by the collector. */
 export const steering: Steering = {
   // No output of a hook ends a turn.
-  gates: { PreToolUse: { pauses: true, deny: DENY_CALL } },
+  pausePoints: { PreToolUse: { pauses: true, deny: DENY_CALL } },
   stopKey: 'Escape',
   // By default, turns run in this shared server, and not in the terminal.
   server: {

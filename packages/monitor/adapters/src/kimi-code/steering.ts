@@ -3,7 +3,7 @@ import { DENY_CALL, type Steering } from '@aepkit/adapter-kit';
 /** How to stop Kimi Code. Read by the collector. */
 export const steering: Steering = {
   // No output of a hook ends a turn. A timeout as long as a pause would turn all hooks off.
-  gates: { PreToolUse: { deny: DENY_CALL } },
-  // At a permission prompt, it only denies the call. The gate then denies the next ones.
+  pausePoints: { PreToolUse: { deny: DENY_CALL } },
+  // At a permission prompt, it only denies the call. The pause point then denies the next ones.
   stopKey: 'Escape',
 };

@@ -8,7 +8,7 @@ export const steering: Steering = { plugin: true };
  * making the call.
  */
 export async function waitBeforeCall(host: PluginHost, session: string | undefined): Promise<void> {
-  if (session !== undefined && (await host.passGate(session)) === 'stop') {
+  if (session !== undefined && (await host.passPausePoint(session)) === 'stop') {
     throw new Error(STOP_REASON);
   }
 }

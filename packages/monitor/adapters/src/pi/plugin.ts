@@ -104,6 +104,6 @@ async function waitBeforeCall(
   { signal }: ExtensionContext,
 ): Promise<boolean> {
   // pi waits for a handler even after Esc, so the wait has to end with the turn.
-  const verdict = await within(systemTimers, Infinity, host.passGate(session), signal);
+  const verdict = await within(systemTimers, Infinity, host.passPausePoint(session), signal);
   return verdict === 'go';
 }

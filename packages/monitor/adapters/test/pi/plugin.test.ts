@@ -116,10 +116,10 @@ it('a stop ends the turn only of the session that pi shows', async () => {
 it('a call is blocked after a stop, and if Esc ends its pause', async () => {
   const { host, turn, startCall } = await play([message('user')]);
   expect(await startCall()).toBeUndefined();
-  host.passGate = () => Promise.resolve('stop');
+  host.passPausePoint = () => Promise.resolve('stop');
   expect(await startCall()).toMatchObject({ block: true });
 
-  host.passGate = () => new Promise(() => undefined);
+  host.passPausePoint = () => new Promise(() => undefined);
   const paused = startCall();
   turn.abort();
   expect(await paused).toMatchObject({ block: true });

@@ -32,7 +32,7 @@ import { PluginListeners } from './agent-plugins.js';
 import { type Approvals, createApprovals } from './approvals.js';
 import { claimWorkingSessions } from './claims.js';
 import { ControlTargets } from './control-targets.js';
-import { markClosedGates, OPEN_GATES } from './gates.js';
+import { markArmed, NEVER_PAUSE } from './pause-points.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest, type HookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
@@ -99,7 +99,7 @@ export class HookServer {
   readonly #largeCalls = new LargeCalls();
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
-  #gatekeeper = OPEN_GATES;
+  #pauseController = NEVER_PAUSE;
   #folders: readonly string[] = [];
   #socketClosers: readonly (() => Promise<void>)[] = [];
 
@@ -146,10 +146,10 @@ export class HookServer {
     this.#targets = new ControlTargets({ hub, hookIngest, instance: id, log });
     this.control = {
       addCommandHandler: (handler) => this.#targets.addHandler(handler),
-      setGatekeeper: (gatekeeper) => {
-        this.#gatekeeper = gatekeeper;
+      setPauseController: (pauseController) => {
+        this.#pauseController = pauseController;
       },
-      markClosedGates: (isAnyClosed) => markClosedGates(this.#folders, isAnyClosed),
+      markArmed: (isAnyArmed) => markArmed(this.#folders, isAnyArmed),
       addEvents: (name, create) => hookIngest.add(name, create),
     };
     this.#spools = new HookSpools({
@@ -227,7 +227,7 @@ export class HookServer {
       previews: this.previews,
       largeCalls: this.#largeCalls,
       reconciler: this.#reconciler,
-      gatekeeper: () => this.#gatekeeper,
+      pauseController: () => this.#pauseController,
       listeners: this.listeners,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
@@ -302,7 +302,7 @@ export class HookServer {
     }
 
     this.#folders = hookFolders(this.#parts.data, url);
-    markClosedGates(this.#folders, false);
+    markArmed(this.#folders, false);
     // Hook commands cannot know the setting `spool`. So it does not apply to the hook folders.
     const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
     const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);

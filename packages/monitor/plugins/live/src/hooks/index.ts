@@ -4,7 +4,7 @@ export {
   type ReceivedCommand,
   rejectCommand,
 } from './control-targets.js';
-export type { GateArrival, GatePlace } from './gates.js';
+export type { PausePointArrival, PausePointId } from './pause-points.js';
 export { hooksPlugin, PROGRAM, type Program } from './plugin.js';
 export { hookFolders } from './socket.js';
 export {

@@ -10,8 +10,8 @@ import {
   type CaptureSettings,
   EXPECTS_JSON_HEADER,
   formatTicket,
-  GATE_HEADER,
-  GATE_TYPE,
+  TICKET_HEADER,
+  TICKET_TYPE,
   LISTEN_TYPE,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
@@ -19,7 +19,7 @@ import { defined, ignoreErrors, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
-import type { GatePlace } from './gates.js';
+import type { PausePointId } from './pause-points.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
 import type { Previews } from './previews.js';
@@ -77,7 +77,7 @@ export function hookRoute({
   previews,
   largeCalls,
   reconciler,
-  gatekeeper,
+  pauseController,
   listeners,
   onUnreadable,
 }: HookRouteParts): RouteHandler {
@@ -107,11 +107,11 @@ export function hookRoute({
   };
 
   /** Returns the response to a new call that waits for no decision. */
-  const accept = (body: object, place: GatePlace, principal: Principal): Response => {
+  const accept = (body: object, place: PausePointId, principal: Principal): Response => {
     const response = json(body, 202);
     if (expectingJson.has(place.agent)) response.headers.set(EXPECTS_JSON_HEADER, '1');
-    if (senderOf(principal) === OWNER && gatekeeper().isClosed(place)) {
-      response.headers.set(GATE_HEADER, formatTicket(place));
+    if (senderOf(principal) === OWNER && pauseController().isArmed(place)) {
+      response.headers.set(TICKET_HEADER, formatTicket(place));
     }
     return response;
   };
@@ -223,9 +223,9 @@ export function hookRoute({
     }
 
     const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
-    if (type === GATE_TYPE || type === LISTEN_TYPE) {
+    if (type === TICKET_TYPE || type === LISTEN_TYPE) {
       const request = { c, principal, agent: adapter.agent, type };
-      return respondAfterWait(request, { gatekeeper, listeners });
+      return respondAfterWait(request, { pauseController, listeners });
     }
     // Browsers let any page send text and forms, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {
@@ -250,7 +250,7 @@ export function hookRoute({
   };
 }
 
-function readPlace(record: unknown): GatePlace {
+function readPlace(record: unknown): PausePointId {
   const read = (name: string): string => ownString(record, name) ?? '';
   return { agent: read('agent'), session: read('session'), hook: read('hook') };
 }

@@ -4,7 +4,7 @@ import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { defineService, type RouteHandler } from '@aepkit/plugin';
 
 import type { CommandHandler } from './control-targets.js';
-import type { Gatekeeper } from './gates.js';
+import type { PauseController } from './pause-points.js';
 
 /** An agent, and its own id of a session. */
 export type SessionName = Pick<HookRecord, 'agent' | 'session'>;
@@ -69,10 +69,12 @@ export const AGENT_PLUGINS = defineService<AgentPlugins>('@aepkit/plugin-live/ag
 export interface HookControl {
   /** Call it in `setup`. */
   addCommandHandler(handler: CommandHandler): void;
-  /** Call it in `setup`. There is one gatekeeper. */
-  setGatekeeper(gatekeeper: Gatekeeper): void;
-  /** Tells hook commands whether any gate is closed, for when the collector responds too late. */
-  markClosedGates(isAnyClosed: boolean): void;
+  /** Call it in `setup`. There is only one controller. */
+  setPauseController(pauseController: PauseController): void;
+  /**
+   * Tells hook commands whether any pause point is armed, for when the collector responds too late.
+   */
+  markArmed(isAnyArmed: boolean): void;
   /**
    * Stores Events at the next positions of a session, all or none. `create` runs between its hook
    * calls. Rejects with errors of the hub.

@@ -1,14 +1,14 @@
-// Requests of a hook command that store nothing, but wait: at a gate, or for a message.
+// Requests of a hook command that store nothing, but wait: at a pause point, or for a message.
 import type { ServerResponse } from 'node:http';
 
 import { OWNER, type Principal, senderOf } from '@aepkit/access';
 import { MAX_PAUSE_S } from '@aepkit/adapter-kit';
-import { GATE_TYPE } from '@aepkit/hook-client/protocol';
+import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 
 import type { PluginListeners } from './agent-plugins.js';
-import { type Gatekeeper, parseTicket } from './gates.js';
+import { type PauseController, parseTicket } from './pause-points.js';
 
 /** Header of a request whose hook command can wait: for how long, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';
@@ -17,11 +17,11 @@ const MAX_BODY_BYTES = 4096;
 
 /** Parts of {@link respondAfterWait}. */
 export interface WaitParts {
-  readonly gatekeeper: () => Gatekeeper;
+  readonly pauseController: () => PauseController;
   readonly listeners: PluginListeners;
 }
 
-/** A request of the type `GATE_TYPE` or `LISTEN_TYPE`. */
+/** A request of the type `TICKET_TYPE` or `LISTEN_TYPE`. */
 export interface WaitRequest {
   readonly c: Context;
   readonly principal: Principal;
@@ -39,7 +39,7 @@ export function writeProcessing(c: Context): void {
  */
 export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
-  { gatekeeper, listeners }: WaitParts,
+  { pauseController, listeners }: WaitParts,
 ): Promise<Response> {
   // A message can be a prompt, and a wait can end a pause. An agent can read the owner token.
   if (senderOf(principal) !== OWNER || principal.needsProof === true) {
@@ -51,7 +51,7 @@ export async function respondAfterWait(
   const body = await c.req.text();
   const { signal } = c.req.raw;
 
-  if (type !== GATE_TYPE) {
+  if (type !== TICKET_TYPE) {
     writeProcessing(c);
     return json({ message: await listeners.poll({ agent, session: body }, signal) }, 200);
   }
@@ -60,5 +60,5 @@ export async function respondAfterWait(
   writeProcessing(c);
   const wantedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
   const waitMs = Math.min(wantedMs, 1000 * MAX_PAUSE_S);
-  return json(await gatekeeper().arrive({ ...place, waitMs, signal }), 200);
+  return json(await pauseController().arrive({ ...place, waitMs, signal }), 200);
 }

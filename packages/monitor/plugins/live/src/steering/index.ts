@@ -64,7 +64,7 @@ export const steeringPlugin = definePlugin({
     }
 
     const steerer = new Steerer({ control, live, ways, log });
-    control.setGatekeeper(steerer);
+    control.setPauseController(steerer);
     control.addCommandHandler(createCommandHandler({ agents, steerer, ways }));
     const canAsk = (name: SessionName): boolean =>
       steerer.find(name) === undefined && ways.canPause(name);

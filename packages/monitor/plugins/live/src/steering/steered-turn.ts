@@ -1,6 +1,6 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
 import { BRAKE_OPTIONS, type PhaseName } from '@aepkit/activity';
-import { type GateVerdict, type HookAdapter, STEERING } from '@aepkit/adapter-kit';
+import { type PauseVerdict, type HookAdapter, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import type { SessionName } from '../hooks/index.js';
 import { defined } from '@aepkit/utils';
@@ -26,11 +26,11 @@ export interface Cause {
   readonly by: string;
 }
 
-/** An agent that waits at a gate. */
+/** An agent that waits at a pause point. */
 export interface Waiter {
   /** Whether the verdict `stop` ends its turn, and not only its call. */
   readonly canEndTurn: boolean;
-  readonly release: (verdict: GateVerdict) => void;
+  readonly release: (verdict: PauseVerdict) => void;
 }
 
 /** A turn that is asked to stop or pause. With the phase `working`, that has ended. */

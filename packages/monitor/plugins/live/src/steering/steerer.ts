@@ -7,13 +7,13 @@
 import { addAbortListener } from 'node:events';
 
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
-import type { Gate, GateVerdict, HookAdapter } from '@aepkit/adapter-kit';
+import type { PausePoint, PauseVerdict, HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
-import type { GateResponse } from '@aepkit/hook-client/protocol';
+import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
 import {
-  type GateArrival,
-  type GatePlace,
+  type PausePointArrival,
+  type PausePointId,
   type HookControl,
   type LiveSessions,
   type SessionName,
@@ -44,19 +44,19 @@ const OWN_END_MS = 1500;
 
 /** Parts of a {@link Steerer}. */
 export interface SteererParts {
-  readonly control: Pick<HookControl, 'addEvents' | 'markClosedGates'>;
+  readonly control: Pick<HookControl, 'addEvents' | 'markArmed'>;
   readonly live: Pick<LiveSessions, 'find'>;
   readonly ways: Ways;
   readonly log: Log;
 }
 
-/** Stops, pauses and resumes turns, and keeps the gates. No method throws or rejects. */
+/** Stops, pauses and resumes turns, and controls the pause points. No method throws or rejects. */
 export class Steerer {
   readonly #parts: SteererParts;
   readonly #turns = new BoundedMap<SteeredTurn>(MAX_TURNS, {
     onEvict: (turn) => void this.#finish(turn, 'go'),
   });
-  #isClosed = false;
+  #isArmed = false;
 
   constructor(parts: SteererParts) {
     this.#parts = parts;
@@ -69,11 +69,11 @@ export class Steerer {
 
   /** Lets the agent wait before its next call. A turn that stops stays so. */
   pause(name: SessionName, run: string, cause?: Cause, question?: PauseQuestion): void {
-    if (this.#isClosed) return;
+    if (this.#isArmed) return;
     const turn = this.#findOrAdd(name, run, question);
     if (turn.phase === 'working') turn.phase = 'pausing';
     if (turn.phase !== 'cancelling') turn.cause = cause;
-    void this.#parts.ways.closeGate(name);
+    void this.#parts.ways.armPausePoint(name);
     void this.#report(turn);
   }
 
@@ -112,27 +112,28 @@ export class Steerer {
     void this.#finish(turn, isStopped ? 'stop' : 'go');
   }
 
-  isClosed(place: GatePlace): boolean {
+  isArmed(place: PausePointId): boolean {
     const turn = this.#turns.get(toSessionKey(place));
-    const gate = turn && this.#parts.ways.findGate(place);
-    return gate !== undefined && (turn?.phase === 'cancelling' || gate.pauses === true);
+    const pausePoint = turn && this.#parts.ways.findPausePoint(place);
+    return pausePoint !== undefined && (turn?.phase === 'cancelling' || pausePoint.pauses === true);
   }
 
-  async arrive(arrival: GateArrival): Promise<GateResponse> {
+  async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
     const turn = this.#turns.get(toSessionKey(arrival));
-    const gate = this.#parts.ways.findGate(arrival);
-    if (turn === undefined || gate === undefined || !this.isClosed(arrival)) {
+    const pausePoint = this.#parts.ways.findPausePoint(arrival);
+    if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival)) {
       return { verdict: 'go' };
     }
-    const verdict = turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, gate, arrival);
+    const verdict =
+      turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, pausePoint, arrival);
     if (verdict === 'go') return { verdict };
-    if (gate.stop !== undefined) this.#assumeEnd(turn);
-    return { verdict, output: gate.stop ?? gate.deny };
+    if (pausePoint.stop !== undefined) this.#assumeEnd(turn);
+    return { verdict, output: pausePoint.stop ?? pausePoint.deny };
   }
 
   /** Lets all agents continue. Resolves when that is stored. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#isArmed = true;
     await Promise.all([...this.#turns.values()].map((turn) => this.#finish(turn, 'go')));
   }
 
@@ -142,11 +143,15 @@ export class Steerer {
     if (known !== undefined) void this.#finish(known, 'go');
     const turn = createTurn(name, run, question);
     this.#turns.set(toSessionKey(name), turn);
-    this.#parts.control.markClosedGates(true);
+    this.#parts.control.markArmed(true);
     return turn;
   }
 
-  async #hold(turn: SteeredTurn, gate: Gate, arrival: GateArrival): Promise<GateVerdict> {
+  async #hold(
+    turn: SteeredTurn,
+    pausePoint: PausePoint,
+    arrival: PausePointArrival,
+  ): Promise<PauseVerdict> {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
       // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
       if (turn.phase === 'paused') return 'stop';
@@ -156,8 +161,8 @@ export class Steerer {
     }
     if (turn.waiters.size >= MAX_WAITERS) return 'stop';
 
-    const { promise, resolve } = Promise.withResolvers<GateVerdict>();
-    const waiter: Waiter = { canEndTurn: gate.stop !== undefined, release: resolve };
+    const { promise, resolve } = Promise.withResolvers<PauseVerdict>();
+    const waiter: Waiter = { canEndTurn: pausePoint.stop !== undefined, release: resolve };
     turn.waiters.add(waiter);
     if (turn.phase === 'pausing') this.#startPause(turn, arrival.waitMs - STOP_MARGIN_MS);
     // The agent has ended its hook, after Esc or a timeout. So nothing holds it back any more.
@@ -190,7 +195,7 @@ export class Steerer {
     turn.interruptedAt = Date.now();
     // If an output ends the turn, a key would come too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
-      await ways.closeGate(turn.name);
+      await ways.armPausePoint(turn.name);
       const isOpen = (): boolean => turn.phase === 'cancelling';
       await way.interrupt(turn.run, isOpen).catch((error: unknown) => {
         log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
@@ -206,17 +211,17 @@ export class Steerer {
   #assumeEnd({ name, run }: SteeredTurn): void {
     const observation = { state: 'idle', since: Date.now() } as const;
     after(backgroundTimers, OWN_END_MS, () => {
-      if (this.#isClosed || this.#parts.live.find(name)?.observe().state !== 'unknown') return;
+      if (this.#isArmed || this.#parts.live.find(name)?.observe().state !== 'unknown') return;
       void this.#store(name, (adapter) =>
         adapter.openRun(name.session) === run ? adapter.reconcile(name.session, observation) : [],
       );
     });
   }
 
-  #finish(turn: SteeredTurn, verdict: GateVerdict): Promise<void> {
+  #finish(turn: SteeredTurn, verdict: PauseVerdict): Promise<void> {
     const key = toSessionKey(turn.name);
     if (this.#turns.get(key) === turn) this.#turns.delete(key);
-    if (this.#turns.size === 0) this.#parts.control.markClosedGates(false);
+    if (this.#turns.size === 0) this.#parts.control.markArmed(false);
     turn.phase = 'working';
     turn.cancelTimer();
     release(turn, verdict);
@@ -243,7 +248,7 @@ export class Steerer {
   }
 }
 
-function release({ waiters }: SteeredTurn, verdict: GateVerdict): void {
+function release({ waiters }: SteeredTurn, verdict: PauseVerdict): void {
   for (const waiter of waiters) waiter.release(verdict);
   waiters.clear();
 }

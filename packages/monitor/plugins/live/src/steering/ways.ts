@@ -1,12 +1,12 @@
 // Finds out which of the ways that an adapter declares are open for one session now.
 import { join } from 'node:path';
 
-import type { Gate } from '@aepkit/adapter-kit';
+import type { PausePoint } from '@aepkit/adapter-kit';
 import { type Agent, agentFolder } from '@aepkit/agents';
 import { formatTicket } from '@aepkit/hook-client/protocol';
 import {
   type AgentPlugins,
-  type GatePlace,
+  type PausePointId,
   type LiveSessionInfo,
   type LiveSessions,
   type SessionName,
@@ -19,12 +19,12 @@ import { withServer } from './agent-server.js';
 
 /** Sessions that are remembered as unattended. */
 const MAX_UNATTENDED = 1000;
-/** The hook of the gate before which a plugin waits. */
+/** The hook name that stands for the pause point of a plugin. */
 const PLUGIN_HOOK = '';
 
 /** A way to end a turn. */
 export interface StopWay {
-  /** `after-call`: at the next gate. The call that runs now ends first. */
+  /** `after-call`: at the next pause point. The call that runs now ends first. */
   readonly when: 'now' | 'after-call';
   /**
    * Asks the agent to end a turn. Only its later Events show whether it does. May reject.
@@ -53,11 +53,11 @@ export class Ways {
     this.#parts = parts;
   }
 
-  /** Returns the gate at a hook. Undefined if the agent does not wait there. */
-  findGate({ agent, hook }: GatePlace): Gate | undefined {
-    const { plugin, gates = {} } = this.#parts.agents.get(agent)?.steering ?? {};
+  /** Returns the pause point at a hook. Undefined if the agent does not wait there. */
+  findPausePoint({ agent, hook }: PausePointId): PausePoint | undefined {
+    const { plugin, pausePoints = {} } = this.#parts.agents.get(agent)?.steering ?? {};
     if (hook === PLUGIN_HOOK) return plugin === true ? { pauses: true } : undefined;
-    return Object.hasOwn(gates, hook) ? gates[hook] : undefined;
+    return Object.hasOwn(pausePoints, hook) ? pausePoints[hook] : undefined;
   }
 
   /** Returns whether the agent would wait before its next call. */
@@ -67,17 +67,19 @@ export class Ways {
     if (session === undefined) return false;
     const unattended = this.#unattended.get(toSessionKey(name));
     if (unattended !== undefined && unattended.process === session.process) return false;
-    const gates = Object.values(agents.get(name.agent)?.steering?.gates ?? {});
-    return this.#hasPlugin(name) || gates.some(({ pauses }) => pauses === true);
+    const pausePoints = Object.values(agents.get(name.agent)?.steering?.pausePoints ?? {});
+    return this.#hasPlugin(name) || pausePoints.some(({ pauses }) => pauses === true);
   }
 
-  /** Notes that no person attends a session. Only its hook can tell, at a closed gate. */
+  /** Notes that no person attends a session. Only its hook can tell, at an armed pause point. */
   markAsUnattended(name: SessionName): void {
     this.#unattended.set(toSessionKey(name), { process: this.#parts.live.find(name)?.process });
   }
 
-  /** Tells a plugin to wait at its gate. A hook learns that from the response to its call. */
-  async closeGate(name: SessionName): Promise<void> {
+  /**
+   * Tells a plugin to wait at its pause point. A hook learns that from the response to its call.
+   */
+  async armPausePoint(name: SessionName): Promise<void> {
     if (!this.#hasPlugin(name)) return;
     const ticket = formatTicket({ ...name, hook: PLUGIN_HOOK });
     await this.#parts.plugins.send(name, { type: 'gate', ticket });
@@ -97,8 +99,8 @@ export class Ways {
 
     const interrupt = (await findServer(agent, name)) ?? (await this.#findKey(agent, name));
     if (interrupt !== undefined) return { when: 'now', interrupt };
-    const gates = Object.values(agent.steering?.gates ?? {});
-    if (gates.every(({ stop }) => stop === undefined)) return undefined;
+    const pausePoints = Object.values(agent.steering?.pausePoints ?? {});
+    if (pausePoints.every(({ stop }) => stop === undefined)) return undefined;
     return { when: 'after-call', interrupt: () => Promise.resolve() };
   }
 

@@ -66,7 +66,7 @@ interface Bench {
   /** Makes the next batches fail. */
   failing: boolean;
   /** The next batches wait for it. */
-  gate: Promise<undefined> | undefined;
+  latch: Promise<undefined> | undefined;
   /** The next batches are in the history, but are confirmed only after this. */
   afterCommit: (() => Promise<unknown>) | undefined;
   /** Called when the collector queues Events of its own for a session. */
@@ -99,7 +99,7 @@ async function bench(
   const clock = fakeClock();
   const log: EventLog = {
     append: async (batch) => {
-      await fixture.gate;
+      await fixture.latch;
       if (fixture.failing) throw new Error('disk full');
       const committed = history.append(batch);
       lastCommit = committed;
@@ -190,7 +190,7 @@ async function bench(
     texts,
     onEvent: () => undefined,
     failing: false,
-    gate: undefined,
+    latch: undefined,
     afterCommit: undefined,
     onAdd: () => undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
@@ -628,12 +628,12 @@ describe('the wait of a permission prompt', () => {
   it('a prompt waits for an answer that is being stored', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
-      const gate = Promise.withResolvers<undefined>();
+      const latch = Promise.withResolvers<undefined>();
       const sent = fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
-      fixture.gate = gate.promise;
+      fixture.latch = latch.promise;
       await fixture.clock.advance(60_000);
       expect(await answer()).toBeUndefined();
-      gate.resolve(undefined);
+      latch.resolve(undefined);
       await sent;
       expect(await answer()).toMatchObject({ outcome: 'answered' });
       expect(types(fixture.events)).not.toContain('attention.timeout');
@@ -643,12 +643,12 @@ describe('the wait of a permission prompt', () => {
   it('a prompt ends without an answer if its request is being closed', async () => {
     await bench(async (fixture) => {
       const { answer } = await fixture.hold();
-      const gate = Promise.withResolvers<undefined>();
-      fixture.gate = gate.promise;
+      const latch = Promise.withResolvers<undefined>();
+      fixture.latch = latch.promise;
       const ended = fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
       await fixture.clock.advance(60_000);
       expect(await answer()).toEqual({ outcome: 'expired' });
-      gate.resolve(undefined);
+      latch.resolve(undefined);
       await ended;
       await settle();
       expect(types(fixture.events)).toEqual([

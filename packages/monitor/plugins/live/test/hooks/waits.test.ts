@@ -1,10 +1,10 @@
 import type { Principal } from '@aepkit/access';
-import { GATE_TYPE } from '@aepkit/hook-client/protocol';
+import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { Hono } from 'hono';
 import { expect, it, vi } from 'vitest';
 
 import { PluginListeners } from '../../src/hooks/agent-plugins.js';
-import { OPEN_GATES } from '../../src/hooks/gates.js';
+import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
 import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
 
 const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
@@ -16,11 +16,14 @@ it.each([
   ['Infinity', 1_800_000],
   ['-1', 0],
   ['soon', 0],
-])('a hook that offers to wait for %s ms waits %d ms at a gate', async (offer, waitMs) => {
+])('a hook that offers to wait for %s ms waits %d ms at a pause point', async (offer, waitMs) => {
   const arrive = vi.fn(() => Promise.resolve({ verdict: 'go' } as const));
-  const parts = { gatekeeper: () => ({ ...OPEN_GATES, arrive }), listeners: new PluginListeners() };
+  const parts = {
+    pauseController: () => ({ ...NEVER_PAUSE, arrive }),
+    listeners: new PluginListeners(),
+  };
   const app = new Hono().post('/', (c) =>
-    respondAfterWait({ c, principal: OWNER, agent: 'claude-code', type: GATE_TYPE }, parts),
+    respondAfterWait({ c, principal: OWNER, agent: 'claude-code', type: TICKET_TYPE }, parts),
   );
 
   const headers = { 'content-length': String(TICKET.length), [WAIT_HEADER]: offer };

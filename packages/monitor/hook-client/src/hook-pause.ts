@@ -1,7 +1,7 @@
-// Waits at a closed gate: see `protocol/gate.ts`.
+// Waits at an armed pause point: see `protocol/pause-point.ts`.
 import { postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
-import { GATE_TYPE, type GateResponse } from './protocol/gate.js';
+import { TICKET_TYPE, type PauseResponse } from './protocol/pause-point.js';
 import { report } from './report.js';
 
 /** Time in which the collector has to take the ticket, in milliseconds. */
@@ -13,19 +13,19 @@ const TICKET_MS = 10_000;
  *
  * @param findWaitMs returns how long an agent may wait. With 0, it only learns of a stop
  */
-export async function waitAtGate(
+export async function waitAtPausePoint(
   ticket: string,
   findWaitMs: (agent: string) => Promise<number>,
-): Promise<GateResponse> {
+): Promise<PauseResponse> {
   try {
     const [agent = ''] = ticket.split('/');
     const target = await findHookTarget(agent, process.env);
     // The agent obeys the output, so only the user's own collector may choose it.
     if (!target.isOwn) return { verdict: 'go' };
     const approvalWaitMs = await findWaitMs(agent);
-    const request = { type: GATE_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;
+    const request = { type: TICKET_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;
     const { body } = await postHook(target, request, TICKET_MS);
-    return JSON.parse(body) as GateResponse;
+    return JSON.parse(body) as PauseResponse;
   } catch (error) {
     report(error);
     return { verdict: 'go' };
