@@ -60,7 +60,7 @@ it('a reply needs more than the file owner-token, and the default level stores n
 
   const poll = post(LISTEN_TYPE, 's');
   const read = () => api.call(READ, { sessionId });
-  await expect.poll(read).toMatchObject({ way: { kind: 'prompt', when: 'now' } });
+  await expect.poll(read).toMatchObject({ channel: { kind: 'prompt', when: 'now' } });
   await api.call(SEND, { sessionId, body });
   expect(await (await poll).json()).toMatchObject({ message: { type: 'prompt', text: 'Ship it' } });
   expect(await readFile(dir.file('replies.json'), 'utf8')).not.toContain('Ship it');
@@ -81,7 +81,7 @@ it('a queued reply ends with the key of the browser that wrote it', async () => 
   await call({ hook_event_name: 'UserPromptSubmit', turn_id: 't', prompt: 'Build it' });
   void post(LISTEN_TYPE, 's').catch(() => undefined);
   const read = () => api.call(READ, { sessionId });
-  await expect.poll(read).toMatchObject({ way: { when: 'after-turn' } });
+  await expect.poll(read).toMatchObject({ channel: { when: 'after-turn' } });
 
   await page.call(SEND, { sessionId, body: { ...body, turn: 1 } });
   expect(await read()).toMatchObject({ latest: { state: 'queued' } });

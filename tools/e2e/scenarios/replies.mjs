@@ -5,7 +5,7 @@ import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const REPLIES = '/api/sessions/{sessionId}/replies';
-const PROMPT_NOW = { way: { kind: 'prompt', when: /now|soon/ } };
+const PROMPT_NOW = { channel: { kind: 'prompt', when: /now|soon/ } };
 /** Every part has a meaning for a terminal, a shell, tmux or the parser of a command. */
 const AWKWARD = '--keep the "old" route;\nfor $HOME #{pane_id} é\n\none more\nrelease, see @bui';
 
@@ -41,7 +41,7 @@ async function send(t, text, expected = 'accepted', kind = undefined) {
 async function startTurn(t, prompt, answer) {
   const hold = await steps.startThinking(t, prompt, { text: answer });
   await t.agree('after the prompt', steps.WORKING);
-  await expectState(t, 'during a turn', { way: { when: 'after-turn' } });
+  await expectState(t, 'during a turn', { channel: { when: 'after-turn' } });
   return hold;
 }
 
@@ -84,7 +84,7 @@ export const scenarios = [
       await t.idle('The route stays.');
       await startTurn(t, 'Think it over', 'Too late.');
       await t.escape();
-      await expectState(t, 'after Esc', { way: null, obstacle: { code: 'interrupted' } });
+      await expectState(t, 'after Esc', { channel: null, obstacle: { code: 'interrupted' } });
     },
   },
   {
@@ -111,7 +111,7 @@ export const scenarios = [
 
       const calls = [t.agent.runAsking('touch released.txt')];
       const hold = await steps.startThinking(t, 'Release the shop', { calls });
-      await expectState(t, 'during a turn', { way: { when: 'after-turn' } });
+      await expectState(t, 'during a turn', { channel: { when: 'after-turn' } });
       await send(t, 'Then tag it');
       hold.open();
       await t.dialog();
@@ -171,7 +171,7 @@ export const scenarios = [
       await t.shows('after the arrival', '.from-row', []);
 
       await t.terminal.type('half a thought');
-      await expectState(t, 'with a draft', { way: { kind: 'note', when: 'now' } });
+      await expectState(t, 'with a draft', { channel: { kind: 'note', when: 'now' } });
       await send(t, 'Staging is back', 'changed');
       t.model.script('Staging is back', [{ text: 'Good to know.' }]);
       const { stderr } = await t.aep.run('reply', await t.sessionId(), 'Staging is back', '--note');

@@ -90,8 +90,8 @@ function Field(props: FieldProps) {
     if (takesFocus) focus();
   }, []);
 
-  const { way, latest } = state;
-  const canSend = way !== null && connection.value.live;
+  const { channel, latest } = state;
+  const canSend = channel !== null && connection.value.live;
   const send = (): void => {
     if (canSend && text.trim() !== '') onSend();
     focus();
@@ -103,7 +103,7 @@ function Field(props: FieldProps) {
     event.preventDefault();
   };
   const label = `Reply to ${agentName(session.agent)}`;
-  const verb = way?.when === 'after-turn' ? 'Queue' : 'Send';
+  const verb = channel?.when === 'after-turn' ? 'Queue' : 'Send';
   return (
     <>
       <div class="line">
@@ -121,7 +121,7 @@ function Field(props: FieldProps) {
           onBlur={() => onFocus(false)}
         />
         <button class={text === '' ? 'btn' : 'btn primary'} disabled={!canSend} onClick={send}>
-          {way?.kind === 'note' ? `${verb} note` : verb}
+          {channel?.kind === 'note' ? `${verb} note` : verb}
         </button>
       </div>
       <p id={id} class="note">
@@ -141,21 +141,21 @@ function Sentence({ state, agent }: { state: ReplyState; agent: string }) {
 }
 
 function describeWay(
-  { way, obstacle, latest }: ReplyState,
+  { channel, obstacle, latest }: ReplyState,
   agent: string,
 ): [main: string, rest?: string] {
   if (!connection.value.live) return ['Not connected.', 'Your text stays here.'];
-  if (way === null) return [obstacle?.message ?? ''];
+  if (channel === null) return [obstacle?.message ?? ''];
 
-  const isNote = way.kind === 'note';
+  const isNote = channel.kind === 'note';
   const kind = isNote ? 'a note' : 'your prompt';
   const warning = isNote
     ? `${agent} does not count a note as your approval. To say yes, use its terminal.`
     : '';
-  if (way.when === 'after-turn') {
+  if (channel.when === 'after-turn') {
     return ['Waits until this turn ends.', `Then it arrives as ${kind}. ${warning}`];
   }
-  const main = `Arrives ${way.when === 'now' ? 'now' : 'in a few seconds'}, as ${kind}.`;
+  const main = `Arrives ${channel.when === 'now' ? 'now' : 'in a few seconds'}, as ${kind}.`;
   return [main, latest?.state === 'unconfirmed' ? `${warning} ${MAY_ARRIVE}` : warning];
 }
 

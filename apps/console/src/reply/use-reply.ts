@@ -60,8 +60,8 @@ export function useReply({ sessionId, state, turns }: Session, onArrival?: () =>
 
   const draft = drafts.value[sessionId];
   const send = async (): Promise<void> => {
-    if (draft === undefined || !data?.way) return;
-    const body = { ...draft, kind: data.way.kind, turn: data.turn, after: latest?.id ?? null };
+    if (draft === undefined || !data?.channel) return;
+    const body = { ...draft, kind: data.channel.kind, turn: data.turn, after: latest?.id ?? null };
     ownIds.add(draft.id);
     try {
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });

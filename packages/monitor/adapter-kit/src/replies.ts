@@ -1,8 +1,9 @@
 // Types with which an adapter says how the next prompt of a person can reach its agent.
 
 /**
- * The ways by which a reply reaches an agent that was started as usual. Its package can export
- * them as `replies`. The collector takes the first that works, in the order of these members.
+ * The channels through which a reply reaches an agent that was started as usual. Its package can
+ * export them as `replies`. The collector takes the first that works, in the order of these
+ * members.
  */
 export interface Replies {
   /** Whether the plugin of the adapter takes the message `{ type: 'prompt', text }`. */

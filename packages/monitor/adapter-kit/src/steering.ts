@@ -1,5 +1,5 @@
 // How an agent can be stopped and paused from outside (AEP-0004 §5). Its adapter only declares the
-// ways. `@aepkit/plugin-live` takes them.
+// channels, and `@aepkit/plugin-live` uses them.
 import type { JsonObject } from '@aepkit/envelope';
 
 /** Longest time that an agent waits at a pause point, in seconds: 30 minutes. */
@@ -12,8 +12,8 @@ export const STEERING = 'steering';
 export const STOP_REASON = 'Stopped from aepkit';
 
 /**
- * The ways to stop and pause an agent. Its package can export one as `steering`. Declare only what
- * you have tried with the real agent.
+ * The channels that stop and pause an agent. Its package can export one as `steering`. Declare only
+ * what you have tried with the real agent.
  */
 export interface Steering {
   /** Hooks for whose output the agent waits, by name. Default: none. */

@@ -47,13 +47,14 @@ export type Reply = Data<typeof REPLY>;
 
 const REPLY_STATE = Type.Object({
   turn: NUMBER,
-  way: nullable(Type.Object({ kind: KIND, when: Type.Enum(['now', 'soon', 'after-turn']) })),
+  channel: nullable(Type.Object({ kind: KIND, when: Type.Enum(['now', 'soon', 'after-turn']) })),
   obstacle: nullable(REPLY_OBSTACLE),
   latest: nullable(REPLY),
 });
 /**
- * The `way` by which a reply would arrive now, or else the `obstacle`. `turn` is the number of the
- * latest turn, and `latest` is the latest reply. A model does not take a `note` for your approval.
+ * The `channel` through which a reply would arrive now, or else the `obstacle`. `turn` is the
+ * number of the latest turn, and `latest` is the latest reply. A model does not take a `note` for
+ * your approval.
  */
 export type ReplyState = Data<typeof REPLY_STATE>;
 

@@ -10,7 +10,7 @@ import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
-const LOOK_MS = 300;
+const POLL_INTERVAL_MS = 300;
 
 /** `aep reply`. */
 export function replyCommand(context: MonitorContext) {
@@ -50,7 +50,7 @@ async function reply(
     return;
   }
 
-  const { kind, when } = checkWay(state, flags.note === true);
+  const { kind, when } = checkChannel(state, flags.note === true);
   const after = state.latest?.id ?? null;
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
@@ -62,9 +62,9 @@ async function reply(
   context.say(kind === 'note' ? 'Arrived, as a note.' : 'Arrived, as your prompt.');
 }
 
-function checkWay({ way, obstacle }: ReplyState, acceptsNote: boolean) {
-  if (way === null) throw notSent(obstacle);
-  if (way.kind === 'prompt' || acceptsNote) return way;
+function checkChannel({ channel, obstacle }: ReplyState, acceptsNote: boolean) {
+  if (channel === null) throw notSent(obstacle);
+  if (channel.kind === 'prompt' || acceptsNote) return channel;
   throw new CliError(
     'not sent: this session can only get a note now, which does not count as your approval. To send one, add --note',
     EXIT.rejected,
@@ -83,7 +83,7 @@ async function waitForArrival(history: HistoryClient, sessionId: number, id: str
         'not confirmed, but it may still arrive. Look at the terminal before you send it again',
       );
     }
-    await delay(systemTimers, LOOK_MS);
+    await delay(systemTimers, POLL_INTERVAL_MS);
   }
 }
 

@@ -10,7 +10,7 @@ import { type Log, RouteError } from '@aepkit/plugin';
 import type { TraceSteps } from '@aepkit/plugin-live';
 import { delay, systemTimers } from '@aepkit/utils';
 
-const LOOK_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** Time after a failure of the history in which senders are asked to keep their spans. */
 const PAUSE_MS = 5000;
 const WARN_EVERY_MS = 60_000;
@@ -53,7 +53,7 @@ export class OpenTraces {
   }
 
   async #watch(): Promise<void> {
-    while (await delay(systemTimers, LOOK_MS, this.#closing.signal)) {
+    while (await delay(systemTimers, POLL_INTERVAL_MS, this.#closing.signal)) {
       await this.#storeAll(this.#buffer.takeDue(Date.now()));
     }
   }

@@ -43,8 +43,8 @@ const RECONNECT_MS = 1000;
 /** The same after a start of the collector, when the machine is often busy. */
 const RECONNECT_AFTER_START_MS = 5000;
 
-/** Time between two looks whether a hook command has reconnected, in milliseconds. */
-const RECONNECT_LOOK_MS = 100;
+/** Poll interval while waiting for a hook to reconnect, in milliseconds. */
+const RECONNECT_POLL_INTERVAL_MS = 100;
 
 /**
  * The options that every agent offers. They are assumed if a request has no data that lists its
@@ -261,7 +261,7 @@ export function createApprovals({
     );
     const isMissing = (): boolean =>
       recoveringSince !== undefined && !open.has(requestKey({ session, id: subject }));
-    while (isLeftOver && isMissing()) await delay(backgroundTimers, RECONNECT_LOOK_MS);
+    while (isLeftOver && isMissing()) await delay(backgroundTimers, RECONNECT_POLL_INTERVAL_MS);
   };
 
   /** Tells the hook command once the ack is stored. The agent confirms later. */

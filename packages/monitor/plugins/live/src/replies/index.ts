@@ -11,7 +11,7 @@ import { defined } from '@aepkit/utils';
 import { type Entry, ReplyQueue } from './queue.js';
 import { loadEntries, saveEntries } from './reply-file.js';
 import { readSession } from './sessions.js';
-import { findWay } from './ways.js';
+import { findChannel } from './channels.js';
 
 /**
  * Passes the next prompt to agents on this machine, and adds the routes under
@@ -46,7 +46,7 @@ export const repliesPlugin = definePlugin({
         isOn: () => isOn,
         mayReply: (author) => mayReply(access, author),
         readSession: (sessionId) => readSession(history, sessionId),
-        findWay: (session, kind) => findWay({ ...services, log }, session, kind),
+        findChannel: (session, kind) => findChannel({ ...services, log }, session, kind),
         lowerPrompt: (name, text) => live.find(name)?.lowerPrompt(text),
         save: (entries) => saveEntries(data, entries.filter(isLive)),
         log,

@@ -14,11 +14,11 @@ import { backgroundTimers, BoundedMap, coalesced, delay } from '@aepkit/utils';
 import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';
 import { checkText, isSamePrompt } from './text.js';
-import type { Way } from './ways.js';
+import type { Channel } from './channels.js';
 
 const MAX_SESSIONS = 1000;
-/** Time between two looks at a session whose reply has not arrived, in milliseconds. */
-const LOOK_MS = 250;
+/** Poll interval for a session whose reply has not arrived, in milliseconds. */
+const POLL_INTERVAL_MS = 250;
 /**
  * After a turn or a restart, a terminal or a plugin gets this long to be ready, in milliseconds.
  */
@@ -37,7 +37,7 @@ export interface Entry extends Omit<Reply, 'obstacle'> {
   /** Start of its state, in milliseconds since 1970. */
   readonly since: number;
   readonly obstacle?: ObstacleCode;
-  /** Since when the agent is idle, and has no way for it. */
+  /** Since when the agent is idle, and has no channel for it. */
   readonly blockedAt?: number | undefined;
 }
 
@@ -55,7 +55,10 @@ export interface QueueParts {
   /** Returns whether an earlier caller still has the right to reply. */
   readonly mayReply: (author: CallerId) => boolean;
   readonly readSession: (sessionId: number) => Promise<SessionState | undefined>;
-  readonly findWay: (session: SessionState, kind?: Way['kind']) => Promise<Way | ObstacleCode>;
+  readonly findChannel: (
+    session: SessionState,
+    kind?: Channel['kind'],
+  ) => Promise<Channel | ObstacleCode>;
   /** Returns a prompt as the history would store it. Undefined if it would store no text. */
   readonly lowerPrompt: (name: SessionName, text: string) => string | undefined;
   readonly save: (entries: readonly Entry[]) => Promise<void>;
@@ -92,15 +95,15 @@ export class ReplyQueue {
   async read(sessionId: number): Promise<ReplyState> {
     const session = await this.#findSession(sessionId);
     this.#confirm(sessionId, session);
-    const way = await this.#findWay(sessionId, session);
+    const channel = await this.#findChannel(sessionId, session);
     const entry = this.#find(sessionId, session);
     const known = { turn: session.turn, latest: entry === undefined ? null : view(entry, session) };
-    if (typeof way === 'string') {
-      return { ...known, way: null, obstacle: describeObstacle(way, session.title) };
+    if (typeof channel === 'string') {
+      return { ...known, channel: null, obstacle: describeObstacle(channel, session.title) };
     }
-    const ifIdle = way.isSlow === true ? 'soon' : 'now';
+    const ifIdle = channel.isSlow === true ? 'soon' : 'now';
     const when = session.isWorking ? 'after-turn' : ifIdle;
-    return { ...known, way: { kind: way.kind, when }, obstacle: null };
+    return { ...known, channel: { kind: channel.kind, when }, obstacle: null };
   }
 
   /**
@@ -109,15 +112,16 @@ export class ReplyQueue {
    */
   async add(sessionId: number, reply: NewReply): Promise<Reply> {
     const session = await this.#findSession(sessionId);
-    const way = await this.#findWay(sessionId, session);
+    const channel = await this.#findChannel(sessionId, session);
     const latest = this.#find(sessionId, session);
     if (latest?.id === reply.id) return view(latest, session);
 
     if ((latest?.id ?? null) !== reply.after) throw changed('another reply came first');
-    if (typeof way === 'string') {
-      throw new RouteError(409, way, describeObstacle(way, session.title).message);
+    if (typeof channel === 'string') {
+      throw new RouteError(409, channel, describeObstacle(channel, session.title).message);
     }
-    if (way.kind !== reply.kind) throw changed(`your reply would now arrive as a ${way.kind}`);
+    if (channel.kind !== reply.kind)
+      throw changed(`your reply would now arrive as a ${channel.kind}`);
     if (session.turn !== reply.turn) throw changed('another turn has started');
 
     const queued = latest?.state === 'queued' ? latest : undefined;
@@ -126,7 +130,7 @@ export class ReplyQueue {
       name: session.name,
       authors: addAuthor(queued, reply.author),
       id: reply.id,
-      text: checkText(reply.text, { queued: queued?.text, commands: way.commands }),
+      text: checkText(reply.text, { queued: queued?.text, commands: channel.commands }),
       kind: reply.kind,
       turn: reply.turn,
       awaitsTurn: session.isWorking || queued?.awaitsTurn === true,
@@ -173,16 +177,16 @@ export class ReplyQueue {
     return undefined;
   }
 
-  async #findWay(sessionId: number, session: SessionState): Promise<Way | ObstacleCode> {
+  async #findChannel(sessionId: number, session: SessionState): Promise<Channel | ObstacleCode> {
     const obstacle = this.#findObstacle(session);
     if (obstacle !== undefined) return obstacle;
     const entry = this.#find(sessionId, session);
-    const way = await this.#parts.findWay(
+    const channel = await this.#parts.findChannel(
       session,
       entry?.state === 'queued' ? entry.kind : undefined,
     );
     // Only now, since the sending may have started meanwhile.
-    return this.#find(sessionId, session)?.state === 'sending' ? 'sending' : way;
+    return this.#find(sessionId, session)?.state === 'sending' ? 'sending' : channel;
   }
 
   #findObstacle({ obstacle }: SessionState): ObstacleCode | undefined {
@@ -195,10 +199,13 @@ export class ReplyQueue {
     const { signal } = this.#closing;
     const follow = async (): Promise<void> => {
       do {
-        await this.#look(sessionId).catch((error: unknown) => {
+        await this.#poll(sessionId).catch((error: unknown) => {
           this.#parts.log.debug({ err: error }, 'cannot look at the session of a reply');
         });
-      } while ((await delay(backgroundTimers, LOOK_MS, signal)) && this.#isPending(sessionId));
+      } while (
+        (await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) &&
+        this.#isPending(sessionId)
+      );
       this.#followers.delete(sessionId);
     };
     this.#followers.set(sessionId, follow());
@@ -209,7 +216,7 @@ export class ReplyQueue {
     return state === 'queued' || state === 'sending';
   }
 
-  async #look(sessionId: number): Promise<void> {
+  async #poll(sessionId: number): Promise<void> {
     const before = this.#entries.get(String(sessionId));
     const session = await this.#parts.readSession(sessionId);
     const entry = this.#find(sessionId, session);
@@ -230,18 +237,18 @@ export class ReplyQueue {
     if (obstacle === 'asks-you' || (obstacle === undefined && session.isWorking)) return;
     if (obstacle !== undefined) return void this.#replace(entry, notSent(obstacle));
 
-    const way = await this.#parts.findWay(session, entry.kind);
-    if (typeof way !== 'string') await this.#send(entry, way);
+    const channel = await this.#parts.findChannel(session, entry.kind);
+    if (typeof channel !== 'string') await this.#send(entry, channel);
     else if (entry.blockedAt === undefined) this.#replace(entry, { blockedAt: Date.now() });
-    else if (Date.now() - entry.blockedAt > READY_WITHIN_MS) this.#replace(entry, notSent(way));
+    else if (Date.now() - entry.blockedAt > READY_WITHIN_MS) this.#replace(entry, notSent(channel));
   }
 
-  async #send(queued: Entry, way: Way): Promise<void> {
+  async #send(queued: Entry, channel: Channel): Promise<void> {
     const entry = this.#replace(queued, { state: 'sending' });
     if (entry === undefined) return;
     try {
       // The file comes first. Otherwise the next collector could send the reply again.
-      const mayBeSent = (await this.#trySave()) && (await way.send(entry.text ?? ''));
+      const mayBeSent = (await this.#trySave()) && (await channel.send(entry.text ?? ''));
       this.#replace(entry, mayBeSent ? {} : notSent('not-taken'));
     } catch (error) {
       this.#parts.log.warn({ err: error }, 'a reply may not have reached its agent');

@@ -6,7 +6,7 @@ import type { HistoryReader } from '@aepkit/history';
 import type { SessionName } from '../hooks/index.js';
 
 import type { ObstacleCode } from './obstacles.js';
-import type { Recipient } from './ways.js';
+import type { Recipient } from './channels.js';
 
 /** A session at one moment. */
 export interface SessionState extends Recipient {
@@ -18,7 +18,7 @@ export interface SessionState extends Recipient {
   readonly recentTurns: readonly Pick<Turn, 'number' | 'outcome' | 'prompt'>[];
   /** Whether a person has asked its latest turn to stop. That turn can still finish. */
   readonly wasStopped: boolean;
-  /** Why it does not take a reply, whatever ways its agent has. */
+  /** Why it does not take a reply, whatever channels its agent has. */
   readonly obstacle: ObstacleCode | undefined;
 }
 

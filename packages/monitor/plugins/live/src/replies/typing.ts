@@ -12,9 +12,9 @@ import { parseLines } from './screen.js';
 const CURSOR = '#{cursor_y}:#{cursor_x}:#{alternate_on}:#{pane_pid}';
 /** A text with more pieces is one paste. A command of tmux can have about 16 KB. */
 const MAX_PIECES = 100;
-/** How often and how long to look for the pasted text, before it stays there without Enter. */
-const LOOK_MS = 100;
-const MAX_LOOKS = 100;
+/** How often and how long to poll for the pasted text, before it stays there without Enter. */
+const POLL_INTERVAL_MS = 100;
+const MAX_POLLS = 100;
 
 /** The input line of an agent at one moment. */
 export interface SeenInput {
@@ -39,22 +39,23 @@ export async function readInput(pane: TmuxPane, input: TerminalInput): Promise<S
  * Types a text into an empty input line, and sends it. Returns false if it has typed nothing.
  * Rejects if the text may be in the terminal, but was not sent.
  *
- * @param look checks anew that the pane is that of the idle agent. Otherwise it returns undefined
+ * @param inspect reads the input line, or returns undefined if the pane no longer shows the idle
+ * agent
  */
 export async function typePrompt(
   text: string,
   { maxPasteChars }: TerminalInput,
-  look: () => Promise<SeenInput | undefined>,
+  inspect: () => Promise<SeenInput | undefined>,
 ): Promise<boolean> {
-  const empty = await look();
+  const empty = await inspect();
   if (empty?.state !== 'empty') return false;
   // After `@name`, Enter would take a completion, and after `\` it would start a new line.
   if (!(await paste(empty, splitText(`${text} `, maxPasteChars), '-p'))) return false;
 
   let before: SeenInput | undefined;
-  for (let looks = 0; looks < MAX_LOOKS; looks += 1) {
-    await delay(systemTimers, LOOK_MS);
-    const seen = await look();
+  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
+    await delay(systemTimers, POLL_INTERVAL_MS);
+    const seen = await inspect();
     if (seen === undefined) break;
     const isSettled = seen.state === 'filled' && seen.cursor === before?.cursor;
     if (isSettled && (await paste(seen, ['\r']))) return true;

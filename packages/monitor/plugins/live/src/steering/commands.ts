@@ -11,7 +11,7 @@ import {
 
 import type { Cause } from './steered-turn.js';
 import type { Steerer } from './steerer.js';
-import type { Ways } from './ways.js';
+import type { Channels } from './channels.js';
 
 /** Types of the commands, by their word in the API. */
 export const COMMAND_TYPES = {
@@ -24,7 +24,7 @@ export const COMMAND_TYPES = {
 export interface CommandParts {
   readonly agents: ReadonlyMap<string, Agent>;
   readonly steerer: Steerer;
-  readonly ways: Ways;
+  readonly channels: Channels;
 }
 
 /** A command for a session with an open turn. */
@@ -35,19 +35,19 @@ interface TurnCommand extends ReceivedCommand {
 }
 
 /** Creates the handler of cancel, pause and resume, and of the answer to a pause that asks. */
-export function createCommandHandler({ agents, steerer, ways }: CommandParts): CommandHandler {
+export function createCommandHandler({ agents, steerer, channels }: CommandParts): CommandHandler {
   const cancel = async (received: TurnCommand) => {
     const { name, run, cause } = received;
-    const way = await ways.findStop(name);
-    if (way === undefined) {
+    const channel = await channels.findStop(name);
+    if (channel === undefined) {
       return rejectCommand(received, 'unsupported', 'only its own terminal can stop this session');
     }
-    return accept(received, () => steerer.stop(name, run, way, cause));
+    return accept(received, () => steerer.stop(name, run, channel, cause));
   };
 
   const pause = (received: TurnCommand): CommandVerdict => {
     const { name, run, cause } = received;
-    if (!ways.canPause(name)) {
+    if (!channels.canPause(name)) {
       return rejectCommand(received, 'unsupported', 'this session cannot wait for a person');
     }
     return accept(received, () => steerer.pause(name, run, cause));
@@ -56,7 +56,7 @@ export function createCommandHandler({ agents, steerer, ways }: CommandParts): C
   const answer = async (received: TurnCommand) => {
     const { command, name, run, cause } = received;
     // Look at the turn after the wait: its time may run out meanwhile.
-    const way = await ways.findStop(name);
+    const channel = await channels.findStop(name);
     if (steerer.find(name)?.phase !== 'paused') {
       return rejectCommand(received, 'invalid', 'the agent no longer asks this');
     }
@@ -67,8 +67,8 @@ export function createCommandHandler({ agents, steerer, ways }: CommandParts): C
       return rejectCommand(received, 'invalid', 'choose one of the options of the question');
     }
     if (option === 'go-on') return accept(received, () => steerer.resume(name, run, cause));
-    // If the way to stop has gone since the question, denying the call is all that is left.
-    const chosen = option === 'stop' ? way : undefined;
+    // If the stop channel has gone away since the question, denying the call is all that is left.
+    const chosen = option === 'stop' ? channel : undefined;
     return accept(received, () => steerer.stop(name, run, chosen, cause));
   };
 

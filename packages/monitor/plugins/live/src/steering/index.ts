@@ -13,7 +13,7 @@ import { reportRelease } from './recover.js';
 import { commandRoutes } from './routes.js';
 import type { PauseQuestion } from './steered-turn.js';
 import { Steerer } from './steerer.js';
-import { Ways } from './ways.js';
+import { Channels } from './channels.js';
 
 export type { PauseQuestion } from './steered-turn.js';
 
@@ -56,18 +56,18 @@ export const steeringPlugin = definePlugin({
     const { id: instance, hub, log } = host;
     const loaded = await Promise.all([...AGENTS.values()].map((load) => load()));
     const agents = new Map(loaded.map((agent) => [agent.adapter.agent, agent]));
-    const ways = new Ways({ agents, live, plugins, findTerminal });
-    commandRoutes(api, { history, hub, instance, ways });
+    const channels = new Channels({ agents, live, plugins, findTerminal });
+    commandRoutes(api, { history, hub, instance, channels });
     if (control === undefined) {
       host.provide(PAUSES, { canAsk: () => false, ask: () => undefined });
       return undefined;
     }
 
-    const steerer = new Steerer({ control, live, ways, log });
+    const steerer = new Steerer({ control, live, channels, log });
     control.setPauseController(steerer);
-    control.addCommandHandler(createCommandHandler({ agents, steerer, ways }));
+    control.addCommandHandler(createCommandHandler({ agents, steerer, channels }));
     const canAsk = (name: SessionName): boolean =>
-      steerer.find(name) === undefined && ways.canPause(name);
+      steerer.find(name) === undefined && channels.canPause(name);
     host.provide(PAUSES, {
       canAsk,
       ask(name, run, question) {

@@ -1,4 +1,5 @@
-// The commands for the page, which has no WebSocket. They take the same way as any other command.
+// The commands for the page, which has no WebSocket. They follow the same path as any other
+// command.
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { type Abilities, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
@@ -10,7 +11,7 @@ import { RouteError } from '@aepkit/plugin';
 import { sendCommand } from '@aepkit/plugin-core';
 
 import { COMMAND_TYPES } from './commands.js';
-import type { Ways } from './ways.js';
+import type { Channels } from './channels.js';
 
 /** Parts of {@link commandRoutes}. */
 export interface RouteParts {
@@ -18,7 +19,7 @@ export interface RouteParts {
   readonly hub: Hub;
   /** Identity of this collector. */
   readonly instance: string;
-  readonly ways: Ways;
+  readonly channels: Channels;
 }
 
 /** Adds the routes at `/api/sessions/{sessionId}/commands`. */
@@ -62,7 +63,7 @@ async function findSession(history: HistoryReader, sessionId: number, caller: Pr
 async function findAbilities(
   { agent, session, sender }: SessionSummary,
   principal: Principal,
-  { hub, instance, ways }: RouteParts,
+  { hub, instance, channels }: RouteParts,
 ): Promise<Abilities> {
   // Only a caller who can send commands makes the collector look at terminals and servers.
   if (!principal.scopes.has('control')) return { stop: null, pause: false };
@@ -73,7 +74,7 @@ async function findAbilities(
   // For hooks, the roster has what the agent allows. Less may be possible in this session.
   if (entry?.instance === instance && sender === OWNER) {
     const name = { agent, session };
-    return { stop: (await ways.findStop(name))?.when ?? null, pause: ways.canPause(name) };
+    return { stop: (await channels.findStop(name))?.when ?? null, pause: channels.canPause(name) };
   }
   const accepts = entry?.instance === instance ? undefined : parseAccepts(entry);
   return {

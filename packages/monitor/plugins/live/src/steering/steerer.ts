@@ -31,7 +31,7 @@ import {
   type SteeredTurn,
   type Waiter,
 } from './steered-turn.js';
-import type { StopWay, Ways } from './ways.js';
+import type { StopChannel, Channels } from './channels.js';
 
 /** Maximum number of turns that are steered at a time. The oldest one continues. */
 const MAX_TURNS = 256;
@@ -46,7 +46,7 @@ const OWN_END_MS = 1500;
 export interface SteererParts {
   readonly control: Pick<HookControl, 'addEvents' | 'markArmed'>;
   readonly live: Pick<LiveSessions, 'find'>;
-  readonly ways: Ways;
+  readonly channels: Channels;
   readonly log: Log;
 }
 
@@ -73,7 +73,7 @@ export class Steerer {
     const turn = this.#findOrAdd(name, run, question);
     if (turn.phase === 'working') turn.phase = 'pausing';
     if (turn.phase !== 'cancelling') turn.cause = cause;
-    void this.#parts.ways.armPausePoint(name);
+    void this.#parts.channels.armPausePoint(name);
     void this.#report(turn);
   }
 
@@ -87,12 +87,12 @@ export class Steerer {
     void this.#finish(turn, 'go');
   }
 
-  /** Ends a turn. Without a way, it denies the calls that wait, and the agent continues. */
-  stop(name: SessionName, run: string, way: StopWay | undefined, cause?: Cause): void {
+  /** Ends a turn. Without a channel, it denies the calls that wait, and the agent continues. */
+  stop(name: SessionName, run: string, channel: StopChannel | undefined, cause?: Cause): void {
     const turn = this.#findOrAdd(name, run);
     turn.cause = cause;
-    turn.answer ??= way === undefined ? 'deny-call' : 'stop';
-    if (way === undefined) {
+    turn.answer ??= channel === undefined ? 'deny-call' : 'stop';
+    if (channel === undefined) {
       void this.#finish(turn, 'stop');
       return;
     }
@@ -100,7 +100,7 @@ export class Steerer {
     turn.cancelTimer();
     void this.#report(turn);
     // A second key could reach the agent after its turn. So repeat only if the first has failed.
-    if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, way);
+    if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, channel);
   }
 
   /** Call it for each Event that ends a turn. */
@@ -114,13 +114,13 @@ export class Steerer {
 
   isArmed(place: PausePointId): boolean {
     const turn = this.#turns.get(toSessionKey(place));
-    const pausePoint = turn && this.#parts.ways.findPausePoint(place);
+    const pausePoint = turn && this.#parts.channels.findPausePoint(place);
     return pausePoint !== undefined && (turn?.phase === 'cancelling' || pausePoint.pauses === true);
   }
 
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
     const turn = this.#turns.get(toSessionKey(arrival));
-    const pausePoint = this.#parts.ways.findPausePoint(arrival);
+    const pausePoint = this.#parts.channels.findPausePoint(arrival);
     if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival)) {
       return { verdict: 'go' };
     }
@@ -155,7 +155,7 @@ export class Steerer {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
       // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
       if (turn.phase === 'paused') return 'stop';
-      this.#parts.ways.markAsUnattended(arrival);
+      this.#parts.channels.markAsUnattended(arrival);
       void this.#finish(turn, 'go');
       return 'go';
     }
@@ -184,20 +184,20 @@ export class Steerer {
 
   /** Nobody has allowed the call that waits. So stop the turn, or at least deny that call. */
   async #expire(turn: SteeredTurn): Promise<void> {
-    const way = await this.#parts.ways.findStop(turn.name);
+    const channel = await this.#parts.channels.findStop(turn.name);
     if (turn.phase !== 'paused') return;
     turn.answer = 'timeout';
-    this.stop(turn.name, turn.run, way);
+    this.stop(turn.name, turn.run, channel);
   }
 
-  async #interrupt(turn: SteeredTurn, way: StopWay): Promise<void> {
-    const { ways, log } = this.#parts;
+  async #interrupt(turn: SteeredTurn, channel: StopChannel): Promise<void> {
+    const { channels, log } = this.#parts;
     turn.interruptedAt = Date.now();
     // If an output ends the turn, a key would come too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
-      await ways.armPausePoint(turn.name);
+      await channels.armPausePoint(turn.name);
       const isOpen = (): boolean => turn.phase === 'cancelling';
-      await way.interrupt(turn.run, isOpen).catch((error: unknown) => {
+      await channel.interrupt(turn.run, isOpen).catch((error: unknown) => {
         log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
       });
     }
@@ -232,7 +232,7 @@ export class Steerer {
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(turn.name, async (adapter: HookAdapter) => {
       const asks = turn.phase === 'paused' && turn.question !== undefined;
-      const canStop = asks && (await this.#parts.ways.findStop(turn.name)) !== undefined;
+      const canStop = asks && (await this.#parts.channels.findStop(turn.name)) !== undefined;
       return [
         ...closeRequest(adapter, turn),
         ...reportPhase(adapter, turn),

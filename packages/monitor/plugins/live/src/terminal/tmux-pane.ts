@@ -30,10 +30,10 @@ const LIVING_PANE = /^0 (\S+) (%\d+) (\$\d+) (.*)$/gm;
  * @param agentProcess result of `findAgentProcess` in `@aepkit/agents/process`
  */
 export function findPane(agentProcess: string): Promise<TmuxPane | undefined> {
-  return lookForPane(agentProcess).catch(() => undefined);
+  return searchPanes(agentProcess).catch(() => undefined);
 }
 
-async function lookForPane(agentProcess: string): Promise<TmuxPane | undefined> {
+async function searchPanes(agentProcess: string): Promise<TmuxPane | undefined> {
   if (isRunning(agentProcess) !== true) return undefined;
   const { pid } = parseProcess(agentProcess);
   const socket = await findTmuxSocket(pid);

@@ -108,7 +108,7 @@ it.each([
       'session-state',
     );
     await play(scenario);
-    await reconciler.lookAtAll();
+    await reconciler.pollAll();
     const types = async () =>
       (await Array.fromAsync(history.events()))
         .map(({ event }) => event.type)

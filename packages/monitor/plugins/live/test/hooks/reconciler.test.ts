@@ -114,7 +114,7 @@ async function follow(agent = 'claude-code') {
     /** Returns the types of the Events that one look adds. */
     async look() {
       const before = await Array.fromAsync(history.events({ session }));
-      await collector.reconciler.lookAtAll();
+      await collector.reconciler.pollAll();
       const after = await Array.fromAsync(history.events({ session }));
       return after.slice(before.length).map(({ event }) => event.type);
     },

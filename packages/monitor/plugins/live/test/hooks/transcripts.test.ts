@@ -137,7 +137,7 @@ it.each([
           await hook({ ...payload, ...(agent === CODEX ? { transcript_path: path } : {}) }, time);
         }
       }
-      await reconciler.lookAtAll();
+      await reconciler.pollAll();
       await runImport();
       // Ids of Events from transcripts have no time.
       const found = (await events()).filter(
@@ -243,7 +243,7 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
       await hook({ ...payload, transcript_path: path }, time);
     }
     const tokens = async (): Promise<number | undefined> => {
-      await reconciler.lookAtAll();
+      await reconciler.pollAll();
       await history.caughtUp();
       return (await history.sessions({ session: SESSION }))[0]?.activity?.inputTokens;
     };
@@ -270,7 +270,7 @@ it('the capture level of a hook call also limits what the collector adds from th
     for (const { payload, time } of calls.slice(0, end + 1)) {
       await hook({ ...payload, transcript_path: path }, time, 'metadata');
     }
-    await reconciler.lookAtAll();
+    await reconciler.pollAll();
     const branches = (await events()).filter(({ type }) => type.endsWith('.session.branch'));
     expect(branches.map(({ data }) => data)).toEqual([undefined]);
   });
@@ -320,7 +320,7 @@ it.each([
           Date.parse('2026-10-01'),
         );
       }
-      await reconciler.lookAtAll();
+      await reconciler.pollAll();
       await expect
         .poll(() => history.sessions(), { timeout: 20_000 })
         .toMatchObject([{ activity: { inputTokens } }]);
@@ -344,7 +344,7 @@ it.each([[['UserPromptSubmit']], [['UserPromptSubmit', 'SessionEnd']]])(
       for (const name of names) {
         await hook({ ...call, hook_event_name: name }, Date.parse('2026-10-01'));
       }
-      await reconciler.lookAtAll();
+      await reconciler.pollAll();
       await expect
         .poll(() => history.rows('turns'), { timeout: 20_000 })
         .toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
@@ -452,12 +452,12 @@ it('tokens and errors of Gemini CLI go to their own turn, also if the agent writ
       { session_id: 's', hook_event_name: 'AfterAgent', transcript_path: path },
       START + 12_000,
     );
-    await reconciler.lookAtAll();
+    await reconciler.pollAll();
     await expect
       .poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 })
       .toMatchObject([{ inputTokens: 7 }, { inputTokens: 0 }]);
     appendFileSync(path, geminiLines({ at: 13, ...API_ERROR }));
-    await reconciler.lookAtAll();
+    await reconciler.pollAll();
     await expect
       .poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 })
       .toMatchObject([{ outcome: 'finished' }, FAILED]);

@@ -18,7 +18,7 @@ function createStage() {
     wasStopped: false,
     turns: [{ number: 1, outcome: 'working', prompt: 'Start' }] as Turn[],
     obstacle: undefined as ObstacleCode | undefined,
-    way: 'prompt' as 'prompt' | 'note' | 'draft',
+    channel: 'prompt' as 'prompt' | 'note' | 'draft',
     file: [] as readonly Entry[],
     sent: [] as string[],
   };
@@ -40,8 +40,8 @@ function createStage() {
             wasStopped: world.wasStopped,
             obstacle: world.obstacle,
           }),
-        findWay(_session, promised) {
-          const kind = world.way;
+        findChannel(_session, promised) {
+          const kind = world.channel;
           if (kind === 'draft' || (promised ?? kind) !== kind) return Promise.resolve('draft');
           const send = (text: string) => Promise.resolve(world.sent.push(text) > 0);
           return Promise.resolve({ kind, commands: /^!/, send });
@@ -165,7 +165,7 @@ it.each<[when: string, code: ObstacleCode, change: Change]>([
   ['another turn starts first', 'overtaken', ({ startTurn }) => startTurn('Other')],
   ['the session ends', 'ended', ({ world }) => Object.assign(world, { obstacle: 'ended' })],
   ['replies go off', 'replies-off', ({ world }) => Object.assign(world, { isOn: false })],
-  ['only a note is possible', 'draft', ({ world }) => Object.assign(world, { way: 'note' })],
+  ['only a note is possible', 'draft', ({ world }) => Object.assign(world, { channel: 'note' })],
   ['the disk is full', 'not-taken', ({ world }) => Object.assign(world, { isDiskFull: true })],
 ])('a queued prompt returns to its author if %s', async (_when, code, change) => {
   const stage = createStage();

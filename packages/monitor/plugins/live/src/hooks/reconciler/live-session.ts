@@ -42,7 +42,7 @@ export class LiveSession {
   readonly commandDigests = new BoundedMap<string>(MAX_COMMAND_DIGESTS);
   /** Name of the session, when it was last stored. */
   name: string | undefined;
-  /** Whether the last look has failed. The error is logged once, not twice a second. */
+  /** Whether the last poll has failed. The error is logged once, not twice a second. */
   isFailing = false;
   readonly #observer: Observer;
   /** This and the other times are in milliseconds since 1970. */

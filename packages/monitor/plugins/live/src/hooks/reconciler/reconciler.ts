@@ -37,8 +37,8 @@ import {
   type TranscriptParts,
 } from './store-steps.js';
 
-/** Time between two looks at a session, in milliseconds. */
-const LOOK_MS = 500;
+/** Poll interval for each session, in milliseconds. */
+const POLL_INTERVAL_MS = 500;
 /** Maximum number of sessions that are followed. The one with the oldest hook call gives way. */
 const MAX_SESSIONS = 256;
 const MAX_PATH_LENGTH = 4096;
@@ -62,7 +62,7 @@ export class Reconciler implements LiveSessions {
   readonly #sessions = new BoundedMap<LiveSession>(MAX_SESSIONS);
   /** By agent: the session with the latest turn. */
   readonly #latest = new Map<string, LiveSession>();
-  readonly #looks = new Map<LiveSession, Promise<void>>();
+  readonly #polls = new Map<LiveSession, Promise<void>>();
   readonly #gaugeListeners: GaugeListener[] = [];
   readonly #closing = new AbortController();
   readonly #save = coalesced(() => this.#writeSessions());
@@ -86,28 +86,28 @@ export class Reconciler implements LiveSessions {
     for (const saved of sessions) this.#follow(saved, savedAt);
   }
 
-  /** Looks at the sessions until `close`. Never rejects. */
+  /** Polls the sessions until `close`. Never rejects. */
   async watch(): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
       // A long transcript must not delay the other sessions, so nothing waits for a round.
-      void this.lookAtAll();
-      await delay(backgroundTimers, LOOK_MS, signal);
+      void this.pollAll();
+      await delay(backgroundTimers, POLL_INTERVAL_MS, signal);
     }
   }
 
-  /** Looks once at each session, unless a look at it still runs. Never rejects. */
-  async lookAtAll(): Promise<void> {
-    const sessions = [...this.#sessions.values()].filter((live) => !this.#looks.has(live));
+  /** Polls each session once, unless a poll of it is still in flight. Never rejects. */
+  async pollAll(): Promise<void> {
+    const sessions = [...this.#sessions.values()].filter((live) => !this.#polls.has(live));
     if (sessions.length === 0) return;
     // Hook calls that wait on disk are older than what is seen now.
     const flushed = this.#parts.flushSpools();
-    const looks = sessions.map((live) => {
-      const look = flushed.then(() => this.#look(live)).finally(() => this.#looks.delete(live));
-      this.#looks.set(live, look);
-      return look;
+    const polls = sessions.map((live) => {
+      const poll = flushed.then(() => this.#poll(live)).finally(() => this.#polls.delete(live));
+      this.#polls.set(live, poll);
+      return poll;
     });
-    await Promise.all(looks);
+    await Promise.all(polls);
     if (!this.#closing.signal.aborted) await this.#save();
   }
 
@@ -231,7 +231,7 @@ export class Reconciler implements LiveSessions {
   /** Settles when nothing is read or stored any more. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await Promise.all(this.#looks.values());
+    await Promise.all(this.#polls.values());
     await this.#save();
   }
 
@@ -260,7 +260,7 @@ export class Reconciler implements LiveSessions {
     return this.#parts.adapters.get(agent)?.runStartedAt(session) !== undefined;
   }
 
-  async #look(live: LiveSession): Promise<void> {
+  async #poll(live: LiveSession): Promise<void> {
     if (this.#closing.signal.aborted) return;
     // The transcript comes first: it may say how the turn of an agent that is gone has ended.
     const errors: unknown[] = [];
@@ -310,7 +310,9 @@ export class Reconciler implements LiveSessions {
     if (changed !== undefined) await storeBranch(this.#parts, saved, changed);
   }
 
-  /** Runs between the hook calls of the session, so that none comes between look and Events. */
+  /**
+   * Runs between the hook calls of the session, so that none comes between the poll and its Events.
+   */
   async #reconcile(live: LiveSession, adapter: HookAdapter): Promise<readonly WireEvent[]> {
     if (live.hasEnded) return [];
     const { session, levels } = live.saved;

@@ -10,7 +10,7 @@ import { describeTranscripts, IMPORTABLE } from './new-files.js';
 import { createProgress } from './progress.js';
 
 /**
- * The pause between two looks for new transcripts is this many times as long as the last look, so
+ * The pause between two polls for new transcripts is this many times as long as the last poll, so
  * that keeping up takes little of a core. Its limits are in milliseconds. After an error, such
  * as a full disk, it is the longest.
  */
@@ -87,7 +87,7 @@ export class Imports {
     await this.#loaded;
     while (!signal.aborted) {
       const startedAt = performance.now();
-      const isFine = await this.#look(isWanted);
+      const isFine = await this.#poll(isWanted);
       const pauseMs = isFine ? PAUSE_FACTOR * (performance.now() - startedAt) : Infinity;
       await delay(
         backgroundTimers,
@@ -110,7 +110,7 @@ export class Imports {
     await this.#parts.thread.stop();
   }
 
-  async #look(isWanted: () => boolean): Promise<boolean> {
+  async #poll(isWanted: () => boolean): Promise<boolean> {
     const { unfinished } = this.#imported;
     if (this.#progress?.state === 'running') return true;
     if (unfinished === undefined) return !isWanted() || (await this.keepUp());

@@ -1,4 +1,4 @@
-// Finds the way by which a reply reaches an agent now. The adapters declare which ways there are.
+// Picks the channel that delivers a reply to an agent, from those that its adapter declares.
 import { execFile } from 'node:child_process';
 import { homedir } from 'node:os';
 
@@ -16,12 +16,12 @@ const MAX_COMMAND_MS = 20_000;
 /** An id that no command takes for a flag. */
 const PLAIN_ID = /^\w[\w.-]*$/;
 
-/** A way into a session. */
-export interface Way {
+/** A channel into a session. */
+export interface Channel {
   readonly kind: Reply['kind'];
   /** Whether the agent needs some seconds to notice a reply. */
   readonly isSlow?: boolean;
-  /** Matches a reply that would be a command on this way. */
+  /** Matches a reply that would be a command on this channel. */
   readonly commands?: RegExp;
   /** Returns false if the agent has certainly not got the text. Rejects if nobody knows. */
   readonly send: (text: string) => Promise<boolean>;
@@ -37,8 +37,8 @@ export interface Recipient {
   readonly isInterrupted: boolean;
 }
 
-/** Parts of {@link findWay}. */
-export interface WayParts {
+/** Parts of {@link findChannel}. */
+export interface ChannelParts {
   readonly live: Pick<LiveSessions, 'find'>;
   readonly plugins: AgentPlugins;
   readonly findTerminal: FindTerminal;
@@ -46,25 +46,28 @@ export interface WayParts {
 }
 
 /**
- * Returns the best way, or why there is none. Never rejects.
+ * Returns the best channel, or why there is none. Never rejects.
  *
  * @param kind the kind that the person has chosen. A prompt must never become a note
  */
-export async function findWay(
-  parts: WayParts,
+export async function findChannel(
+  parts: ChannelParts,
   recipient: Recipient,
-  kind?: Way['kind'],
-): Promise<Way | ObstacleCode> {
+  kind?: Channel['kind'],
+): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   if (parts.live.find(name) === undefined && !parts.plugins.isListening(name)) return 'elsewhere';
 
-  const prompt = kind === 'note' ? 'no-way' : await findPromptWay(parts, recipient);
+  const prompt = kind === 'note' ? 'no-way' : await findPromptChannel(parts, recipient);
   if (typeof prompt !== 'string' || kind === 'prompt') return prompt;
   if (replies.note === undefined || !parts.plugins.isListening(name)) return prompt;
   return { kind: 'note', send: (text) => parts.plugins.send(name, { type: 'note', text }) };
 }
 
-async function findPromptWay(parts: WayParts, recipient: Recipient): Promise<Way | ObstacleCode> {
+async function findPromptChannel(
+  parts: ChannelParts,
+  recipient: Recipient,
+): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
   if (plugin === true && parts.plugins.isListening(name)) {
@@ -72,17 +75,17 @@ async function findPromptWay(parts: WayParts, recipient: Recipient): Promise<Way
   }
   if (command !== undefined && PLAIN_ID.test(name.session)) {
     if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
-    const send: Way['send'] = (text) => runCommand(command(name.session, text), parts.log);
+    const send: Channel['send'] = (text) => runCommand(command(name.session, text), parts.log);
     return { kind: 'prompt', isSlow: true, send };
   }
-  return terminal === undefined ? 'no-way' : await findTerminalWay(parts, recipient, terminal);
+  return terminal === undefined ? 'no-way' : await findTerminalChannel(parts, recipient, terminal);
 }
 
-async function findTerminalWay(
-  { findTerminal }: WayParts,
+async function findTerminalChannel(
+  { findTerminal }: ChannelParts,
   { name, isWorking }: Recipient,
   input: TerminalInput,
-): Promise<Way | ObstacleCode> {
+): Promise<Channel | ObstacleCode> {
   const read = async (pane: SessionPane | undefined): Promise<SeenInput | undefined> => {
     const seen = pane && (await readInput(pane, input).catch(() => undefined));
     // Only this says that the input line is that of this session, and that no turn has started.

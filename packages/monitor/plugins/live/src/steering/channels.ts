@@ -1,4 +1,4 @@
-// Finds out which of the ways that an adapter declares are open for one session now.
+// Picks a stop or pause channel for a session, from those that its adapter declares.
 import { join } from 'node:path';
 
 import type { PausePoint } from '@aepkit/adapter-kit';
@@ -22,8 +22,8 @@ const MAX_UNATTENDED = 1000;
 /** The hook name that stands for the pause point of a plugin. */
 const PLUGIN_HOOK = '';
 
-/** A way to end a turn. */
-export interface StopWay {
+/** A channel that can end a turn. */
+export interface StopChannel {
   /** `after-call`: at the next pause point. The call that runs now ends first. */
   readonly when: 'now' | 'after-call';
   /**
@@ -34,8 +34,8 @@ export interface StopWay {
   readonly interrupt: (run: string, isOpen: () => boolean) => Promise<unknown>;
 }
 
-/** Parts of {@link Ways}. */
-export interface WaysParts {
+/** Parts of {@link Channels}. */
+export interface ChannelsParts {
   /** By name. */
   readonly agents: ReadonlyMap<string, Agent>;
   readonly live: LiveSessions;
@@ -43,13 +43,13 @@ export interface WaysParts {
   readonly findTerminal: FindTerminal;
 }
 
-/** The ways to stop and pause the live sessions. */
-export class Ways {
-  readonly #parts: WaysParts;
+/** The channels through which live sessions are stopped and paused. */
+export class Channels {
+  readonly #parts: ChannelsParts;
   /** By session: the process that no person attends. A person can resume it in another one. */
   readonly #unattended = new BoundedMap<Pick<LiveSessionInfo, 'process'>>(MAX_UNATTENDED);
 
-  constructor(parts: WaysParts) {
+  constructor(parts: ChannelsParts) {
     this.#parts = parts;
   }
 
@@ -85,8 +85,8 @@ export class Ways {
     await this.#parts.plugins.send(name, { type: 'gate', ticket });
   }
 
-  /** Returns the quickest way to end the turn of a session. Never rejects. */
-  async findStop(name: SessionName): Promise<StopWay | undefined> {
+  /** Returns the fastest channel that can end a session's turn. Never rejects. */
+  async findStop(name: SessionName): Promise<StopChannel | undefined> {
     const { agents, live, plugins } = this.#parts;
     const agent = agents.get(name.agent);
     if (agent === undefined || live.find(name) === undefined) return undefined;
