@@ -25,7 +25,7 @@ import {
   settingsPlugin,
 } from '@aepkit/plugin-core';
 import {
-  brakePlugin,
+  guardrailsPlugin,
   hooksPlugin,
   limitsPlugin,
   localAgentsPlugin,
@@ -81,7 +81,7 @@ export const COLLECTOR = {
     terminalPlugin,
     repliesPlugin,
     steeringPlugin,
-    brakePlugin,
+    guardrailsPlugin,
     rulesPlugin,
     upstreamPlugin,
     followPlugin,

@@ -13,7 +13,7 @@ const HALF_HOUR_MS = 1_800_000;
 const SHORTEST_WAIT_MS = 15_001;
 
 const dir = await tempDir();
-const settings = { 'brake-failures': 2, 'brake-turn-usd': 5, 'brake-day-usd': 100 };
+const settings = { 'guardrail-failures': 2, 'guardrail-turn-usd': 5, 'guardrail-day-usd': 100 };
 const collector = await startCollector({ port: 0, data: dir.path, ...settings });
 const owner = await asOwner(collector);
 const api = createClient({ url: collector.url, token: owner.authorization.replace('Bearer ', '') });
@@ -98,7 +98,7 @@ async function startTurn(agent = 'claude-code', sender: object = owner) {
   return self;
 }
 
-/** Returns a session whose next call the brake will hold. */
+/** Returns a session whose next call a guardrail will hold. */
 async function startLoop(agent?: string) {
   const turn = await startTurn(agent);
   await turn.run('npm test', 'PostToolUseFailure');
@@ -222,8 +222,8 @@ describe('pause', () => {
   });
 });
 
-describe('the brake', () => {
-  it('the brake asks about a loop without any text, and asks again after as many failures', async () => {
+describe('guardrails', () => {
+  it('a guardrail asks about a loop without any text, and asks again after as many failures', async () => {
     const turn = await startLoop();
     const waiting = turn.pass();
     const { event, question } = await turn.question();
@@ -283,7 +283,7 @@ describe('the brake', () => {
   });
 
   // Last, because the cost of the day pauses every later turn.
-  it('the brake asks at the cost of a turn, and then at that of the day', async () => {
+  it('a guardrail asks at the cost of a turn, and then at that of the day', async () => {
     const turn = await startTurn('opencode');
     const first = turn.poll();
     await expect.poll(turn.abilities).toMatchObject({ pause: true });
@@ -291,11 +291,11 @@ describe('the brake', () => {
     const second = first.then(() => turn.poll());
     const spend = (output: number) =>
       turn.hook('Usage', { model: 'claude-sonnet-4-5', input: 0, output });
-    const goOn = async (poll: Promise<Response>, brake: object) => {
+    const goOn = async (poll: Promise<Response>, reason: object) => {
       const { message } = (await (await poll).json()) as { message: { ticket: string } };
       const waiting = turn.wait(message.ticket);
       const { event, question } = await turn.question();
-      expect(question?.brake).toEqual(brake);
+      expect(question?.brake).toEqual(reason);
       await turn.decide(event, 'go-on');
       expect(await (await waiting).json()).toEqual({ verdict: 'go' });
       await expect.poll(turn.read).toMatchObject({ openRequests: 0 });

@@ -1,7 +1,7 @@
 // Draws attention to questions: in the tab, to screen readers, and with notifications of the
 // browser.
 import { isKeyless } from '@aepkit/access/principal';
-import { BRAKE } from '@aepkit/activity';
+import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
 import { effect, signal } from '@preact/signals';
 
 import { askCount, visible } from './format.js';
@@ -50,7 +50,7 @@ export function announceQuestions(): void {
 }
 
 function describeAsker({ name, kind, tool }: Question): string {
-  return `${visible(name)} ${kind === 'other' && tool === BRAKE ? 'is paused' : 'asks you'}`;
+  return `${visible(name)} ${kind === 'other' && tool === GUARDRAIL_SUBJECT ? 'is paused' : 'asks you'}`;
 }
 
 function notify(question: Question): void {

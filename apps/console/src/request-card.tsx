@@ -1,6 +1,6 @@
 // The card of one question. An agent can send any payload, so nothing in it is trusted.
 import { isKeyless } from '@aepkit/access/principal';
-import { type BrakeReason, readBrakeReason } from '@aepkit/activity';
+import { type GuardrailReason, readGuardrailReason } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import type { Block, Preview } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
@@ -9,7 +9,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { aep } from './aep-command.js';
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
-import { BrakeQuestion, describeBrakeEnd } from './card/brake-card.js';
+import { GuardrailQuestion, describeGuardrailEnd } from './card/guardrail-card.js';
 import { type Part, takeBeginning, toParts } from './card/parts.js';
 import { PreviewView } from './card/preview-view.js';
 import { findHindrance, Remarks } from './card/remarks.js';
@@ -50,22 +50,30 @@ interface RequestCardProps {
 export function RequestCard(props: RequestCardProps) {
   const { kind, question } = props.question;
   // A permission prompt must never look like anything else.
-  const reason = kind === 'other' ? readBrakeReason(question) : undefined;
-  return reason === undefined ? <AgentCard {...props} /> : <BrakeCard {...props} reason={reason} />;
+  const reason = kind === 'other' ? readGuardrailReason(question) : undefined;
+  return reason === undefined ? (
+    <AgentCard {...props} />
+  ) : (
+    <GuardrailCard {...props} reason={reason} />
+  );
 }
 
-function BrakeCard({ question, onDecide, reason }: RequestCardProps & { reason: BrakeReason }) {
+function GuardrailCard({
+  question,
+  onDecide,
+  reason,
+}: RequestCardProps & { reason: GuardrailReason }) {
   const { run, isBusy, alert } = useAction();
   return (
     <article class="card box wrap" tabIndex={-1} aria-busy={isBusy}>
       <CardHeader question={question} verb="is paused by aepkit" />
-      <BrakeQuestion
+      <GuardrailQuestion
         question={question}
         reason={reason}
         onDecide={(decision) => run(() => onDecide(decision))}
       />
       {alert}
-      <p class="note">{describeBrakeEnd(question, reason)}</p>
+      <p class="note">{describeGuardrailEnd(question, reason)}</p>
     </article>
   );
 }

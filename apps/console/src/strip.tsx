@@ -1,6 +1,6 @@
 // A strip is the row of one session in a list. It ends with a ribbon: a small chart of the last
 // hour.
-import { BRAKE } from '@aepkit/activity';
+import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
 import type { Hour, Seen, Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -134,7 +134,7 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
 function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode | string {
   if (state === 'asks-you' && asks !== null) {
-    return asks.tool === null || asks.tool === BRAKE
+    return asks.tool === null || asks.tool === GUARDRAIL_SUBJECT
       ? toPlainLine(asks.text ?? '')
       : callLine(asks.tool, asks.text);
   }

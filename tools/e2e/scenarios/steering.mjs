@@ -55,7 +55,7 @@ async function isStopped(t, when, turns) {
   await t.agree(when, { ...steps.IDLE, phase: null, turns: cancelled });
 }
 
-/** Stop, pause, resume and the brake. */
+/** Stop, pause, resume and guardrails. */
 export const scenarios = [
   {
     name: 'stop-and-pause',
@@ -184,10 +184,10 @@ export const scenarios = [
     },
   },
   {
-    name: 'brake',
+    name: 'guardrails',
     agents: ['claude'],
     isTrusted: true,
-    settings: { 'brake-failures': 2, 'brake-turn-usd': 5, 'notify-delay-ms': 0 },
+    settings: { 'guardrail-failures': 2, 'guardrail-turn-usd': 5, 'notify-delay-ms': 0 },
     async prepare(t) {
       await t.aep.stop();
       await t.aep.start('--capture', 'default');
@@ -209,7 +209,7 @@ export const scenarios = [
       costly.hold.open();
       await t.shows('the loop', '.card', [/The same Bash call failed 2 times\. Go on, or stop\?/]);
       await t.notified('of the loop', [{ title: /is paused/, text: /Bash call failed 2 times/ }]);
-      await takePictures(page, 'brake-loop');
+      await takePictures(page, 'guardrail-loop');
       t.expectNow('the call during the question', t.exists('build.sh.started'), false);
       await click('Go on');
       await t.started('build.sh');
@@ -219,7 +219,7 @@ export const scenarios = [
       await t.shows('the cost', '.card:not(.settled)', [
         /This turn has cost \$[^]*Go on, up to \$/,
       ]);
-      await takePictures(page, 'brake-cost');
+      await takePictures(page, 'guardrail-cost');
       await click('Stop');
       await t.idle('Stopped from aepkit');
       await t.agree('after Stop', { ...steps.CANCELLED, answers: ['go-on', 'stop'] });

@@ -6,7 +6,7 @@ import { Step } from './steps.js';
 import { settingStates } from './values.js';
 
 /** These plugins have a step of their own. */
-const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'brake'];
+const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'guardrails'];
 
 /** One step for each other plugin with settings that the owner can change. */
 export function OtherPlugins() {

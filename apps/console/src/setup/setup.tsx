@@ -15,7 +15,7 @@ import { address, isFirstVisit } from '../route.js';
 import { Strip, useHour } from '../strip.js';
 import { AddCommand } from './add-command.js';
 import { Agents } from './agents.js';
-import { Brake } from './brake.js';
+import { Guardrails } from './guardrails.js';
 import { ThisBrowser } from './browser.js';
 import { CaptureLevel } from './capture.js';
 import { Changes } from './changes.js';
@@ -36,7 +36,7 @@ const CONTENTS = [
   ['phone', 'Phone'],
   ['notifications', 'Notifications'],
   ['replies', 'Replies'],
-  ['brake', 'Brake'],
+  ['guardrails', 'Guardrails'],
   ['running', 'Keep it running'],
   ['history', 'History'],
   ['browser', 'This browser'],
@@ -101,7 +101,7 @@ function OwnerSteps({
       <Phone />
       <Notifications />
       <Replies />
-      <Brake />
+      <Guardrails />
       <KeepRunning />
       <Retention />
       <AddCommand />

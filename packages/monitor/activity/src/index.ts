@@ -22,7 +22,12 @@ export {
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission, readRequestText } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
-export { BRAKE, BRAKE_OPTIONS, describeBrakeReason, readBrakeReason } from './brake.js';
+export {
+  GUARDRAIL_SUBJECT,
+  GUARDRAIL_OPTIONS,
+  describeGuardrailReason,
+  readGuardrailReason,
+} from './guardrails.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
@@ -36,7 +41,7 @@ export { applyTodoChange, findTodoChange } from './todos.js';
 export { findToolAction } from './tools.js';
 
 export type { Change, SessionActivity } from './activity.js';
-export type { BrakeReason } from './brake.js';
+export type { GuardrailReason } from './guardrails.js';
 export type { Phase, PhaseName } from './phase.js';
 export type { MarkedSession } from './current.js';
 export type { SessionOverview, SessionStatus } from './status.js';

@@ -98,7 +98,7 @@ ${row(['Agent', ...Object.keys(ACTIONS)])}
 ${row(['---', ...Object.keys(ACTIONS).map(() => '---')])}
 ${agents.map(actions).join('\n')}
 
-[Stop, pause, and the brake](steering.md) and [replies](replies.md) explain these. The brake needs an agent that can pause.
+[Stop, pause, and guardrails](steering.md) and [replies](replies.md) explain these. Guardrails need an agent that can pause.
 
 ## Agents that run the hooks of others
 

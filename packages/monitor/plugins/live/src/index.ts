@@ -1,4 +1,4 @@
-export { brakePlugin } from './brake/index.js';
+export { guardrailsPlugin } from './guardrails/index.js';
 export {
   HOOK_SOCKET,
   hookFolders,

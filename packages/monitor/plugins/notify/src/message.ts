@@ -1,8 +1,8 @@
 import {
-  BRAKE_OPTIONS,
-  describeBrakeReason,
+  GUARDRAIL_OPTIONS,
+  describeGuardrailReason,
   formatDuration,
-  readBrakeReason,
+  readGuardrailReason,
   readPermission,
   readRequestText,
   toOverview,
@@ -153,18 +153,18 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   const stored = await history.event(trigger.activity.source, event);
   const { options } = stored?.event.data ?? {};
   const isPermission = kind === 'permission';
-  const brake = kind === 'other' ? readBrakeReason(stored?.event.data) : undefined;
+  const guardrail = kind === 'other' ? readGuardrailReason(stored?.event.data) : undefined;
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
-  const isAnswerable = (isPermission || brake !== undefined) && respondVia === 'control';
+  const isAnswerable = (isPermission || guardrail !== undefined) && respondVia === 'control';
   const offered = isAnswerable ? findOptionIds(options) : [];
-  if (brake !== undefined) {
+  if (guardrail !== undefined) {
     return {
       titleEnd: ' is paused',
       action: 'is paused by aepkit',
-      warning: `${describeBrakeReason(brake)} Go on, or stop?`,
+      warning: `${describeGuardrailReason(guardrail)} Go on, or stop?`,
       content: '',
       needsContent: false,
-      options: [...BRAKE_OPTIONS.keys()].filter((option) => offered.includes(option)),
+      options: [...GUARDRAIL_OPTIONS.keys()].filter((option) => offered.includes(option)),
     };
   }
   return {

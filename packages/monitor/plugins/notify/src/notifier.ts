@@ -2,7 +2,7 @@
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
-import { BRAKE_OPTIONS } from '@aepkit/activity';
+import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-core';
@@ -228,7 +228,7 @@ export class Notifier {
   #createDecisionButton(channel: Channel, trigger: Trigger, option: string): Message['buttons'] {
     if (trigger.reason !== 'asks-you' || channel.hasButtons !== true) return [];
     const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
-    const label = BRAKE_OPTIONS.get(option) ?? (option === 'allow' ? 'Allow' : 'Deny');
+    const label = GUARDRAIL_OPTIONS.get(option) ?? (option === 'allow' ? 'Allow' : 'Deny');
     return this.buttons.create(label, { channel: channel.name, decision });
   }
 

@@ -1,5 +1,5 @@
 import { OWNER } from '@aepkit/access';
-import { BRAKE, toOverview } from '@aepkit/activity';
+import { GUARDRAIL_SUBJECT, toOverview } from '@aepkit/activity';
 import type { HistoryReader } from '@aepkit/history';
 import type { HookControl, SessionName } from '../hooks/index.js';
 
@@ -20,7 +20,9 @@ export async function reportRelease(
 
   await control.addEvents(name, (adapter) => {
     const turn = createTurn(name, adapter.openRun(name.session) ?? '');
-    turn.request = adapter.requests(name.session).find(({ subject }) => subject === BRAKE)?.id;
+    turn.request = adapter
+      .requests(name.session)
+      .find(({ subject }) => subject === GUARDRAIL_SUBJECT)?.id;
     return [...closeRequest(adapter, turn), ...reportPhase(adapter, turn)];
   });
 }

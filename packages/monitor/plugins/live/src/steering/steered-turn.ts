@@ -1,5 +1,5 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
-import { BRAKE_OPTIONS, type PhaseName } from '@aepkit/activity';
+import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
 import { type PauseVerdict, type HookAdapter, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import type { SessionName } from '../hooks/index.js';
@@ -93,7 +93,7 @@ export function openRequest(
     ...question.data,
     kind: 'other',
     prompt,
-    options: ids.map((id) => ({ id, label: BRAKE_OPTIONS.get(id) ?? id })),
+    options: ids.map((id) => ({ id, label: GUARDRAIL_OPTIONS.get(id) ?? id })),
     expires_at: new Date(expiresAt).toISOString(),
     respond_via: ['control'],
   };

@@ -1,6 +1,6 @@
 // The reasons to pause an agent. They need names, numbers and digests, but no stored text.
 import { OWNER } from '@aepkit/access';
-import type { BrakeReason, Turn } from '@aepkit/activity';
+import type { GuardrailReason, Turn } from '@aepkit/activity';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 import { type EstimateCost, findCost } from '@aepkit/plugin-core';
 
@@ -98,7 +98,7 @@ export function checkCost(
   rule: 'turn-cost' | 'day-cost',
   usd: number,
   { limit, allowed }: { readonly limit: number; readonly allowed: number },
-): BrakeReason | undefined {
+): GuardrailReason | undefined {
   if (usd < Math.max(limit, allowed)) return undefined;
   return { rule, usd: Math.round(100 * usd) / 100, next: (Math.floor(usd / limit) + 1) * limit };
 }

@@ -1,5 +1,5 @@
-// The content of the card with which the brake asks "Go on, or stop?".
-import { BRAKE_OPTIONS, type BrakeReason, describeBrakeReason } from '@aepkit/activity';
+// The content of the card with which a guardrail asks "Go on, or stop?".
+import { GUARDRAIL_OPTIONS, type GuardrailReason, describeGuardrailReason } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
 import type { Payload } from '../api.js';
@@ -8,14 +8,14 @@ import { readItems } from '../decision-form.js';
 import { formatDuration, visible } from '../format.js';
 import { connection, now, type Question, sessions } from '../live.js';
 
-interface BrakeProps {
+interface GuardrailProps {
   readonly question: Question;
-  readonly reason: BrakeReason;
+  readonly reason: GuardrailReason;
   readonly onDecide: (decision: Payload) => void;
 }
 
 /** The reason, and the answers. Neither answer is the main button. */
-export function BrakeQuestion({ question, reason, onDecide }: BrakeProps) {
+export function GuardrailQuestion({ question, reason, onDecide }: GuardrailProps) {
   const options = readItems(question.question?.options).map(({ id }) => id);
   const upTo = reason.rule === 'failures' ? '' : `, up to $${reason.next}`;
   return (
@@ -26,7 +26,7 @@ export function BrakeQuestion({ question, reason, onDecide }: BrakeProps) {
       {reason.rule !== 'failures' && <CostDetails question={question} reason={reason} />}
       {hasBrowserKey() && (
         <fieldset class="wrap" disabled={!connection.value.live}>
-          {[...BRAKE_OPTIONS]
+          {[...GUARDRAIL_OPTIONS]
             .filter(([id]) => options.includes(id))
             .map(([id, label]) => (
               <button key={id} class="btn" onClick={() => onDecide({ option: id })}>
@@ -40,9 +40,9 @@ export function BrakeQuestion({ question, reason, onDecide }: BrakeProps) {
 }
 
 /** Names the command if its text is stored. */
-function Reason({ question: { failedBefore }, reason }: Omit<BrakeProps, 'onDecide'>) {
+function Reason({ question: { failedBefore }, reason }: Omit<GuardrailProps, 'onDecide'>) {
   const isKnown = reason.rule === 'failures' && failedBefore?.times === reason.times;
-  if (!isKnown || failedBefore.text === null) return describeBrakeReason(reason);
+  if (!isKnown || failedBefore.text === null) return describeGuardrailReason(reason);
   return (
     <>
       <code>{shorten(failedBefore.text)}</code> failed {reason.times} times in a row.
@@ -57,7 +57,10 @@ function shorten(command: string): string {
   return line.length > MAX_COMMAND_CHARS ? `${line.slice(0, MAX_COMMAND_CHARS)} …` : line;
 }
 
-function CostDetails({ question: { sessionId, askedAt }, reason }: Omit<BrakeProps, 'onDecide'>) {
+function CostDetails({
+  question: { sessionId, askedAt },
+  reason,
+}: Omit<GuardrailProps, 'onDecide'>) {
   const turn = reason.rule === 'turn-cost' && sessions.value.get(sessionId)?.turn;
   return (
     <p>
@@ -69,7 +72,10 @@ function CostDetails({ question: { sessionId, askedAt }, reason }: Omit<BrakePro
 }
 
 /** Returns what happens without an answer, and after "Go on". */
-export function describeBrakeEnd({ question, expiresAt }: Question, reason: BrakeReason): string {
+export function describeGuardrailEnd(
+  { question, expiresAt }: Question,
+  reason: GuardrailReason,
+): string {
   if (!hasBrowserKey()) return 'This browser may look, not answer.';
   if (!connection.value.live) return 'Not connected.';
   const canStop = readItems(question?.options).some(({ id }) => id === 'stop');

@@ -1,5 +1,5 @@
 import { OWNER } from '@aepkit/access';
-import { BRAKE, type BrakeReason, describeBrakeReason } from '@aepkit/activity';
+import { GUARDRAIL_SUBJECT, type GuardrailReason, describeGuardrailReason } from '@aepkit/activity';
 import type { HistoryReader } from '@aepkit/history';
 import type { Prices } from '@aepkit/plugin-core';
 import type { LiveSessions, SessionName } from '../hooks/index.js';
@@ -7,7 +7,7 @@ import type { Pauses } from '../steering/index.js';
 import { BoundedMap } from '@aepkit/utils';
 
 import { checkCost, findLoop, type OpenTurn, sumSince, sumTurn } from './rules.js';
-import type { BrakeValues } from './settings.js';
+import type { GuardrailValues } from './settings.js';
 
 /** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
 const ANSWER_MS = 600_000;
@@ -23,12 +23,12 @@ interface Allowance {
 
 /** A reason to ask, and what "Go on" changes. */
 interface Finding {
-  readonly reason: BrakeReason;
+  readonly reason: GuardrailReason;
   readonly onGoOn: () => void;
 }
 
-/** Parts of a {@link Brake}. */
-export interface BrakeParts {
+/** What {@link Guardrails} depends on. */
+export interface GuardrailsParts {
   readonly history: Pick<HistoryReader, 'sessions' | 'rows' | 'usage'>;
   readonly live: Pick<LiveSessions, 'find'>;
   readonly pauses: Pauses;
@@ -36,15 +36,15 @@ export interface BrakeParts {
 }
 
 /** Checks the rules for a session, and asks if one applies. A restart forgets the answers. */
-export class Brake {
+export class Guardrails {
   /** The settings in force. */
-  values: BrakeValues;
-  readonly #parts: BrakeParts;
+  values: GuardrailValues;
+  readonly #parts: GuardrailsParts;
   readonly #allowances = new BoundedMap<Allowance>(MAX_TURNS);
   /** Cost that a person has accepted for the day that began at `since`. */
   #day = { since: 0, usd: 0 };
 
-  constructor(parts: BrakeParts, values: BrakeValues) {
+  constructor(parts: GuardrailsParts, values: GuardrailValues) {
     this.#parts = parts;
     this.values = values;
   }
@@ -72,13 +72,19 @@ export class Brake {
     if (finding === undefined) return;
 
     const { reason, onGoOn } = finding;
-    const prompt = `${describeBrakeReason(reason)} Go on, or stop?`;
-    const data = { [BRAKE]: reason };
-    pauses.ask(name, turn.run, { subject: BRAKE, prompt, data, waitMs: ANSWER_MS, onGoOn });
+    const prompt = `${describeGuardrailReason(reason)} Go on, or stop?`;
+    const data = { [GUARDRAIL_SUBJECT]: reason };
+    pauses.ask(name, turn.run, {
+      subject: GUARDRAIL_SUBJECT,
+      prompt,
+      data,
+      waitMs: ANSWER_MS,
+      onGoOn,
+    });
   }
 
   async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
-    const limit = this.values['brake-failures'];
+    const limit = this.values['guardrail-failures'];
     if (limit === 0 || open.turn.failedCalls < limit) return undefined;
     const loop = await findLoop(this.#parts.history, open, allowance.afterCall);
     if (loop === undefined || loop.newTimes < limit) return undefined;
@@ -92,7 +98,7 @@ export class Brake {
   }
 
   async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
-    const limit = this.values['brake-turn-usd'];
+    const limit = this.values['guardrail-turn-usd'];
     if (limit === 0) return undefined;
     const usd = await sumTurn(this.#parts.history, open, await this.#parts.prices());
     const reason = checkCost('turn-cost', usd, { limit, allowed: allowance.usd });
@@ -106,7 +112,7 @@ export class Brake {
   }
 
   async #checkDayCost(): Promise<Finding | undefined> {
-    const limit = this.values['brake-day-usd'];
+    const limit = this.values['guardrail-day-usd'];
     if (limit === 0) return undefined;
     const since = new Date().setHours(0, 0, 0, 0);
     if (this.#day.since !== since) this.#day = { since, usd: 0 };

@@ -8,10 +8,14 @@ import { PAUSES } from '../steering/index.js';
 import { HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
 
-import { Brake } from './brake.js';
-import { brakeSettings, type BrakeValues, isOn } from './settings.js';
+import { Guardrails } from './guardrails.js';
+import { guardrailSettings, type GuardrailValues, isOn } from './settings.js';
 
-const PRINCIPAL: Principal = { name: 'brake', scopes: new Set(['observe']), authenticated: true };
+const PRINCIPAL: Principal = {
+  name: 'guardrails',
+  scopes: new Set(['observe']),
+  authenticated: true,
+};
 
 /**
  * Types of the Events after which a rule can apply. Vendor types come from transcripts. A status
@@ -24,12 +28,12 @@ const TRIGGERS =
  * Pauses an agent and asks "Go on, or stop?" if the same call keeps failing, or if a turn or the
  * day passes a cost. It does nothing until one of its settings is set.
  */
-export const brakePlugin = definePlugin({
-  name: 'brake',
-  settings: brakeSettings,
+export const guardrailsPlugin = definePlugin({
+  name: 'guardrails',
+  settings: guardrailSettings,
   needs: { history: HISTORY, live: LIVE_SESSIONS, pauses: PAUSES, prices: optional(PRICES) },
   setup({ hub, log }, values, { history, live, pauses, prices = createPrices() }) {
-    const brake = new Brake({ history, live, pauses, prices }, values);
+    const guardrails = new Guardrails({ history, live, pauses, prices }, values);
     /** The sessions with news. Only live ones get here, which limits their number. */
     const due = new Map<string, SessionName>();
     let connection: Connection | undefined;
@@ -37,8 +41,8 @@ export const brakePlugin = definePlugin({
     const checkDue = coalesced(async () => {
       for (const [key, name] of due) {
         due.delete(key);
-        await brake.check(name).catch((error: unknown) => {
-          log.warn({ err: error, agent: name.agent }, 'cannot check the brake');
+        await guardrails.check(name).catch((error: unknown) => {
+          log.warn({ err: error, agent: name.agent }, 'cannot check the guardrails');
         });
       }
     });
@@ -49,10 +53,10 @@ export const brakePlugin = definePlugin({
       void checkDue();
     });
 
-    const apply = (changed: BrakeValues): void => {
-      brake.values = changed;
+    const apply = (changed: GuardrailValues): void => {
+      guardrails.values = changed;
       connection?.close();
-      // While the brake is off, it costs nothing.
+      // Guardrails cost nothing while they are off.
       if (!isOn(changed)) return;
       connection = hub.connect({ sink, principal: PRINCIPAL, positions: false });
       connection.subscribe({ id: 'all' });
