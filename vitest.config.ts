@@ -15,8 +15,8 @@ const FOLDERS = [
 ];
 const SEED = join(ROOT, 'tools/scripts/vitest-setup.mjs');
 const EMPTY_HOME = join(ROOT, 'tools/scripts/vitest-home.mjs');
-/** Tests in `slow` download much, or take many seconds. `.ci/run` includes them. */
-const TEST_FOLDERS = process.env.AEPKIT_SLOW_TESTS === '1' ? ['test', 'slow'] : ['test'];
+/** Tests in `slow` download a lot, or take many seconds. `npm run test:slow` runs them. */
+const TESTS = process.env.AEPKIT_SLOW_TESTS === '1' ? 'slow' : 'test';
 
 interface Manifest {
   readonly name: string;
@@ -64,7 +64,7 @@ function project(dir: string): TestProjectInlineConfiguration {
     test: {
       name,
       dir,
-      include: TEST_FOLDERS.map((folder) => `${folder}/**/*.test.{ts,mjs}`),
+      include: [`${TESTS}/**/*.test.{ts,mjs}`],
       isolate: false,
       setupFiles: [SEED, EMPTY_HOME],
       // Time limits only end a test that hangs. A busy machine must not reach them.
@@ -83,6 +83,7 @@ process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 // Tests play a person, also if a coding agent has started them. `aep` refuses agents many commands.
 for (const name of AGENT_VARIABLES) Reflect.deleteProperty(process.env, name);
 
-const projects = new Set(TEST_FOLDERS.flatMap(foldersWith));
-
-export default defineConfig({ resolve: { alias }, test: { projects: [...projects].map(project) } });
+export default defineConfig({
+  resolve: { alias },
+  test: { projects: foldersWith(TESTS).map(project) },
+});

@@ -1,5 +1,11 @@
 import { onTestFinished, TestRunner, vi } from 'vitest';
 
+declare module 'vitest' {
+  interface TaskMeta {
+    skipReason?: string;
+  }
+}
+
 const POSIX = process.platform !== 'win32';
 const LINUX = process.platform === 'linux';
 
@@ -24,20 +30,16 @@ const FEATURES = {
 };
 
 /**
- * Skips tests on a system that lacks a feature, and prints the reason. In a test, it skips that
- * test. At the top of a file or a `describe`, it skips the tests that follow there.
+ * Skips tests unless `condition` holds. In a test, it skips that test. At the top of a file or a
+ * `describe`, it skips the tests that follow there.
+ *
+ * @param reason for the summary of the run: what is missing, and how to get it
  */
-export function needs(feature: keyof typeof FEATURES): void {
-  if (FEATURES[feature]) return;
+export function skipUnless(condition: boolean, reason: string): void {
+  if (condition) return;
 
-  const reason = `needs ${feature}, which ${process.platform} does not have`;
-  const test = TestRunner.getCurrentTest();
-  if (test !== undefined) {
-    console.warn(`skipping "${test.name}": it ${reason}`);
-    test.context.skip(reason);
-  }
+  TestRunner.getCurrentTest()?.context.skip(reason);
   const suite = TestRunner.getCurrentSuite();
-  console.warn(`skipping "${suite.name || suite.file.name}": it ${reason}`);
   // vitest uses one object for the top level of all files in a process.
   const { file } = suite;
   suite.options = {
@@ -45,7 +47,13 @@ export function needs(feature: keyof typeof FEATURES): void {
     get skip() {
       return suite.file === file;
     },
+    meta: { skipReason: reason },
   };
+}
+
+/** Like {@link skipUnless}, for a feature of the operating system. */
+export function needs(feature: keyof typeof FEATURES): void {
+  skipUnless(FEATURES[feature], `needs ${feature}, which ${process.platform} does not have`);
 }
 
 /**
