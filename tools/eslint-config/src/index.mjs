@@ -8,11 +8,16 @@ import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
 import { agentRule } from './agent-rule.mjs';
+import { inputsRule } from './inputs-rule.mjs';
 import { layerRule } from './layer-rule.mjs';
 
-const SCRIPTS = ['**/*.{js,mjs}'];
+const ROOT = join(import.meta.dirname, '../../..');
+const SCRIPTS = ['**/*.{js,mjs}', 'vitest.config.ts'];
 const SOURCES = ['{apps,packages}/**/src/**', 'conformance/src/**'];
 const TESTS = ['**/test/**', '**/slow/**', '**/bench/**', 'tools/testkit/**'];
+
+/** Typed rules more than double the time that tests take to lint, so only a weekly run has them. */
+const UNTYPED = process.env.AEPKIT_LINT_TESTS === '1' ? SCRIPTS : [...SCRIPTS, ...TESTS];
 
 /** Ways to pack several steps into one line. */
 const PACKED = [
@@ -44,15 +49,18 @@ export const config = defineConfig(
   {
     linterOptions: { reportUnusedDisableDirectives: 'error' },
     languageOptions: {
-      parserOptions: {
-        project: ['tsconfig.lint.json', 'apps/console/tsconfig.json'],
-        tsconfigRootDir: join(import.meta.dirname, '../../..'),
-      },
+      parserOptions: { projectService: true, tsconfigRootDir: ROOT },
     },
     plugins: {
       '@stylistic': stylistic,
       'simple-import-sort': importSort,
-      aepkit: { rules: { layers: layerRule, 'no-agent-names': agentRule } },
+      aepkit: {
+        rules: {
+          'declared-inputs': inputsRule,
+          layers: layerRule,
+          'no-agent-names': agentRule,
+        },
+      },
     },
     rules: {
       complexity: ['error', { max: 15, variant: 'modified' }],
@@ -134,9 +142,15 @@ export const config = defineConfig(
       '@typescript-eslint/unbound-method': 'off',
     },
   },
+  { files: ['**/test/**'], rules: { 'aepkit/declared-inputs': 'error' } },
   {
-    files: [...SCRIPTS, 'vitest.config.ts'],
-    extends: [tseslint.configs.disableTypeChecked],
+    files: SCRIPTS,
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
+  },
+  {
+    files: UNTYPED,
+    extends: [tseslint.configs.disableTypeChecked],
+    // A directive may be meant for a typed rule.
+    linterOptions: { reportUnusedDisableDirectives: 'off' },
   },
 );
