@@ -68,8 +68,8 @@ export const COLLECTOR = {
     // Plugins stop in reverse order. So these two still send the last Events of those below.
     uplinkPlugin,
     otlpExportPlugin,
-    hooksPlugin,
     redactPlugin,
+    hooksPlugin,
     identityPlugin,
     localAgentsPlugin,
     otlpIngestPlugin,

@@ -5,7 +5,6 @@ export {
   captureOptions,
   type CaptureSettings,
   parseCeilings,
-  redactorOptions,
 } from './protocol/capture-options.js';
 export {
   type CommandSettings,

@@ -1,41 +1,91 @@
-import { homedir } from 'node:os';
-
-import { choice } from '@aepkit/config';
-import { definePlugin, defineService, optional } from '@aepkit/plugin';
-import type { RedactorOptions } from '@aepkit/redaction';
+import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
+import { definePlugin, defineService, type Log } from '@aepkit/plugin';
+import { createRedactor, type RedactorOptions } from '@aepkit/redaction';
 
 import { Pipeline } from './pipeline.js';
+import { pickRedactionValues, settings } from './settings.js';
+
+/** The user's redaction settings, for a plugin that redacts the Events it creates. */
+export interface Redaction {
+  /** The values in force. `redactorOptions` in `@aepkit/config/redaction` turns them into options. */
+  values(): RedactionValues;
+  /** Calls `apply` before new values take effect. If it rejects, the old ones stay in force. */
+  onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
+}
+
+/** The service that gives a plugin the {@link Redaction} settings. */
+export const REDACTION = defineService<Redaction>('@aepkit/plugin-redact');
 
 /**
- * Returns the user's own secrets and other options of redaction. It returns the same object until
- * they change.
+ * Owns the `redact-*` settings, and redacts Events of the level `full` at ingest or at fan-out
+ * (AEP-0003 §6.4).
  */
-export type ReadRedactorOptions = () => RedactorOptions;
-
-/** See {@link ReadRedactorOptions}. Without this service, the built-in rules apply. */
-export const REDACTOR_OPTIONS = defineService<ReadRedactorOptions>('@aepkit/plugin-redact/options');
-
-/** Redacts Events of the level `full`, at ingest or at fan-out (AEP-0003 §6.4). */
 export const redactPlugin = definePlugin({
   name: 'redact',
-  settings: {
-    'redact-at': choice({
-      values: ['off', 'fan-out', 'ingest'],
-      default: 'off',
-      help: 'Removes secrets from Events of the level `full`: for readers that ask for `redacted` (`fan-out`), or before they are stored (`ingest`).',
-    }),
+  settings,
+  provides: [REDACTION],
+  check(values) {
+    createRedactor(loadOptions(values));
   },
-  needs: { readOptions: optional(REDACTOR_OPTIONS) },
-  setup({ hub, log }, { 'redact-at': at, 'max-event-bytes': maxBytes }, { readOptions }) {
-    if (at === 'off') return undefined;
+  setup(host, values) {
+    const { hub, log } = host;
+    const { 'redact-at': at, 'max-event-bytes': maxBytes } = values;
+    const listeners: Parameters<Redaction['onChange']>[0][] = [];
+    let current = pickRedactionValues(values);
+    let options = loadOptions(current);
+    host.provide(REDACTION, {
+      values: () => current,
+      onChange: (apply) => void listeners.push(apply),
+    });
 
-    const builtIn = { homes: [homedir()] };
     const pipeline = new Pipeline({
       maxBytes,
-      readOptions: readOptions ?? (() => builtIn),
+      readOptions: () => options,
       onError: (error) => log.error({ err: error }, 'the thread for redaction has failed'),
     });
-    hub.redactWith({ at, redact: (events, caller) => pipeline.redact(events, caller) });
-    return { describe: () => `redacting at ${at}`, close: () => pipeline.close() };
+    if (at !== 'off') {
+      hub.redactWith({ at, redact: (events, caller) => pipeline.redact(events, caller) });
+    }
+
+    return {
+      start() {
+        warnOfUnsetVariables(current, log);
+        if (at === 'off' && listeners.length === 0 && namesSecrets(current)) {
+          log.warn({}, 'your redact-* settings have no effect while redact-at is off');
+        }
+      },
+      describe: () => (at === 'off' ? undefined : `redacting at ${at}`),
+      async reload(changed) {
+        const next = pickRedactionValues(changed);
+        const nextOptions = loadOptions(next);
+        for (const apply of listeners) await apply(next);
+        current = next;
+        options = nextOptions;
+      },
+      close: () => pipeline.close(),
+    };
   },
 });
+
+function loadOptions(values: RedactionValues): RedactorOptions {
+  try {
+    return redactorOptions(values);
+  } catch (error) {
+    throw new Error(`cannot read redact-file: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+function namesSecrets(values: RedactionValues): boolean {
+  const { 'redact-env': variables, 'redact-file': file, 'redact-prefix': prefixes } = values;
+  return file !== undefined || variables.length > 0 || prefixes.length > 0;
+}
+
+function warnOfUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {
+  for (const variable of variables) {
+    if ((process.env[variable] ?? '') !== '') continue;
+    log.warn(
+      { variable },
+      'redact-env names a variable that is not set, so its value cannot be removed from content',
+    );
+  }
+}

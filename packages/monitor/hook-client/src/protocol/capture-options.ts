@@ -1,31 +1,19 @@
-import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-
 import {
   type AdapterOptions,
   type Ceilings,
   lowerCeilings,
   resolveCeilings,
 } from '@aepkit/adapter-kit';
+import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
-import { createRedactor, type RedactorOptions } from '@aepkit/redaction';
+import { createRedactor } from '@aepkit/redaction';
 
 /** Settings for capture levels and redaction, from the collector or the environment of a hook. */
-export interface CaptureSettings {
+export interface CaptureSettings extends RedactionValues {
   /** A capture level, or `default`. Any string is possible, because a hook passes it unchecked. */
   readonly capture: string;
   /** Levels of single categories, such as `tool=redacted`. */
   readonly 'capture-category': readonly string[];
-  /** Names of environment variables whose values are secrets. */
-  readonly 'redact-env': readonly string[];
-  /** File with one secret on each line. */
-  readonly 'redact-file': string | undefined;
-  /** Prefixes of the user's own kinds of tokens. */
-  readonly 'redact-prefix': readonly string[];
-  /** Home folders other than that of this user. */
-  readonly 'redact-home': readonly string[];
-  /** Whether personal data is removed. */
-  readonly 'redact-pii': boolean;
 }
 
 /**
@@ -42,30 +30,13 @@ export function captureOptions(
   return { ...all.map(parseCeilings).reduce(lowerCeilings), redactor };
 }
 
-/** Returns the options of redaction. Throws the error of the file system for `redact-file`. */
-export function redactorOptions(...all: readonly CaptureSettings[]): RedactorOptions {
-  return {
-    secretValues: all.flatMap(readSecrets),
-    homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
-    pii: all.some((settings) => settings['redact-pii']),
-    tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),
-  };
-}
-
-function readSecrets({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
-  const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
-  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
-    (value) => value !== '',
-  );
-}
-
 const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;
 
 /** Returns the capture levels of some settings. Throws RangeError for invalid ones. */
 export function parseCeilings({
   capture,
   'capture-category': categories,
-}: CaptureSettings): Ceilings {
+}: Omit<CaptureSettings, keyof RedactionValues>): Ceilings {
   // By default the folder of a session is readable. Otherwise people would see only the id of the
   // session. So is the reason why an answer was rejected.
   const ceilings: Record<string, Capture> =

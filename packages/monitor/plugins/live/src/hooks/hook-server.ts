@@ -14,12 +14,12 @@ import {
 } from '@aepkit/agents/lost-calls';
 import type { HookState } from '@aepkit/api';
 import { hookFolder } from '@aepkit/config/folders';
+import { redactorOptions } from '@aepkit/config/redaction';
 import type { History } from '@aepkit/history';
 import {
   type CommandSettings,
   pickStartVariables,
   PROOF_HEADER,
-  redactorOptions,
   writeCommandSettings,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
@@ -293,13 +293,6 @@ export class HookServer {
   async start(url: string): Promise<void> {
     const { values } = this;
     const { log } = this.#parts.host;
-    for (const variable of values['redact-env']) {
-      if ((process.env[variable] ?? '') !== '') continue;
-      log.warn(
-        { variable },
-        'redact-env names a variable that is not set, so its value cannot be removed from content',
-      );
-    }
 
     this.#folders = hookFolders(this.#parts.data, url);
     markArmed(this.#folders, false);

@@ -1,10 +1,10 @@
 // To follow one hook call, start in `route.ts`.
 import { AGENTS } from '@aepkit/agents';
-import { type CommandSettings, redactorOptions } from '@aepkit/hook-client/protocol';
+import { type CommandSettings, parseCeilings } from '@aepkit/hook-client/protocol';
 import type { Installation } from '@aepkit/installation';
 import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { REDACTOR_OPTIONS } from '@aepkit/plugin-redact';
+import { REDACTION } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { PluginListeners } from './agent-plugins.js';
@@ -14,7 +14,7 @@ import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { previewRoute } from './previews.js';
 import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
-import { approvalTimes, loadCapture } from './setting-values.js';
+import { approvalTimes } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
 import { setupRoutes } from './setup-routes.js';
 import { TRACE_STEPS } from './trace-steps.js';
@@ -40,10 +40,10 @@ export const hooksPlugin = definePlugin({
     api: API,
     history: HISTORY,
     data: DATA_FOLDER,
+    redaction: REDACTION,
     program: optional(PROGRAM),
   },
   provides: [
-    REDACTOR_OPTIONS,
     TRACE_STEPS,
     LIVE_SESSIONS,
     HOOK_SOCKET,
@@ -51,15 +51,13 @@ export const hooksPlugin = definePlugin({
     AGENT_PLUGINS,
   ],
   check(values) {
-    loadCapture(values);
+    parseCeilings(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
   },
-  async setup(host, values, { api, history, data, program }) {
+  async setup(host, values, { api, history, data, redaction, program }) {
     // One process has to number all hook calls of a session, so collectors that share a database
     // accept no hook calls.
     if (values.store !== undefined) {
-      const redaction = redactorOptions(values);
-      host.provide(REDACTOR_OPTIONS, () => redaction);
       agentsRoute(api);
       previewRoute(api);
       host.provide(TRACE_STEPS, undefined);
@@ -77,8 +75,9 @@ export const hooksPlugin = definePlugin({
     const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
     const startCommand = program?.startCommand;
     const limits = toBatchLimits(values);
-    const server = new HookServer({ host, history, data, limits, agents, startCommand }, values);
+    const server = new HookServer({ host, history, data, limits, agents, startCommand }, { ...values, ...redaction.values() });
     await server.load();
+    redaction.onChange((changed) => server.reload({ ...server.values, ...changed }));
 
     const settings = (): HookValues => server.values;
     setupRoutes({ api, data, program });
@@ -89,7 +88,6 @@ export const hooksPlugin = definePlugin({
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.mapErrors(mapHookError);
-    host.provide(REDACTOR_OPTIONS, () => server.redaction);
     host.provide(TRACE_STEPS, server.traces);
     host.provide(LIVE_SESSIONS, server.liveSessions);
     host.provide(HOOK_CONTROL, server.control);
@@ -98,7 +96,7 @@ export const hooksPlugin = definePlugin({
 
     return {
       start: (url) => server.start(url),
-      reload: (changed) => server.reload(changed),
+      reload: (changed) => server.reload({ ...changed, ...redaction.values() }),
       stop: () => server.stop(),
     };
   },

@@ -4,10 +4,9 @@ import type { Ceilings } from '@aepkit/adapter-kit';
 import { variableName } from '@aepkit/config';
 import { EndpointError, wrapErrors } from '@aepkit/endpoint';
 import type { Capture } from '@aepkit/envelope';
-import { captureOptions, parseCeilings } from '@aepkit/hook-client/protocol';
-import { errorCode } from '@aepkit/utils/files';
+import { captureOptions, type CaptureSettings, parseCeilings } from '@aepkit/hook-client/protocol';
 
-import { captureSettings, type HookValues } from './settings.js';
+import type { HookValues } from './settings.js';
 
 /**
  * Default and maximum of the setting `hold`: how long a permission prompt waits for an answer in
@@ -17,11 +16,7 @@ const MAX_WAIT_S = 3600;
 
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
 export function loadCapture(values: HookValues): ReturnType<typeof captureOptions> {
-  // Only errors of the file system have a code, and `redact-file` is the only file that
-  // `captureOptions` reads.
-  const describe = (error: Error): string =>
-    errorCode(error) === undefined ? error.message : `cannot read redact-file: ${error.message}`;
-  return wrapErrors('config-unreadable', 'invalid setting', () => captureOptions(values), describe);
+  return wrapErrors('config-unreadable', 'invalid setting', () => captureOptions(values));
 }
 
 /** Returns the capture levels of the settings, or those with `level` in place of `capture`. */
@@ -32,14 +27,18 @@ export function findLevels(values: HookValues, level: Capture | undefined): Ceil
 /** Returns the settings of capture as environment variables, for hook commands. */
 export function captureVariables(values: HookValues): Readonly<Record<string, string>> {
   const file = values['redact-file'];
-  const given: Readonly<Record<string, unknown>> = {
-    ...values,
+  const settings: CaptureSettings = {
+    capture: values.capture,
+    'capture-category': values['capture-category'],
+    'redact-env': values['redact-env'],
     'redact-file': file === undefined ? '' : resolve(file),
+    'redact-prefix': values['redact-prefix'],
+    'redact-home': values['redact-home'],
+    'redact-pii': values['redact-pii'],
   };
-  const variables = Object.keys(captureSettings).map(
-    (setting) => [variableName(setting), String(given[setting])] as const,
+  return Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [variableName(key), String(value)]),
   );
-  return Object.fromEntries(variables);
 }
 
 /**

@@ -1,11 +1,12 @@
 // Entry `@aepkit/plugin-live/settings`. It loads little, because commands read these settings,
 // too.
-import { boolean, choice, folder, list, string } from '@aepkit/config';
+import { boolean, choice, folder, list } from '@aepkit/config';
 import { spoolFolder } from '@aepkit/config/folders';
+import type { RedactionValues } from '@aepkit/config/redaction';
 import type { PluginValues } from '@aepkit/plugin';
 
-/** Settings for capture levels and redaction. Hook commands obey them, too. */
-export const captureSettings = {
+/** Settings for capture levels. Hook commands obey them, too. */
+const captureSettings = {
   capture: choice({
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
     default: 'default',
@@ -16,27 +17,6 @@ export const captureSettings = {
   'capture-category': list({
     live: true,
     help: 'Other capture levels for some categories of Events, such as `tool=redacted,attention=metadata`.',
-  }),
-  'redact-env': list({
-    live: true,
-    help: 'Names of environment variables with secret values. `redacted` removes these values.',
-  }),
-  'redact-file': string({
-    live: true,
-    help: 'File with secret values, one per line. `redacted` removes them. The file is read at the start.',
-  }),
-  'redact-prefix': list({
-    live: true,
-    help: 'Prefixes of your own tokens, such as `acme_`. `redacted` removes tokens that start with one.',
-  }),
-  'redact-home': list({
-    live: true,
-    help: 'Home folders in unusual places. `redacted` shortens them to `~`, as it does with `/home/…`, `/Users/…` and your own.',
-  }),
-  'redact-pii': boolean({
-    default: true,
-    live: true,
-    help: 'Whether `redacted` removes e-mail addresses and phone numbers.',
   }),
 };
 
@@ -66,5 +46,5 @@ export const hookSettings = {
   }),
 };
 
-/** Values of {@link hookSettings}. */
-export type HookValues = PluginValues<typeof hookSettings>;
+/** Values of {@link hookSettings}, together with those that the `redact` plugin provides. */
+export type HookValues = PluginValues<typeof hookSettings> & RedactionValues;

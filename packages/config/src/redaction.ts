@@ -1,0 +1,44 @@
+// Entry `@aepkit/config/redaction`. Endpoints and hook commands must read these settings alike, and
+// a hook command can't afford to load a plugin.
+import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+
+/** The settings that describe a user's own secrets. `@aepkit/plugin-redact` declares them. */
+export interface RedactionValues {
+  /** Names of environment variables whose values are secrets. */
+  readonly 'redact-env': readonly string[];
+  /** File with one secret on each line. */
+  readonly 'redact-file': string | undefined;
+  /** Prefixes of the user's own kinds of tokens. */
+  readonly 'redact-prefix': readonly string[];
+  /** Home folders other than that of this user. */
+  readonly 'redact-home': readonly string[];
+  /** Whether personal data is removed. */
+  readonly 'redact-pii': boolean;
+}
+
+/**
+ * Returns the options for `createRedactor` in `@aepkit/redaction`. Several sets of values add up.
+ *
+ * @throws the file system's error if `redact-file` can't be read
+ */
+export function redactorOptions(...all: readonly RedactionValues[]): {
+  secretValues: string[];
+  homes: string[];
+  pii: boolean;
+  tokenPrefixes: string[];
+} {
+  return {
+    secretValues: all.flatMap(readSecrets),
+    homes: [homedir(), ...all.flatMap((values) => values['redact-home'])],
+    pii: all.some((values) => values['redact-pii']),
+    tokenPrefixes: all.flatMap((values) => values['redact-prefix']),
+  };
+}
+
+function readSecrets({ 'redact-env': variables, 'redact-file': file }: RedactionValues): string[] {
+  const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
+  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
+    (value) => value !== '',
+  );
+}
