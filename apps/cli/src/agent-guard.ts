@@ -137,7 +137,11 @@ function startsHarmlessServer(
   context: MonitorContext,
 ): boolean {
   const hasHarmlessFlags = Object.keys(flags).every((key) => HARMLESS_FLAGS.includes(key));
-  return hasHarmlessFlags && args.length === 0 && loadsNoPlugin(flags, args, context);
+  // An agent that could disable plugins could silence the notifications about its own requests.
+  const keepsPlugins = (context.env.AEP_DISABLE_PLUGINS ?? '') === '';
+  return (
+    hasHarmlessFlags && keepsPlugins && args.length === 0 && loadsNoPlugin(flags, args, context)
+  );
 }
 
 /** A key speaks for its owner, and `--clients` opens a server to other machines. */

@@ -55,6 +55,7 @@ it.each([
   'weida key ~/anywhere',
   'weida serve weida://127.0.0.1:0 --clients anyone',
   'collector --plugins ~/plugin.mjs',
+  'collector --disable-plugins notify,web-push',
   'collector --data ~/anywhere',
   'config check --config ~/plugin.toml',
 ])('an agent cannot run aep %s', async (command) => {
@@ -82,6 +83,11 @@ it('aep collector renews the lasting copy for a person, but not for an agent', a
 it('an agent cannot load a plugin by a variable', async () => {
   const { code } = await run('doctor', { ...AGENT, AEP_CONFIG: home.file('plugin.toml') });
   expect([code, existsSync(home.file('loaded'))]).toEqual([3, false]);
+});
+
+it('an agent cannot disable a plugin by a variable', async () => {
+  const { code } = await run('collector', { ...AGENT, AEP_DISABLE_PLUGINS: 'notify,web-push' });
+  expect(code).toBe(3);
 });
 
 it('an agent can look things up, but has only the rights of the token in the file', async () => {

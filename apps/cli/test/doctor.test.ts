@@ -206,3 +206,13 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     ]);
   });
 });
+
+it('doctor does not miss the plugins that a flag has disabled', async () => {
+  await using home = await tempDir();
+  const collector = await startCollector(aepIn(home.path), [
+    '--disable-plugins',
+    'uplink,otlp-export',
+  ]);
+  const { found } = await doctor(home).finally(() => collector.process.stop());
+  expect(found).not.toMatch(/cannot be checked|does not run/);
+});

@@ -106,7 +106,7 @@ describe('aep relay', () => {
       const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
       expect(await aep.run(['sessions', '--url', url])).toMatchObject({
         code: 1,
-        stderr: `aep: ${url}/ has no history: it is not a collector, or an older version. Check --url\n`,
+        stderr: `aep: ${url}/ has no history: it is not a collector, is an older version, or has that plugin disabled. Check --url\n`,
       });
       expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
         `aep: ${url}/ does not accept hook calls: it is not a collector`,

@@ -86,6 +86,20 @@ export const COLLECTOR = {
     upstreamPlugin,
     followPlugin,
   ],
+  // Not `redact`: hook calls depend on its settings to keep the user's secrets out of the history.
+  optional: [
+    'follow',
+    'identity',
+    'notify',
+    'otlp-export',
+    'otlp-ingest',
+    'subscriptions',
+    'tailscale',
+    'uplink',
+    'upstream',
+    'web-push',
+    'weida',
+  ],
 } as const;
 
 /** The values of all settings of a collector. */

@@ -14,6 +14,7 @@ export const RELAY = {
   role: 'relay',
   store: memoryStore,
   plugins: [httpPlugin, ssePlugin, webSocketPlugin, redactPlugin, identityPlugin, upstreamPlugin],
+  optional: ['identity', 'redact', 'upstream'],
 } as const;
 
 /** Settings for {@link startRelay}. */

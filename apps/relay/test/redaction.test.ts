@@ -28,22 +28,25 @@ async function start(given: RelaySettings) {
 
 const withCommand = (command: string) => ({ data: { args_redacted: { command } } });
 
-it.each(['ingest', 'fan-out'] as const)("a relay removes the user's own secrets at %s", async (at) => {
-  await using dir = await tempDir();
-  await writeFile(dir.file('secrets'), 'blue-horse\n');
-  vi.stubEnv('SHOP_WORD', 'green-llama');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const { pass } = await start({
-    'redact-at': at,
-    'redact-prefix': ['acme_'],
-    'redact-file': dir.file('secrets'),
-    'redact-env': ['SHOP_WORD'],
-  });
+it.each(['ingest', 'fan-out'] as const)(
+  "a relay removes the user's own secrets at %s",
+  async (at) => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('secrets'), 'blue-horse\n');
+    vi.stubEnv('SHOP_WORD', 'green-llama');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { pass } = await start({
+      'redact-at': at,
+      'redact-prefix': ['acme_'],
+      'redact-file': dir.file('secrets'),
+      'redact-env': ['SHOP_WORD'],
+    });
 
-  expect(await pass(`echo ${TOKEN} blue-horse green-llama`)).toMatchObject(
-    withCommand('echo [REDACTED:secret] [REDACTED:secret] [REDACTED:secret]'),
-  );
-});
+    expect(await pass(`echo ${TOKEN} blue-horse green-llama`)).toMatchObject(
+      withCommand('echo [REDACTED:secret] [REDACTED:secret] [REDACTED:secret]'),
+    );
+  },
+);
 
 it('a reload applies new redaction settings, and keeps the old ones if the new are unusable', async () => {
   const { relay, settings, pass } = await start({ 'redact-at': 'ingest' });

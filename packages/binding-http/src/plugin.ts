@@ -18,3 +18,5 @@ export const httpPlugin: Plugin<Empty> = {
     host.advertise('events', '/events');
   },
 };
+
+export { httpPlugin as default };

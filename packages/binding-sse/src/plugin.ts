@@ -40,3 +40,5 @@ export const ssePlugin: Plugin<typeof settings> = {
     host.advertise('stream', '/stream');
   },
 };
+
+export { ssePlugin as default };

@@ -33,3 +33,5 @@ export const weidaPlugin: Plugin<WeidaSettings> = {
     yield* describeKey(values);
   },
 };
+
+export { weidaPlugin as default };

@@ -31,3 +31,5 @@ export const webSocketPlugin: Plugin<Empty> = {
     return { close: () => binding.close() };
   },
 };
+
+export { webSocketPlugin as default };

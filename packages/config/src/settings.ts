@@ -98,6 +98,9 @@ export const endpointSettings = {
   plugins: list({
     help: 'Further plugins to load: names of packages, or paths. A plugin runs with all your rights.',
   }),
+  'disable-plugins': list({
+    help: 'Built-in plugins to turn off, such as `upstream`. Their settings must then be unset.',
+  }),
 };
 
 /** Settings of an endpoint that stores Events on disk. They say where. */

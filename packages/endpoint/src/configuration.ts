@@ -20,6 +20,7 @@ import type { Log } from '@aepkit/plugin';
 
 import { checkComposition } from './check-plugins.js';
 import type { EndpointDefinition, EndpointOptions } from './definition.js';
+import { enabledPlugins, lockedSettings } from './disable-plugins.js';
 import {
   checkTokenSetting,
   EndpointAccess,
@@ -73,17 +74,15 @@ export function collectSettings({ store, plugins }: EndpointDefinition): Setting
 }
 
 /**
- * Returns a definition together with the plugins that the setting `plugins` names.
+ * Returns a definition without the plugins of the setting `disable-plugins`, and with those of
+ * `plugins`.
  *
  * @throws EndpointError `plugin-unusable`, ConfigError
  */
-export async function addUserPlugins({
-  role,
-  store,
-  plugins,
-  sources = {},
-}: EndpointOptions): Promise<EndpointDefinition> {
-  const definition = { role, store, plugins: [...plugins, ...(await loadPlugins(sources))] };
+export async function resolvePlugins(options: EndpointOptions): Promise<EndpointDefinition> {
+  const { role, store, sources = {} } = options;
+  const plugins = [...enabledPlugins(options, sources), ...(await loadPlugins(sources))];
+  const definition = { role, store, plugins };
   checkComposition(definition);
   return definition;
 }
@@ -94,8 +93,9 @@ export async function addUserPlugins({
  * @throws EndpointError `plugin-unusable`, ConfigError
  */
 export async function loadConfiguration(options: EndpointOptions): Promise<Configuration> {
-  const definition = await addUserPlugins(options);
-  const settings = collectSettings(definition);
+  const definition = await resolvePlugins(options);
+  const disabled = options.plugins.filter((plugin) => !definition.plugins.includes(plugin));
+  const settings = { ...lockedSettings(disabled), ...collectSettings(definition) };
   const sources = withPluginNames(options.sources ?? {});
   const { values, origins, warnings } = loadSettings(settings, sources);
   return { ...definition, settings, sources, values: values as AllValues, origins, warnings };

@@ -11,6 +11,8 @@ export interface EndpointDefinition {
   readonly store: Store;
   /** In the order in which they start. Those of the setting `plugins` come after them. */
   readonly plugins: readonly Plugin[];
+  /** Names of the plugins that the setting `disable-plugins` may turn off. Default: none. */
+  readonly optional?: readonly string[];
 }
 
 /** A definition, with the settings and the log of one run. */

@@ -1,9 +1,9 @@
 export {
-  addUserPlugins,
   checkEndpoint,
   collectSettings,
   type Configuration,
   loadConfiguration,
+  resolvePlugins,
 } from './configuration.js';
 export {
   defineStore,

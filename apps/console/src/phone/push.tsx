@@ -1,4 +1,5 @@
 // Subscribes this browser to Web Push.
+import { ignoreNotFound } from '@aepkit/api/client';
 import { CodedError } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 
@@ -28,7 +29,8 @@ export async function offerPush(): Promise<void> {
   if (!('PushManager' in window)) return;
   const { push } = settings.peek();
   try {
-    pushKey.value = (await api.call('GET /api/push')).publicKey;
+    pushKey.value = (await api.call('GET /api/push').catch(ignoreNotFound))?.publicKey;
+    if (pushKey.value === undefined) return;
     if (push === 'on' && Notification.permission === 'granted') await subscribe();
     else if (push !== 'off') addedNotice.value = <PushOffer />;
   } catch (error) {

@@ -83,11 +83,15 @@ export function Phone() {
         <>
           <Field
             setting="public-url"
-            label="Or the address of your tunnel"
+            label={
+              tailscale.error === undefined
+                ? 'Or the address of your tunnel'
+                : 'The address of your tunnel'
+            }
             placeholder="https://aep.example"
           />
           <p class="note">
-            With either, programs on this machine need a key, too. Connected agents have one.
+            With an address, programs on this machine need a key, too. Connected agents have one.
           </p>
         </>
       )}

@@ -71,10 +71,12 @@ export function Setup() {
 }
 
 function Contents() {
+  const canNotify = useSetting('notify-on') !== undefined;
+  const steps = CONTENTS.filter(([id]) => canNotify || id !== 'notifications');
   return (
     <nav aria-label="Settings">
       <p class="wrap apart">
-        {CONTENTS.map(([id, title]) => (
+        {steps.map(([id, title]) => (
           <a key={id} href={`settings#${id}`} data-replace>
             {title}
           </a>
@@ -92,6 +94,7 @@ function OwnerSteps({
   onChange: () => Promise<void>;
 }) {
   const capture = useSetting('capture');
+  const canNotify = useSetting('notify-on') !== undefined;
   return (
     <>
       <Agents all={agents} onChange={onChange} />
@@ -99,7 +102,7 @@ function OwnerSteps({
       <ImportPast mayStart={capture?.origin !== 'default'} />
       <FirstSession />
       <Phone />
-      <Notifications />
+      {canNotify && <Notifications />}
       <Replies />
       <Guardrails />
       <KeepRunning />

@@ -1,6 +1,6 @@
 // Turns the settings of a server and its plugins into flags.
 import { flagHelp, flagUsage, type Settings, type SettingSources } from '@aepkit/config';
-import { addUserPlugins, collectSettings, type EndpointDefinition } from '@aepkit/endpoint';
+import { collectSettings, type EndpointDefinition, resolvePlugins } from '@aepkit/endpoint';
 import { Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 
 import type { Context } from '../context.js';
@@ -57,7 +57,7 @@ async function parsePluginFlags(
   const parser = new Command(server.role)
     .copyInheritedSettings(command)
     .allowExcessArguments(false);
-  const readFlags = addFlags(parser, collectSettings(await addUserPlugins(server)));
+  const readFlags = addFlags(parser, collectSettings(await resolvePlugins(server)));
   parser.parse(command.args, { from: 'user' });
   return readFlags();
 }

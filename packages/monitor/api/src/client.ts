@@ -10,6 +10,7 @@ export {
   type Input,
   type Output,
   type RequestOptions,
+  ignoreNotFound,
   toApiError,
 } from './client/client.js';
 export { readConversation, WHOLE_TEXT_CHARS } from './client/conversation.js';

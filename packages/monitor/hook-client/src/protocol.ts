@@ -1,11 +1,7 @@
 // Entry `@aepkit/hook-client/protocol`: everything on which a hook command and a collector have to
 // agree.
 export { STOPPING } from './protocol/approval.js';
-export {
-  captureOptions,
-  type CaptureSettings,
-  parseCeilings,
-} from './protocol/capture-options.js';
+export { captureOptions, type CaptureSettings, parseCeilings } from './protocol/capture-options.js';
 export {
   type CommandSettings,
   pickStartVariables,

@@ -38,3 +38,5 @@ export const identityPlugin = definePlugin({
     return { describe: () => 'verifying identity documents' };
   },
 });
+
+export { identityPlugin as default };

@@ -67,6 +67,8 @@ export const redactPlugin = definePlugin({
   },
 });
 
+export { redactPlugin as default };
+
 function loadOptions(values: RedactionValues): RedactorOptions {
   try {
     return redactorOptions(values);

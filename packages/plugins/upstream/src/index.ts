@@ -59,6 +59,8 @@ export const upstreamPlugin = definePlugin({
   },
 });
 
+export { upstreamPlugin as default };
+
 function countByState(links: readonly Link[]): Record<LinkState, number> {
   const counts = { connecting: 0, open: 0, rejected: 0 };
   for (const { state } of links) counts[state] += 1;

@@ -94,6 +94,12 @@ export class ApiError extends CodedError<string> {
   }
 }
 
+/** For `.catch()` on a route whose plugin may be disabled. Rethrows every error but a 404. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (error instanceof ApiError && error.status === 404) return undefined;
+  throw error;
+}
+
 /** Returns the error for a response that has this status and this parsed body. */
 export function toApiError(status: number, body: unknown): ApiError {
   const code = ownString(body, 'error') ?? 'invalid-response';

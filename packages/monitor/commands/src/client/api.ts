@@ -92,7 +92,7 @@ function describeFailure(
       : `${sender} is not a collector. Check --url`;
   }
   if (status === 404 && missing !== undefined) {
-    return `${sender} ${missing}: it is not a collector, or an older version. Check --url`;
+    return `${sender} ${missing}: it is not a collector, is an older version, or has that plugin disabled. Check --url`;
   }
   return describeResponse(sender, status, body);
 }

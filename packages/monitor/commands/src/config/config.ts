@@ -7,7 +7,7 @@ import {
   type Settings,
   settingsTable,
 } from '@aepkit/config';
-import { addUserPlugins, checkEndpoint } from '@aepkit/endpoint';
+import { checkEndpoint, resolvePlugins } from '@aepkit/endpoint';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -52,7 +52,7 @@ export function configCommand(context: MonitorContext) {
     .description('Print all settings with flag, environment variable, default and meaning.')
     .action(async () => {
       const { collector: builtIn, relay } = await context.servers();
-      const collector = await addUserPlugins(builtIn);
+      const collector = await resolvePlugins(builtIn);
       const pluginSections = collector.plugins.map(({ name, settings }) => {
         const isShared = relay.plugins.some((plugin) => plugin.name === name);
         return formatSection(`Plugin ${name}${isShared ? ', also in the relay' : ''}`, settings);

@@ -45,3 +45,5 @@ export const followPlugin = definePlugin({
     };
   },
 });
+
+export { followPlugin as default };

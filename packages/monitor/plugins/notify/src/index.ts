@@ -84,6 +84,8 @@ export const notifyPlugin = definePlugin({
   },
 });
 
+export { notifyPlugin as default };
+
 /** Only the owner can ask for this, so the error may name files. */
 async function reloadSettings(host: Host): Promise<void> {
   try {

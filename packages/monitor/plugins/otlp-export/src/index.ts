@@ -1,5 +1,5 @@
 import { type OtlpExportState, ROUTES } from '@aepkit/api';
-import { createClient } from '@aepkit/api/client';
+import { createClient, ignoreNotFound } from '@aepkit/api/client';
 import { nodeFetch } from '@aepkit/api/node';
 import { definePlugin, type Finding, type Host, optional } from '@aepkit/plugin';
 import { API, RETENTION } from '@aepkit/plugin-core';
@@ -47,10 +47,12 @@ export const otlpExportPlugin = definePlugin({
   async *doctor(_values, { collector }) {
     if (collector === undefined) return;
     const api = createClient({ ...collector, fetch: nodeFetch });
-    const { signals } = await api.call('GET /api/otlp-export');
-    for (const state of signals) yield* examine(state);
+    const response = await api.call('GET /api/otlp-export').catch(ignoreNotFound);
+    for (const state of response?.signals ?? []) yield* examine(state);
   },
 });
+
+export { otlpExportPlugin as default };
 
 function addMetrics(host: Host, readStates: () => readonly OtlpExportState[]): void {
   const add = (name: string, help: string, read: (state: OtlpExportState) => number): void =>

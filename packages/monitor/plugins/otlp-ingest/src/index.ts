@@ -48,3 +48,5 @@ export const otlpIngestPlugin = definePlugin({
     return { stop: () => receiver?.traces.close() };
   },
 });
+
+export { otlpIngestPlugin as default };

@@ -26,3 +26,5 @@ export const subscriptionsPlugin = definePlugin({
     return { close: () => server.closed() };
   },
 });
+
+export { subscriptionsPlugin as default };

@@ -1,5 +1,5 @@
 import { ROUTES } from '@aepkit/api';
-import { createClient } from '@aepkit/api/client';
+import { createClient, ignoreNotFound } from '@aepkit/api/client';
 import { nodeFetch } from '@aepkit/api/node';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { API, RETENTION } from '@aepkit/plugin-core';
@@ -59,8 +59,9 @@ export const uplinkPlugin = definePlugin({
   async *doctor(_values, { collector }) {
     if (collector === undefined) return;
     const api = createClient({ ...collector, fetch: nodeFetch });
-    const { uplink } = await api.call('GET /api/uplink', { check: 'now' });
-    if (uplink === null) return;
+    const response = await api.call('GET /api/uplink', { check: 'now' }).catch(ignoreNotFound);
+    const uplink = response?.uplink;
+    if (!uplink) return;
 
     if (uplink.leftOut > 0) {
       yield {
@@ -82,3 +83,5 @@ export const uplinkPlugin = definePlugin({
     };
   },
 });
+
+export { uplinkPlugin as default };

@@ -111,3 +111,5 @@ export const webPushPlugin = definePlugin({
     return undefined;
   },
 });
+
+export { webPushPlugin as default };

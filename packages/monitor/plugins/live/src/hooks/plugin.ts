@@ -43,13 +43,7 @@ export const hooksPlugin = definePlugin({
     redaction: REDACTION,
     program: optional(PROGRAM),
   },
-  provides: [
-    TRACE_STEPS,
-    LIVE_SESSIONS,
-    HOOK_SOCKET,
-    HOOK_CONTROL,
-    AGENT_PLUGINS,
-  ],
+  provides: [TRACE_STEPS, LIVE_SESSIONS, HOOK_SOCKET, HOOK_CONTROL, AGENT_PLUGINS],
   check(values) {
     parseCeilings(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
@@ -75,7 +69,10 @@ export const hooksPlugin = definePlugin({
     const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
     const startCommand = program?.startCommand;
     const limits = toBatchLimits(values);
-    const server = new HookServer({ host, history, data, limits, agents, startCommand }, { ...values, ...redaction.values() });
+    const server = new HookServer(
+      { host, history, data, limits, agents, startCommand },
+      { ...values, ...redaction.values() },
+    );
     await server.load();
     redaction.onChange((changed) => server.reload({ ...server.values, ...changed }));
 

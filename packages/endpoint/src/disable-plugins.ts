@@ -1,0 +1,77 @@
+// The rule behind the setting `disable-plugins`.
+import { isDeepStrictEqual } from 'node:util';
+
+import {
+  endpointSettings,
+  loadSomeSettings,
+  type Setting,
+  type Settings,
+  type SettingSources,
+} from '@aepkit/config';
+import type { Plugin } from '@aepkit/plugin';
+
+import type { EndpointDefinition } from './definition.js';
+import { EndpointError } from './errors.js';
+
+const KEY = 'disable-plugins';
+
+/**
+ * Returns the plugins of a definition that stay on.
+ *
+ * @throws EndpointError `plugin-unusable` if the setting names a plugin that isn't `optional`, or
+ *   one that an enabled plugin needs. ConfigError
+ */
+export function enabledPlugins(
+  { role, plugins, optional = [] }: EndpointDefinition,
+  sources: SettingSources,
+): Plugin[] {
+  const names = loadSomeSettings({ [KEY]: endpointSettings[KEY] }, sources).values[KEY];
+  for (const name of names) {
+    if (optional.includes(name)) continue;
+    const isBuiltIn = plugins.some((plugin) => plugin.name === name);
+    const reason = isBuiltIn ? `a ${role} can't run without it` : `no such plugin is built in`;
+    const advice =
+      optional.length === 0 ? `Remove ${KEY}` : `You can disable ${optional.join(', ')}`;
+    throw refusal(name, `${reason}. ${advice}`);
+  }
+
+  const enabled = plugins.filter(({ name }) => !names.includes(name));
+  for (const disabled of plugins.filter(({ name }) => names.includes(name))) {
+    const dependent = enabled.find((plugin) => dependsOn(plugin, disabled));
+    if (dependent === undefined) continue;
+    const advice = optional.includes(dependent.name) ? `. Disable ${dependent.name}, too` : '';
+    throw refusal(disabled.name, `the plugin ${dependent.name} needs it${advice}`);
+  }
+  return enabled;
+}
+
+/**
+ * Returns the settings of disabled plugins, changed so that they accept only their defaults. If
+ * they were dropped instead, a variable such as `AEP_IDENTITY_REQUIRED` would be ignored, and the
+ * user would rely on a check that never runs.
+ */
+export function lockedSettings(disabled: readonly Plugin[]): Settings {
+  return Object.fromEntries(
+    disabled.flatMap(({ name, settings = {} }) =>
+      Object.entries(settings).map(([key, setting]) => [key, lock(setting, name)]),
+    ),
+  );
+}
+
+function lock({ editable: _editable, ...setting }: Setting, plugin: string): Setting {
+  return {
+    ...setting,
+    expected: `unset, because ${KEY} turns off ${plugin}`,
+    isValid: (value) => isDeepStrictEqual(value, setting.default),
+  };
+}
+
+function dependsOn({ needs = {} }: Plugin, { provides = [] }: Plugin): boolean {
+  return Object.values(needs).some(
+    ({ name, isOptional }) => isOptional !== true && provides.some((each) => each.name === name),
+  );
+}
+
+function refusal(name: string, reason: string): EndpointError {
+  return new EndpointError('plugin-unusable', `${KEY} cannot turn off ${name}: ${reason}`);
+}
