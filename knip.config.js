@@ -97,6 +97,7 @@ export default {
       entry: [
         '{run,cost}.mjs',
         'scenarios/*.mjs',
+        'test/*.test.mjs',
         'lib/reaper.mjs',
         'lib/agents/opencode-recorder.mjs',
       ],

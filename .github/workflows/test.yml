@@ -13,7 +13,12 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  suite:
+    name: ${{ matrix.suite }}
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [check, test, 'test:slow', 'test:macos', 'test:network', 'test:agents']
     runs-on: ubuntu-latest
     # The oldest Node that `npm test` supports. In a container, the script can install what it needs.
     container:
@@ -21,12 +26,12 @@ jobs:
       # Tests kill processes, and an init process must reap them. The sandbox of Codex needs
       # namespaces, which Docker forbids by default.
       options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
-    timeout-minutes: 45
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.suite }}
 
   # As a new contributor: only Node 20 and npm, in a folder with a space.
   systems:
@@ -54,9 +59,7 @@ jobs:
       - run: npm test
       - name: Use the packed command for a day
         if: ${{ !cancelled() && runner.os != 'Linux' }}
-        run: npx --yes pnpm@12.21.0 exec vitest run --project packaging smoke
-        env:
-          AEPKIT_SLOW_TESTS: '1'
+        run: npm run test:slow -- tools/packaging/slow/smoke.test.ts
       - name: Install the service twice, stop it, and remove it
         if: ${{ !cancelled() && runner.os != 'Linux' }}
         run: |

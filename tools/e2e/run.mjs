@@ -14,9 +14,9 @@ import { interruption } from './lib/wait.mjs';
 const USAGE = `Usage: npm run test:agents -- [OPTION…] [NAME…]
 
 A NAME is a scenario (rename), a file in scenarios (commands), an agent (codex), or an agent with
-one of the others (codex/clear). Without a name, the usual cases run.
+one of the others (codex/clear). Without a name, the cases in core.txt run.
 
-  --all         Without a name: also run the cases that only the weekly workflow runs.
+  --all         Without a name: run every case, as the nightly workflow does.
   --list        List the cases, and run none.
   --latest      Use the newest agents in place of the pinned ones.
   --jobs N      Run N cases together (default: JOBS, or one more than the cores).

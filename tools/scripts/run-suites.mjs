@@ -1,15 +1,23 @@
 // Runs suites of tests one after the other, and ends with one line that sums their counts.
 //
 // Each argument is an npm script, with its arguments if it has any. A suite prints
-// `tests: N passed, N failed` or `tests: N passed, N failed, N skipped`.
+// `tests: N passed, N failed` or `tests: N passed, N failed, N skipped`. `--failed NAME` counts a
+// step that has already failed, such as the static checks.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { parseArgs } from 'node:util';
 
 const COUNTS = /^tests: (\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
 
-const total = { passed: 0, failed: 0, skipped: 0 };
-for (const suite of process.argv.slice(2)) {
+const { values, positionals: suites } = parseArgs({
+  options: { failed: { type: 'string', multiple: true, default: [] } },
+  allowPositionals: true,
+});
+for (const name of values.failed) console.log(`suite ${name}: failed`);
+
+const total = { passed: 0, failed: values.failed.length, skipped: 0 };
+for (const suite of suites) {
   const { passed, failed, skipped } = await runSuite(suite);
   total.passed += passed;
   total.failed += failed;
@@ -31,7 +39,7 @@ async function runSuite(suite) {
   });
   const [code] = await once(child, 'close');
 
-  // A suite can fail without a failed test, as in the build or the linter.
+  // A suite can fail without a failed test, as when the build fails.
   counts ??= { passed: 0, failed: 1, skipped: 0 };
   if (code !== 0) counts.failed ||= 1;
   console.log(`suite ${script}: ${describe(counts)}`);

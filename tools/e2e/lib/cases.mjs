@@ -4,11 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { AGENTS } from './agents/index.mjs';
 
 const SCENARIOS = new URL('../scenarios/', import.meta.url);
-const KNOWN_FAILURES = new URL('../known-failures.txt', import.meta.url);
 
 /**
- * Returns all cases as `{ name, subject, agent, scenario, knownFailure }`. `subject` is the name of
- * the file, and `knownFailure` is the reason from the list, if the case is on it.
+ * Returns all cases as `{ name, subject, agent, scenario, isCore, knownFailure }`. `subject` is the
+ * name of the file, and `knownFailure` is the reason from the list, if the case is on it.
  */
 export async function loadCases() {
   const files = readdirSync(SCENARIOS).filter((file) => file.endsWith('.mjs'));
@@ -19,15 +18,22 @@ export async function loadCases() {
     byName.set(each.name, each);
   }
 
-  for (const line of readFileSync(KNOWN_FAILURES, 'utf8').split('\n')) {
-    if (line.trim() === '' || line.startsWith('#')) continue;
-    const [name, ...reason] = line.trim().split(/\s+/);
-    if (!byName.has(name) || reason.length === 0) {
-      throw new Error(`a line of known-failures.txt must have a case and a reason: ${line}`);
-    }
-    byName.get(name).knownFailure = reason.join(' ');
+  for (const [each] of readList('core.txt', byName)) each.isCore = true;
+  for (const [each, reason] of readList('known-failures.txt', byName)) {
+    if (reason === '') throw new Error(`known-failures.txt gives no reason for ${each.name}`);
+    each.knownFailure = reason;
   }
   return cases;
+}
+
+/** Yields the case that each line of a list starts with, and the rest of that line. */
+function* readList(file, byName) {
+  for (const line of readFileSync(new URL(`../${file}`, import.meta.url), 'utf8').split('\n')) {
+    if (line.trim() === '' || line.startsWith('#')) continue;
+    const [name, ...rest] = line.trim().split(/\s+/);
+    if (!byName.has(name)) throw new Error(`${file} names the unknown case ${name}`);
+    yield [byName.get(name), rest.join(' ')];
+  }
 }
 
 async function loadFile(file) {
@@ -43,13 +49,9 @@ async function loadFile(file) {
   );
 }
 
-/**
- * Returns the cases that have one of these names. Without a name, it returns all, except those that
- * `everyRun` of their agent leaves out. `all` adds these.
- */
+/** Returns the cases that have one of these names. Without a name, returns the core, or `all`. */
 export function selectCases(cases, names, { all }) {
-  const isUsual = ({ agent, scenario }) => agent.everyRun?.includes(scenario.name) ?? true;
-  if (names.length === 0) return all ? cases : cases.filter(isUsual);
+  if (names.length === 0) return all ? cases : cases.filter(({ isCore }) => isCore);
 
   const isNamed = ({ name, subject, agent, scenario }, wanted) =>
     [name, agent.name, scenario.name, subject, `${agent.name}/${subject}`].includes(wanted);

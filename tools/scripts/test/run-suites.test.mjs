@@ -15,6 +15,7 @@ const scripts = {
 it.each([
   [['quick', 'slow'], 0, 'tests: 5 passed, 0 failed, 1 skipped'],
   [['crashes', 'silent', 'quick'], 1, 'tests: 4 passed, 2 failed'],
+  [['--failed', 'check', 'quick'], 1, 'tests: 3 passed, 1 failed'],
 ])('the suites %j exit with %i, and end with the only sum: %s', async (suites, code, sum) => {
   const dir = await tempDir();
   writeFileSync(dir.file('package.json'), JSON.stringify({ scripts }));

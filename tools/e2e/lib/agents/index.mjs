@@ -5,7 +5,6 @@
 //   aepName          its name in `aep hooks install`
 //   package, version what is installed from npm
 //   programFolder    optional: folder of its program in the package, if npm does not link that
-//   everyRun         optional: the only scenarios that run without `--all`
 //   program          matches the file of its process
 //   hooksFile        where the hooks of the user are, below HOME
 //   loadsPlugin      optional: whether aepkit is a plugin in it, so that no hook starts a process

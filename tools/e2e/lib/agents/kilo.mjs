@@ -12,7 +12,6 @@ export const kilo = {
   package: `@kilocode/cli-linux-${process.arch}`,
   version: '7.7.9',
   programFolder: 'bin',
-  everyRun: ['whole-session'],
   program: /kilo$/,
 
   configure: (options) => ({

@@ -11,7 +11,6 @@ export const kimi = {
   aepName: 'kimi-code',
   package: '@moonshot-ai/kimi-code',
   version: '2.1.0',
-  everyRun: ['whole-session', 'subagents-of-kimi'],
   flagsForAnswers: [],
   program: /^kimi-code$/,
 

@@ -60,17 +60,6 @@ export const opencode = {
   aepName: 'opencode',
   package: 'opencode-ai',
   version: '1.18.33',
-  // Its start alone takes as long as three cases of another agent.
-  everyRun: [
-    'allowed-from-elsewhere',
-    'approved-in-terminal',
-    'compact',
-    'edit-card-of-opencode',
-    'esc-during-call',
-    'past-of-opencode',
-    'stop-and-pause',
-    'subagent-and-title-of-opencode',
-  ],
   loadsPlugin: true,
   flagsForAnswers: [],
   program: /opencode(\.exe)?$/,
@@ -118,7 +107,6 @@ export const opencode2 = {
   name: 'opencode2',
   package: '@opencode/cli',
   version: '2.2.5',
-  everyRun: undefined,
 
   async configure(options) {
     // The service has a fixed port by default, which a service of the user may have.

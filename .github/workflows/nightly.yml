@@ -1,24 +1,24 @@
-name: Latest agents
+# Pull requests run only the core of the real-agent cases. This runs them all.
+name: Nightly
 
-# Agents change weekly, and some signals that aepkit reads are undocumented.
 on:
   schedule:
-    - cron: '17 5 * * 1'
+    - cron: '17 3 * * *'
   workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
-  test:
+  agents:
     runs-on: ubuntu-latest
     container:
       image: node:20-bookworm
-      # As in test.yml.
+      # See test.yml.
       options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: .ci/run 'test:agents --latest --all'
+      - run: .ci/run --all test:agents

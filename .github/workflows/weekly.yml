@@ -1,0 +1,37 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: '17 5 * * 1'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # Agents change weekly, and some signals that aepkit reads are undocumented.
+  latest-agents:
+    runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      # See test.yml.
+      options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: .ci/run --all 'test:agents --latest'
+
+  # To stay quick, `npm run check` applies the typed lint rules only to the sources.
+  lint-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run lint:tests
