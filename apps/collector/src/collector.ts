@@ -24,6 +24,8 @@ import {
   retentionPlugin,
   settingsPlugin,
 } from '@aepkit/plugin-core';
+import { followPlugin } from '@aepkit/plugin-follow';
+import { identityPlugin } from '@aepkit/plugin-identity';
 import {
   guardrailsPlugin,
   hooksPlugin,
@@ -36,8 +38,6 @@ import {
   steeringPlugin,
   terminalPlugin,
 } from '@aepkit/plugin-live';
-import { followPlugin } from '@aepkit/plugin-follow';
-import { identityPlugin } from '@aepkit/plugin-identity';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
 import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';

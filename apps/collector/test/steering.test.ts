@@ -1,6 +1,6 @@
 import { createClient } from '@aepkit/api/client';
 import { type AepEvent, createId } from '@aepkit/envelope';
-import { TICKET_HEADER, TICKET_TYPE, LISTEN_TYPE } from '@aepkit/hook-client/protocol';
+import { LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 

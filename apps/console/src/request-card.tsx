@@ -9,7 +9,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { aep } from './aep-command.js';
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
-import { GuardrailQuestion, describeGuardrailEnd } from './card/guardrail-card.js';
+import { describeGuardrailEnd, GuardrailQuestion } from './card/guardrail-card.js';
 import { type Part, takeBeginning, toParts } from './card/parts.js';
 import { PreviewView } from './card/preview-view.js';
 import { findHindrance, Remarks } from './card/remarks.js';

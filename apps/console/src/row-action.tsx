@@ -1,23 +1,13 @@
-// The button beside the row of a session, and the box that it opens. The box floats, so no row
-// moves.
+// The button beside a session's row, which opens a floating box.
 import type { Session } from '@aepkit/api';
 import type { ComponentType } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 
 import { hasBrowserKey } from './browser-key.js';
+import { FloatingBox, type RowBoxProps } from './floating-box.js';
 import { visible } from './format.js';
-import { useListener } from './keys.js';
 import { agents } from './live.js';
 import { useAction } from './load.js';
-
-/** A box ignores clicks for this long after it opens: they may be the rest of a double click. */
-const SETTLE_MS = 500;
-
-/** Properties of the content of a box. */
-export interface RowBoxProps {
-  readonly session: Session;
-  readonly onClose: () => void;
-}
 
 interface Action {
   readonly label: string;
@@ -72,26 +62,5 @@ export function RowAction({ session }: { session: Session }) {
       {open && <FloatingBox {...open} session={session} onClose={close} />}
       {alert}
     </>
-  );
-}
-
-function FloatingBox(props: RowBoxProps & { Box: ComponentType<RowBoxProps>; at: number }) {
-  const { Box, at, session, onClose } = props;
-  const box = useRef<HTMLDivElement>(null);
-  useListener('pointerdown', ({ target }) => {
-    if (box.current?.parentElement?.contains(target as Node) === false) onClose();
-  });
-  useListener('keydown', ({ key }) => {
-    if (key === 'Escape') onClose();
-  });
-  const ignoreIfEarly = (click: Event): void => {
-    if (Date.now() - at >= SETTLE_MS) return;
-    click.preventDefault();
-    click.stopPropagation();
-  };
-  return (
-    <div ref={box} class="from-row overlay" onClickCapture={ignoreIfEarly}>
-      <Box session={session} onClose={onClose} />
-    </div>
   );
 }

@@ -10,8 +10,7 @@ import { resolveBelow, responseObject } from '@aepkit/utils/http';
 
 import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-key.js';
 import { createEmitter, type Emitter } from './emitter.js';
-import type { EmitterOptions } from './options.js';
-import { SESSION_COMMANDS } from './steering.js';
+import { type EmitterOptions, SESSION_COMMANDS } from './options.js';
 import { webSocketTransport } from './websocket.js';
 
 /** Options of {@link createLocalEmitter}. */

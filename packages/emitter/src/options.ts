@@ -8,8 +8,15 @@ import { identifier } from './check-input.js';
 import type { CommandHandler } from './emission.js';
 import { clockEpochs, type EpochStore } from './epoch-store.js';
 import type { Loss } from './losses.js';
-import { SESSION_COMMANDS } from './steering.js';
 import type { Transport, TransportFailure } from './transport.js';
+
+/** The commands that an emitter can obey without `onCommand`. */
+export const SESSION_COMMANDS: readonly string[] = [
+  'control.attention.respond',
+  'control.cancel',
+  'control.pause',
+  'control.resume',
+];
 
 /** Limits of an emitter, with their defaults. `Infinity` turns one off. */
 const LIMITS = {

@@ -8,14 +8,6 @@ import { ownString } from '@aepkit/utils';
 import type { Session } from './emission.js';
 import type { Questions } from './questions.js';
 
-/** The commands that an emitter can obey without `onCommand`. */
-export const SESSION_COMMANDS: readonly string[] = [
-  'control.attention.respond',
-  'control.cancel',
-  'control.pause',
-  'control.resume',
-];
-
 /** Whether a session is cancelled or paused. */
 export class Steering {
   readonly #session: Pick<Session, 'emit'>;

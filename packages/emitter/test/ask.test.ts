@@ -6,7 +6,7 @@ import {
   memoryTransport,
   TransportError,
 } from '../src/index.js';
-import { SESSION_COMMANDS } from '../src/steering.js';
+import { SESSION_COMMANDS } from '../src/options.js';
 import { target } from './command-target.js';
 import { faults } from './support.js';
 

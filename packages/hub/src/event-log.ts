@@ -1,4 +1,4 @@
-import type { Position, WireEvent } from '@aepkit/envelope';
+import type { AepEvent, Position, WireEvent } from '@aepkit/envelope';
 import type {
   Admission,
   ReplayBuffer,
@@ -8,7 +8,15 @@ import type {
 } from '@aepkit/replay-buffer';
 import { addListener } from '@aepkit/utils';
 
-import type { Sender } from './sender.js';
+/** Sender of a batch, for `EventLog.append`. */
+export interface Sender {
+  /** Name to store beside each Event. A new session belongs to this name. */
+  readonly name: string;
+  /** Whether a session whose sender is `unknown` becomes one of this sender. */
+  readonly mayAdopt: boolean;
+  /** Returns whether an Event may be about the session of another sender. */
+  readonly isExempt: (event: AepEvent) => boolean;
+}
 
 // All logs share these types with the replay buffer.
 export type { Admission, Replayed, ReplayFrom, ReplayHint };

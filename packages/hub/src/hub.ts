@@ -26,7 +26,13 @@ import type {
   Routed,
 } from './contracts.js';
 import { HubError } from './errors.js';
-import { type Admission, type CommittedBatch, type Exhausted, memoryLog } from './event-log.js';
+import {
+  type Admission,
+  type CommittedBatch,
+  type Exhausted,
+  memoryLog,
+  type Sender,
+} from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
 import {
@@ -40,7 +46,7 @@ import {
   resolveOptions,
 } from './hub-state.js';
 import { Redaction, type RedactionOptions } from './redaction.js';
-import { type Sender, toSender } from './sender.js';
+import { toSender } from './sender.js';
 import { UncommittedBytes } from './uncommitted-bytes.js';
 
 /**

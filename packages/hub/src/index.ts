@@ -3,7 +3,7 @@ export { HubError } from './errors.js';
 export { memoryLog } from './event-log.js';
 export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
-export { findWrittenSessions, type Sender, sessionTakenError } from './sender.js';
+export { findWrittenSessions, sessionTakenError } from './sender.js';
 
 export type {
   Ceiling,
@@ -38,9 +38,10 @@ export type {
   EventLog,
   Exhausted,
   LogOffset,
-  Replayed,
   ReplayFrom,
   ReplayHint,
+  Replayed,
+  Sender,
 } from './event-log.js';
 export type { HubIncident, HubOptions, HubStats } from './hub-state.js';
 export type { RedactionOptions } from './redaction.js';

@@ -1,20 +1,11 @@
 // The first sender of a session owns it. The hub says who sends, and the log enforces the rule in
 // its commit, since only there can two senders not both be the first.
 import { isKeyless, senderOf } from '@aepkit/access/principal';
-import { type AepEvent, isCommand, type WireEvent } from '@aepkit/envelope';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
 
 import type { Ingress } from './contracts.js';
 import { HubError } from './errors.js';
-
-/** Sender of a batch, for `EventLog.append`. */
-export interface Sender {
-  /** Name to store beside each Event. A new session belongs to this name. */
-  readonly name: string;
-  /** Whether a session whose sender is `unknown` becomes one of this sender. */
-  readonly mayAdopt: boolean;
-  /** Returns whether an Event may be about the session of another sender. */
-  readonly isExempt: (event: AepEvent) => boolean;
-}
+import type { Sender } from './event-log.js';
 
 /** Returns the sender of a batch that the hub has accepted. */
 export function toSender({ principal, via }: Ingress): Sender {

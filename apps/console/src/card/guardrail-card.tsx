@@ -1,5 +1,5 @@
 // The content of the card with which a guardrail asks "Go on, or stop?".
-import { GUARDRAIL_OPTIONS, type GuardrailReason, describeGuardrailReason } from '@aepkit/activity';
+import { describeGuardrailReason, GUARDRAIL_OPTIONS, type GuardrailReason } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
 import type { Payload } from '../api.js';

@@ -2,11 +2,11 @@ import { formatMinutesLeft, isCacheEnding } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+import type { RowBoxProps } from '../floating-box.js';
 import { formatCost } from '../format.js';
 import { findGauges } from '../limits/gauges.js';
 import { now } from '../live.js';
 import { go } from '../route.js';
-import type { RowBoxProps } from '../row-action.js';
 import { toPlainLine } from '../text.js';
 import { ReplyBox } from './reply-box.js';
 

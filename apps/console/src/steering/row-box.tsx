@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 
+import type { RowBoxProps } from '../floating-box.js';
 import { visible } from '../format.js';
-import type { RowBoxProps } from '../row-action.js';
 import { PauseButton } from './buttons.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 

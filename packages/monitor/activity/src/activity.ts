@@ -1,7 +1,6 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
-import type { Phase } from './phase.js';
 import type { RecentInput } from './recent-inputs.js';
 import {
   type Call,
@@ -14,6 +13,20 @@ import {
   type Turn,
   type Usage,
 } from './rows.js';
+
+export const PHASE_NAMES = ['cancelling', 'pausing', 'paused'] as const;
+
+/** With `cancelling` and `pausing`, the agent is asked to, but has not done it yet. */
+export type PhaseName = (typeof PHASE_NAMES)[number];
+
+/** How a turn differs from one that simply works. */
+export interface Phase {
+  readonly name: PhaseName;
+  /** Milliseconds since 1970. */
+  readonly since: number;
+  /** Number of the turn. */
+  readonly turn: number;
+}
 
 /**
  * State of one session after the Events read so far. It is plain JSON: store it, and continue from

@@ -40,9 +40,8 @@ export { findSubagentReport, findSubagentTask } from './subagents.js';
 export { applyTodoChange, findTodoChange } from './todos.js';
 export { findToolAction } from './tools.js';
 
-export type { Change, SessionActivity } from './activity.js';
+export type { Change, Phase, PhaseName, SessionActivity } from './activity.js';
 export type { GuardrailReason } from './guardrails.js';
-export type { Phase, PhaseName } from './phase.js';
 export type { MarkedSession } from './current.js';
 export type { SessionOverview, SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';

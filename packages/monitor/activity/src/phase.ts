@@ -1,21 +1,7 @@
 // A turn that is asked to stop or pause says so in `progress.status` (AEP-0004 §5).
-import { type SessionActivity, type Step, stringAt } from './activity.js';
+import { type Phase, PHASE_NAMES, type SessionActivity, type Step, stringAt } from './activity.js';
 import { skipPause } from './call-time.js';
 import { findTurn } from './turns.js';
-
-const PHASE_NAMES = ['cancelling', 'pausing', 'paused'] as const;
-
-/** With `cancelling` and `pausing`, the agent is asked to, but has not done it yet. */
-export type PhaseName = (typeof PHASE_NAMES)[number];
-
-/** How a turn differs from one that simply works. */
-export interface Phase {
-  readonly name: PhaseName;
-  /** Milliseconds since 1970. */
-  readonly since: number;
-  /** Number of the turn. */
-  readonly turn: number;
-}
 
 /** Handles `progress.status`. Other phases than ours and `working` change nothing. */
 export function setPhase(step: Step): void {

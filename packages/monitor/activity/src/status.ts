@@ -1,5 +1,5 @@
-import { findFolderName, type SessionActivity } from './activity.js';
-import { findPhase, type Phase } from './phase.js';
+import { findFolderName, type Phase, type SessionActivity } from './activity.js';
+import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Request, Tokens, Turn } from './rows.js';

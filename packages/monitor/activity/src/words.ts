@@ -1,6 +1,6 @@
 import { formatCount } from '@aepkit/utils';
 
-import type { PhaseName } from './phase.js';
+import type { PhaseName } from './activity.js';
 import type { SessionStatus } from './status.js';
 
 /** Names of the states for people. */

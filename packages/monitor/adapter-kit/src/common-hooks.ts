@@ -3,7 +3,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 import type { Rule } from '@aepkit/preview';
 
-import type { AdapterSpec, HookMapping } from './define-adapter.js';
+import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';

@@ -1,6 +1,6 @@
 // Hooks whose output answers a question of the agent. These functions need no state, so a hook
 // command can use them without an adapter.
-import type { AdapterSpec, QuestionHook } from './define-adapter.js';
+import type { AdapterSpec, QuestionHook } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { Decision, TerminalPrompt } from './hook-adapter.js';
 import { type HookCall, parseHookCall } from './hook-call.js';

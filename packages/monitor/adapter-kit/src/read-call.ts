@@ -9,7 +9,7 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { defined, isNonEmptyString } from '@aepkit/utils';
 
-import type { AdapterSpec } from './define-adapter.js';
+import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import { createIdBudget } from './forms.js';
 import type { ReadOptions, TerminalPrompt } from './hook-adapter.js';

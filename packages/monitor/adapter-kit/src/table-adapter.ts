@@ -21,7 +21,7 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkLimit, defined, ownString } from '@aepkit/utils';
 
-import type { AdapterSpec } from './define-adapter.js';
+import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { LinkOptions } from './event-writer.js';
 import type {

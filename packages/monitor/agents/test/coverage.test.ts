@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 
+import { ADAPTERS } from '@aepkit/adapters';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';
 
 import { describeLimits, findAbilities, type Subject } from '../src/index.js';
-import { ADAPTERS } from '@aepkit/adapters';
 import { agents, liveEvents, pastEvents, type RecordedAgent } from './recorded.js';
 
 const pageOf = (agent: string): string =>

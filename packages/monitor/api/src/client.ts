@@ -13,11 +13,7 @@ export {
   ignoreNotFound,
   toApiError,
 } from './client/client.js';
-export { readConversation, WHOLE_TEXT_CHARS } from './client/conversation.js';
+export { readConversation } from './client/conversation.js';
+export { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from './page-size.js';
 export { describeItem, type LineStyle } from './client/item-text.js';
-export {
-  listSessions,
-  matchSessions,
-  MAX_PAGE_ROWS,
-  type SessionQuery,
-} from './client/sessions.js';
+export { listSessions, matchSessions, type SessionQuery } from './client/sessions.js';

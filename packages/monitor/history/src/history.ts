@@ -4,6 +4,7 @@ import type { EventLog, LogOffset } from '@aepkit/hub';
 
 import type { Deleted } from './deletion.js';
 import type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
+import type { SessionMarks } from './marks.js';
 import type { Retention } from './retention.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
 import type { Move, SenderSummary } from './senders.js';
@@ -11,7 +12,6 @@ import type {
   Changes,
   RowQuery,
   Rows,
-  SessionMarks,
   SessionQuery,
   SessionSummary,
   StoredRow,

@@ -19,9 +19,9 @@ export type {
   Changes,
   RowQuery,
   Rows,
-  SessionMarks,
   SessionQuery,
   SessionSummary,
   StoredRow,
 } from './session-queries.js';
+export type { SessionMarks } from './marks.js';
 export type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from './trend-queries.js';

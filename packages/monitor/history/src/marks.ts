@@ -1,5 +1,17 @@
 import type { Database } from './database.js';
-import type { SessionMarks } from './session-queries.js';
+
+/** Marks that people have set on a session. */
+export interface SessionMarks {
+  /** Name that a person gave. */
+  readonly name: string | null;
+  /** {@link History.prune} does not delete a pinned session. */
+  readonly pinned: boolean;
+  /**
+   * When a person last looked at it, in milliseconds since 1970. `setCheckpoint('seenAt', time)` of
+   * the history sets a minimum for all sessions.
+   */
+  readonly seenAt: number;
+}
 
 /** Changes the marks of a session. Call it in a transaction. */
 export function setMarks(

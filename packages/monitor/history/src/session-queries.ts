@@ -11,6 +11,7 @@ import type {
 import type { LogOffset } from '@aepkit/hub';
 
 import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
+import type { SessionMarks } from './marks.js';
 import { NEWEST } from './positions.js';
 import { readState } from './schema.js';
 import { ofSenders } from './senders.js';
@@ -52,19 +53,6 @@ export interface SessionSummary {
    * `setCheckpoint('seenOffset', offset)` of the history sets a minimum for all sessions.
    */
   readonly seenOffset: LogOffset;
-}
-
-/** Marks that people have set on a session. */
-export interface SessionMarks {
-  /** Name that a person gave. */
-  readonly name: string | null;
-  /** {@link History.prune} does not delete a pinned session. */
-  readonly pinned: boolean;
-  /**
-   * When a person last looked at it, in milliseconds since 1970. `setCheckpoint('seenAt', time)` of
-   * the history sets a minimum for all sessions.
-   */
-  readonly seenAt: number;
 }
 
 /** Sessions that changed. */

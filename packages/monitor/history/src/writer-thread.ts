@@ -22,12 +22,11 @@ import {
 } from './deletion.js';
 import { type DeriveGoal, deriveSome } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
-import { setMarks } from './marks.js';
+import { type SessionMarks, setMarks } from './marks.js';
 import type { ResolvedOptions } from './options.js';
 import type { Retention, Unit } from './retention.js';
 import { readState } from './schema.js';
 import { type Move, moveSessions } from './senders.js';
-import type { SessionMarks } from './session-queries.js';
 import { createWalCheckpoint } from './wal-checkpoint.js';
 import { type Group, type Outcome, Writer } from './writer.js';
 

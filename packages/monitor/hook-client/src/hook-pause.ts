@@ -1,7 +1,7 @@
 // Waits at an armed pause point: see `protocol/pause-point.ts`.
 import { postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
-import { TICKET_TYPE, type PauseResponse } from './protocol/pause-point.js';
+import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
 import { report } from './report.js';
 
 /** Time in which the collector has to take the ticket, in milliseconds. */

@@ -5,8 +5,8 @@ import { addAbortSignal } from 'node:stream';
 import { describeParent } from '@aepkit/agents/process';
 
 import type { HookCall, HookTarget } from './hook-target.js';
-import { TICKET_HEADER, TICKET_TYPE, type LISTEN_TYPE } from './protocol/pause-point.js';
 import { EXPECTS_JSON_HEADER } from './protocol/output.js';
+import { type LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from './protocol/pause-point.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
 import { ResponseReader } from './response-reader.js';
 

@@ -1,10 +1,10 @@
 import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
-import { waitAtPausePoint } from './hook-pause.js';
 import { passLines } from './hook-lines.js';
 import { createListener } from './hook-listen.js';
 import { waitForNote } from './hook-note.js';
+import { waitAtPausePoint } from './hook-pause.js';
 import { APPROVAL_SLACK_MS, describeNotRunning } from './hook-post.js';
 import { findHookTarget, type HookCall } from './hook-target.js';
 import { createIdempotencyKey, readSentIdempotencyKey } from './idempotency-key.js';

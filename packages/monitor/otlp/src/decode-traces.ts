@@ -1,10 +1,10 @@
 import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
-import { NANOS_PER_MS, STATUS_ERROR } from './encode.js';
+import { STATUS_ERROR } from './encode.js';
 import { OtlpError } from './errors.js';
 import { decodeMessage, type Encoding, readId } from './messages.js';
 import { isValidId, type Span } from './span.js';
-import { readAttributes, readInteger } from './values.js';
+import { NANOS_PER_MS, readAttributes, readInteger } from './values.js';
 
 /** Two bits in the flags of a span: "it is known whether the parent is remote", and "it is". */
 const REMOTE_PARENT = 0x300;

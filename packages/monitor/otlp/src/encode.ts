@@ -3,13 +3,11 @@ import type { JsonObject } from '@aepkit/envelope';
 import type { LogRecord } from './log-record.js';
 import { encodeMessage, type Encoding, writeId } from './messages.js';
 import { OWN_SCOPE, type Span, type SpanLink } from './span.js';
-import { writeAttributes, writeValue } from './values.js';
+import { NANOS_PER_MS, writeAttributes, writeValue } from './values.js';
 
 const KIND_INTERNAL = 1;
 /** `code` in the status of a span that has failed. */
 export const STATUS_ERROR = 2;
-/** Nanoseconds in a millisecond. */
-export const NANOS_PER_MS = 1_000_000n;
 
 /** Returns the body of `POST /v1/traces`. JSON is on one line. */
 export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8Array<ArrayBuffer> {

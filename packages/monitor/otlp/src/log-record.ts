@@ -11,8 +11,8 @@ import {
 } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import { NANOS_PER_MS } from './encode.js';
 import { parseTraceparent } from './span.js';
+import { NANOS_PER_MS } from './values.js';
 
 /** A log record in the plain form of AEP-0005 §3.2. `encodeLogs` turns it into OTLP. */
 export interface LogRecord {

@@ -2,6 +2,9 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
+/** Nanoseconds in a millisecond. */
+export const NANOS_PER_MS = 1_000_000n;
+
 /** Receivers stop at 100 levels, and one level of an object takes up to four. */
 const MAX_DEPTH = 20;
 const INT64_LIMIT = 2 ** 63;

@@ -1,10 +1,7 @@
 // Reads a whole conversation, window by window.
+import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '../page-size.js';
 import type { ConversationItem } from '../routes/conversation.js';
 import type { Client } from './client.js';
-import { MAX_PAGE_ROWS } from './sessions.js';
-
-/** The largest value of the parameter `chars`, at which no text is cut. */
-export const WHOLE_TEXT_CHARS = 16_777_216;
 
 /**
  * Yields the items of a conversation from its start, with their whole texts. Rejects with ApiError.

@@ -1,9 +1,8 @@
 // Lists sessions across pages, and picks one by the beginning of its name.
+import { MAX_PAGE_ROWS } from '../page-size.js';
 import type { Session } from '../routes/sessions.js';
 import { ApiError, type Client, type Input } from './client.js';
 
-/** Maximum number of sessions or rows that one request returns. */
-export const MAX_PAGE_ROWS = 500;
 const MAX_SUGGESTIONS = 5;
 
 /** Conditions for sessions. `limit` is for all pages together. Default: no limit. */

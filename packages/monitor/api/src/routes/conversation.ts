@@ -1,8 +1,8 @@
 // A session as people read it: prompts, what the agent said, and its calls folded into lines.
 import * as Type from 'typebox';
 
-import { WHOLE_TEXT_CHARS } from '../client/conversation.js';
 import { defineRoute, routeTable } from '../contract.js';
+import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '../page-size.js';
 import {
   CONTENT,
   type Data,
@@ -14,7 +14,7 @@ import {
 } from '../schema.js';
 import { CHANGED_FILE } from './edits.js';
 import { integer, SESSION_ID, string } from './parameters.js';
-import { CALL, MAX_ROWS, REQUEST, TEXT_STATE } from './rows.js';
+import { CALL, REQUEST, TEXT_STATE } from './rows.js';
 
 /** Schema of {@link Todo}. */
 export const TODO = Type.Object(
@@ -116,8 +116,8 @@ export const CONVERSATION_ROUTES = routeTable(
       call: integer('`number` of a call'),
       at: string('`id` of an Event'),
       time: integer('a time'),
-      lead: withDefault(integer('number of items before the target', 0, MAX_ROWS), 0),
-      count: withDefault(integer('maximum number of items in the response', 1, MAX_ROWS), 100),
+      lead: withDefault(integer('number of items before the target', 0, MAX_PAGE_ROWS), 0),
+      count: withDefault(integer('maximum number of items in the response', 1, MAX_PAGE_ROWS), 100),
       chars: withDefault(integer('maximum length of each text', 2, WHOLE_TEXT_CHARS), 10_000),
     },
     response: CONVERSATION,
@@ -130,7 +130,7 @@ export const CONVERSATION_ROUTES = routeTable(
       sessionId: SESSION_ID,
       item: string('`id` of the item'),
       from: withDefault(integer('index of the first call'), 0),
-      count: withDefault(integer('maximum number of calls in the response', 1, MAX_ROWS), 100),
+      count: withDefault(integer('maximum number of calls in the response', 1, MAX_PAGE_ROWS), 100),
     },
     response: Type.Object({ total: NUMBER, calls: Type.Array(CALL) }),
   }),

@@ -2,9 +2,10 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
+import { MAX_PAGE_ROWS } from '../page-size.js';
 import { CONTENT, type Data, nullable, NUMBER, NUMBER_OR_NULL, withDefault } from '../schema.js';
 import { integer, SESSION_ID, string } from './parameters.js';
-import { MAX_ROWS, TEXT_STATE } from './rows.js';
+import { TEXT_STATE } from './rows.js';
 
 const FILE = {
   path: CONTENT,
@@ -96,7 +97,7 @@ export const EDIT_ROUTES = routeTable(
       call: integer('`number` of a call'),
       number: integer('`number` of an edit'),
       from: withDefault(integer('index of the first edit'), 0),
-      count: withDefault(integer('maximum number of edits in the response', 1, MAX_ROWS), 50),
+      count: withDefault(integer('maximum number of edits in the response', 1, MAX_PAGE_ROWS), 50),
       lines: withDefault(integer('maximum number of lines of each diff', 1, 100_000), 200),
     },
     response: Type.Object({ total: NUMBER, edits: Type.Array(EDIT) }),

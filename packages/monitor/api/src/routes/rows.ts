@@ -2,6 +2,7 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
+import { MAX_PAGE_ROWS } from '../page-size.js';
 import {
   CONTENT,
   type Data,
@@ -13,9 +14,6 @@ import {
   withDefault,
 } from '../schema.js';
 import { integer, limit, list, SESSION_ID, string } from './parameters.js';
-
-/** Maximum number of rows in one response. */
-export const MAX_ROWS = 500;
 
 /**
  * Says whether a response has the text of a session. `not-stored`: its capture level has no text.
@@ -160,7 +158,7 @@ const PAGE = {
   sessionId: SESSION_ID,
   turn: integer('`number` of a turn'),
   after: integer('`number` of the last row in the previous response'),
-  limit: limit({ max: MAX_ROWS, byDefault: 100 }),
+  limit: limit({ max: MAX_PAGE_ROWS, byDefault: 100 }),
 };
 const OUTCOMES = list('outcomes of the rows', Type.String());
 

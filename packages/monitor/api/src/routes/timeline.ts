@@ -2,9 +2,10 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
+import { MAX_PAGE_ROWS } from '../page-size.js';
 import { type Data, NUMBER, NUMBER_OR_NULL, withDefault } from '../schema.js';
 import { integer, list, SESSION_ID, string } from './parameters.js';
-import { CALL, MAX_ROWS, REQUEST } from './rows.js';
+import { CALL, REQUEST } from './rows.js';
 
 /** Schema of {@link Timeline}. */
 export const TIMELINE = Type.Object({
@@ -86,7 +87,7 @@ export const TIMELINE_ROUTES = routeTable(
       time: integer('a time'),
       at: string('`id` of an Event'),
       from: withDefault(integer('index of the first row'), 0),
-      count: withDefault(integer('maximum number of rows in the response', 1, MAX_ROWS), 200),
+      count: withDefault(integer('maximum number of rows in the response', 1, MAX_PAGE_ROWS), 200),
     },
     response: TURN_ROWS,
   }),

@@ -1,7 +1,7 @@
 import {
-  GUARDRAIL_OPTIONS,
   describeGuardrailReason,
   formatDuration,
+  GUARDRAIL_OPTIONS,
   readGuardrailReason,
   readPermission,
   readRequestText,

@@ -1,11 +1,11 @@
 import { OWNER } from '@aepkit/access';
-import { GUARDRAIL_SUBJECT, type GuardrailReason, describeGuardrailReason } from '@aepkit/activity';
+import { describeGuardrailReason, GUARDRAIL_SUBJECT, type GuardrailReason } from '@aepkit/activity';
 import type { HistoryReader } from '@aepkit/history';
 import type { Prices } from '@aepkit/plugin-core';
-import type { LiveSessions, SessionName } from '../hooks/index.js';
-import type { Pauses } from '../steering/index.js';
 import { BoundedMap } from '@aepkit/utils';
 
+import type { LiveSessions, SessionName } from '../hooks/index.js';
+import type { Pauses } from '../steering/index.js';
 import { checkCost, findLoop, type OpenTurn, sumSince, sumTurn } from './rules.js';
 import type { GuardrailValues } from './settings.js';
 

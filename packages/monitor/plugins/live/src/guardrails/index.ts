@@ -3,11 +3,11 @@ import type { AepEvent } from '@aepkit/envelope';
 import { callbackSink, type Connection } from '@aepkit/hub';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { createPrices, PRICES } from '@aepkit/plugin-core';
-import { LIVE_SESSIONS, type SessionName, toSessionKey } from '../hooks/index.js';
-import { PAUSES } from '../steering/index.js';
 import { HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
 
+import { LIVE_SESSIONS, type SessionName, toSessionKey } from '../hooks/index.js';
+import { PAUSES } from '../steering/index.js';
 import { Guardrails } from './guardrails.js';
 import { guardrailSettings, type GuardrailValues, isOn } from './settings.js';
 

@@ -5,7 +5,8 @@ import type { JsonObject } from '@aepkit/envelope';
 import { LISTEN_MS, RELEASED } from '@aepkit/hook-client/protocol';
 import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
-import { type AgentPlugins, type SessionName, toSessionKey } from './services.js';
+import type { AgentPlugins } from './services.js';
+import { type SessionName, toSessionKey } from './session-name.js';
 
 /** Sessions that can listen at a time. The one with the oldest poll gives way. */
 const MAX_LISTENERS = 256;

@@ -9,6 +9,7 @@ import type { Log } from '@aepkit/plugin';
 import { ALWAYS_ALLOW } from '@aepkit/preview';
 import { after, backgroundTimers, defined, delay, ownString } from '@aepkit/utils';
 
+import { checkAllow, checkRule } from './allow-rights.js';
 import {
   askInTerminal,
   closeAsAnsweredInTerminal,
@@ -31,7 +32,6 @@ import {
   requestKey,
 } from './held-requests.js';
 import type { HookIngest } from './ingest.js';
-import { checkAllow, checkRule } from './previews.js';
 
 /**
  * Maximum number of permission prompts that wait at a time, as callers share it. Agents ask further

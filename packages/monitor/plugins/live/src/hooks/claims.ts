@@ -4,7 +4,7 @@ import type { History } from '@aepkit/history';
 
 import type { ControlTargets } from './control-targets.js';
 import type { HookIngest } from './ingest.js';
-import type { SessionName } from './services.js';
+import type { SessionName } from './session-name.js';
 import { FROM_TRANSCRIPTS } from './transcripts/import-file.js';
 
 /** Parts of {@link claimWorkingSessions}. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ARMED_FILE, type PauseResponse } from '@aepkit/hook-client/protocol';
 import { ignoreErrors } from '@aepkit/utils';
 
-import type { SessionName } from './services.js';
+import type { SessionName } from './session-name.js';
 
 /** A hook of a session at which its agent waits for the collector. */
 export interface PausePointId extends SessionName {

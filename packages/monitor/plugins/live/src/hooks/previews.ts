@@ -1,12 +1,10 @@
-// Nobody allows what they cannot see. This file has the whole input of the calls that wait, and the
-// rule for who may allow them.
+// Keeps the full input of each call that waits for a decision, so that people see what they allow.
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
-import { type AddRoute, mayReadContent } from '@aepkit/api/server';
-import type { AepEvent } from '@aepkit/envelope';
-import { findAllowProblem, findRule, type Preview } from '@aepkit/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import type { AddRoute } from '@aepkit/api/server';
+import type { Preview } from '@aepkit/preview';
 
+import { mayPreview } from './allow-rights.js';
 import type { PendingApproval } from './approvals.js';
 import { requestKey } from './held-requests.js';
 import { withFileInfo } from './preview-files.js';
@@ -50,25 +48,4 @@ export function previewRoute(api: AddRoute, previews?: Previews): void {
     },
     { obeysSenders: true },
   );
-}
-
-/** Returns why a sender may not allow a request, and where to allow it. Undefined if it may. */
-export function checkAllow(request: AepEvent, sender: Principal): string | undefined {
-  // A request says nothing at the level `none`, or if an older hook command has reduced it.
-  return findAllowProblem(shownIn(request.data) ?? 'terminal', mayPreview(sender));
-}
-
-/** Returns why a sender may not choose "Always allow". Undefined if it may. */
-export function checkRule(request: AepEvent, sender: Principal): string | undefined {
-  // A notification and a central collector may have shown the option without its label.
-  if (findRule(request.data) !== undefined && mayPreview(sender)) {
-    return checkAllow(request, sender);
-  }
-  return "the rule is not shown here. Choose it in the agent's terminal, or in aepkit on the agent's machine";
-}
-
-/** A token for some agents or sessions cannot use the API, so it sees only stored Events. */
-function mayPreview(caller: Principal): boolean {
-  const { agent, session } = caller.only ?? {};
-  return mayReadContent(caller) && agent === undefined && session === undefined;
 }

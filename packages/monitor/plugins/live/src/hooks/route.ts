@@ -10,18 +10,18 @@ import {
   type CaptureSettings,
   EXPECTS_JSON_HEADER,
   formatTicket,
+  LISTEN_TYPE,
   TICKET_HEADER,
   TICKET_TYPE,
-  LISTEN_TYPE,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { defined, ignoreErrors, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
-import type { PausePointId } from './pause-points.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import type { PausePointId } from './pause-points.js';
 import type { Previews } from './previews.js';
 import { readPayload } from './read-payload.js';
 import type { Reconciler } from './reconciler/reconciler.js';

@@ -1,18 +1,11 @@
 // Services that tell other plugins about the agents on this machine.
-import type { Gauges, HookAdapter, HookRecord, Observation } from '@aepkit/adapter-kit';
+import type { Gauges, HookAdapter, Observation } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { defineService, type RouteHandler } from '@aepkit/plugin';
 
 import type { CommandHandler } from './control-targets.js';
 import type { PauseController } from './pause-points.js';
-
-/** An agent, and its own id of a session. */
-export type SessionName = Pick<HookRecord, 'agent' | 'session'>;
-
-/** Returns the key of a session in a map. The name of an agent has no space. */
-export function toSessionKey({ agent, session }: SessionName): string {
-  return `${agent} ${session}`;
-}
+import type { SessionName } from './session-name.js';
 
 /** A session of the owner that the collector follows. */
 export interface LiveSessionInfo {

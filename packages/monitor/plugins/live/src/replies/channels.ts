@@ -6,9 +6,9 @@ import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
 import { agentEnvironment } from '@aepkit/agents';
 import type { Reply } from '@aepkit/api';
 import type { Log } from '@aepkit/plugin';
+
 import type { AgentPlugins, LiveSessions, SessionName } from '../hooks/index.js';
 import type { FindTerminal, SessionPane } from '../terminal/index.js';
-
 import type { ObstacleCode } from './obstacles.js';
 import { readInput, type SeenInput, typePrompt } from './typing.js';
 

@@ -3,15 +3,15 @@ import { ROUTES } from '@aepkit/api';
 import { boolean } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { AGENT_PLUGINS, LIVE_SESSIONS } from '../hooks/index.js';
-import { FIND_TERMINAL } from '../terminal/index.js';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { defined } from '@aepkit/utils';
 
+import { AGENT_PLUGINS, LIVE_SESSIONS } from '../hooks/index.js';
+import { FIND_TERMINAL } from '../terminal/index.js';
+import { findChannel } from './channels.js';
 import { type Entry, ReplyQueue } from './queue.js';
 import { loadEntries, saveEntries } from './reply-file.js';
 import { readSession } from './sessions.js';
-import { findChannel } from './channels.js';
 
 /**
  * Passes the next prompt to agents on this machine, and adds the routes under

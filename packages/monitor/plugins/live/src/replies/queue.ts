@@ -8,13 +8,13 @@ import type { CallerId } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Reply, ReplyState } from '@aepkit/api';
 import { type Log, RouteError } from '@aepkit/plugin';
-import type { SessionName } from '../hooks/index.js';
 import { backgroundTimers, BoundedMap, coalesced, delay } from '@aepkit/utils';
 
+import type { SessionName } from '../hooks/index.js';
+import type { Channel } from './channels.js';
 import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';
 import { checkText, isSamePrompt } from './text.js';
-import type { Channel } from './channels.js';
 
 const MAX_SESSIONS = 1000;
 /** Poll interval for a session whose reply has not arrived, in milliseconds. */

@@ -3,10 +3,10 @@ import { OWNER } from '@aepkit/access';
 import { computeStatus, type Turn } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { HistoryReader } from '@aepkit/history';
-import type { SessionName } from '../hooks/index.js';
 
-import type { ObstacleCode } from './obstacles.js';
+import type { SessionName } from '../hooks/index.js';
 import type { Recipient } from './channels.js';
+import type { ObstacleCode } from './obstacles.js';
 
 /** A session at one moment. */
 export interface SessionState extends Recipient {

@@ -3,9 +3,9 @@
 import { randomUUID } from 'node:crypto';
 
 import type { InputState, TerminalInput } from '@aepkit/adapter-kit';
-import type { TmuxPane } from '../terminal/index.js';
 import { delay, systemTimers } from '@aepkit/utils';
 
+import type { TmuxPane } from '../terminal/index.js';
 import { parseLines } from './screen.js';
 
 /** This changes if a person types, a dialog opens, or another program takes the pane. */

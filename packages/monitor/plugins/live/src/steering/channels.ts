@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import type { PausePoint } from '@aepkit/adapter-kit';
 import { type Agent, agentFolder } from '@aepkit/agents';
 import { formatTicket } from '@aepkit/hook-client/protocol';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   type AgentPlugins,
-  type PausePointId,
   type LiveSessionInfo,
   type LiveSessions,
+  type PausePointId,
   type SessionName,
   toSessionKey,
 } from '../hooks/index.js';
 import { type FindTerminal, pressKey, type SessionPane, takesKeys } from '../terminal/index.js';
-import { BoundedMap } from '@aepkit/utils';
-
 import { withServer } from './agent-server.js';
 
 /** Sessions that are remembered as unattended. */

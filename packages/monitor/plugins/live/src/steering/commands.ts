@@ -1,6 +1,7 @@
 // Decides the commands of AEP-0004 §5. An ack only says that the collector is going to try.
 import { type Agent, findAbilities } from '@aepkit/agents';
 import { checkAnswer, RESPOND } from '@aepkit/client/control';
+
 import {
   type CommandHandler,
   type CommandVerdict,
@@ -8,10 +9,9 @@ import {
   rejectCommand,
   type SessionName,
 } from '../hooks/index.js';
-
+import type { Channels } from './channels.js';
 import type { Cause } from './steered-turn.js';
 import type { Steerer } from './steerer.js';
-import type { Channels } from './channels.js';
 
 /** Types of the commands, by their word in the API. */
 export const COMMAND_TYPES = {

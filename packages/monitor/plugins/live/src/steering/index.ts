@@ -4,16 +4,16 @@ import { AGENTS } from '@aepkit/agents';
 import { callbackSink } from '@aepkit/hub';
 import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { AGENT_PLUGINS, HOOK_CONTROL, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
-import { FIND_TERMINAL } from '../terminal/index.js';
 import { HISTORY } from '@aepkit/storage';
 
+import { AGENT_PLUGINS, HOOK_CONTROL, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
+import { FIND_TERMINAL } from '../terminal/index.js';
+import { Channels } from './channels.js';
 import { createCommandHandler } from './commands.js';
 import { reportRelease } from './recover.js';
 import { commandRoutes } from './routes.js';
 import type { PauseQuestion } from './steered-turn.js';
 import { Steerer } from './steerer.js';
-import { Channels } from './channels.js';
 
 export type { PauseQuestion } from './steered-turn.js';
 

@@ -1,8 +1,8 @@
 import { OWNER } from '@aepkit/access';
 import { GUARDRAIL_SUBJECT, toOverview } from '@aepkit/activity';
 import type { HistoryReader } from '@aepkit/history';
-import type { HookControl, SessionName } from '../hooks/index.js';
 
+import type { HookControl, SessionName } from '../hooks/index.js';
 import { closeRequest, createTurn, reportPhase } from './steered-turn.js';
 
 /**

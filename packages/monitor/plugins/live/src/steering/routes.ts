@@ -10,8 +10,8 @@ import { callbackSink, type Hub } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';
 import { sendCommand } from '@aepkit/plugin-core';
 
-import { COMMAND_TYPES } from './commands.js';
 import type { Channels } from './channels.js';
+import { COMMAND_TYPES } from './commands.js';
 
 /** Parts of {@link commandRoutes}. */
 export interface RouteParts {

@@ -1,9 +1,10 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
 import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
-import { type PauseVerdict, type HookAdapter, STEERING } from '@aepkit/adapter-kit';
+import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import type { SessionName } from '../hooks/index.js';
 import { defined } from '@aepkit/utils';
+
+import type { SessionName } from '../hooks/index.js';
 
 /** Asks "Go on, or stop?" while an agent is paused. */
 export interface PauseQuestion {

@@ -7,20 +7,21 @@
 import { addAbortListener } from 'node:events';
 
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
-import type { PausePoint, PauseVerdict, HookAdapter } from '@aepkit/adapter-kit';
+import type { HookAdapter, PausePoint, PauseVerdict } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
+import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
+
 import {
-  type PausePointArrival,
-  type PausePointId,
   type HookControl,
   type LiveSessions,
+  type PausePointArrival,
+  type PausePointId,
   type SessionName,
   toSessionKey,
 } from '../hooks/index.js';
-import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
-
+import type { Channels, StopChannel } from './channels.js';
 import {
   type Cause,
   closeRequest,
@@ -31,7 +32,6 @@ import {
   type SteeredTurn,
   type Waiter,
 } from './steered-turn.js';
-import type { StopChannel, Channels } from './channels.js';
 
 /** Maximum number of turns that are steered at a time. The oldest one continues. */
 const MAX_TURNS = 256;

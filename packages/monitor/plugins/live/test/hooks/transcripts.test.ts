@@ -1,9 +1,9 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import type { TranscriptStep } from '@aepkit/adapter-kit';
 import { adapter } from '@aepkit/adapters/claude-code';
 import { transcript } from '@aepkit/adapters/claude-code/transcript';
-import type { TranscriptStep } from '@aepkit/adapter-kit';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { expect, it } from 'vitest';
 

@@ -19,13 +19,8 @@ import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepk
 
 import { reopenIfAnswerIsLost } from '../held-requests.js';
 import type { ReadCall } from '../read-payload.js';
-import {
-  type GaugeListener,
-  type LiveSessionInfo,
-  type LiveSessions,
-  type SessionName,
-  toSessionKey,
-} from '../services.js';
+import type { GaugeListener, LiveSessionInfo, LiveSessions } from '../services.js';
+import { type SessionName, toSessionKey } from '../session-name.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
 import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';

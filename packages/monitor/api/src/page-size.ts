@@ -1,0 +1,8 @@
+// Limits that the routes enforce and the client pages by. They live apart from the routes, so that
+// the client doesn't load the schemas.
+
+/** The largest value of the parameter `chars`, at which no text is cut. */
+export const WHOLE_TEXT_CHARS = 16_777_216;
+
+/** Maximum number of sessions or rows that one request returns. */
+export const MAX_PAGE_ROWS = 500;
