@@ -1,5 +1,5 @@
-// knip finds unused files, exports and dependencies, and files that import each other. It reads
-// tsconfig.build.json of each package, to get from the `dist` of an export to its source.
+// knip finds unused files, exports and dependencies. It reads each package's tsconfig.build.json to
+// get from the `dist` of an export to its source.
 //
 // A second run, `--strict`, follows only the patterns that end in `!`. It finds published code that
 // imports a development dependency.
@@ -36,10 +36,7 @@ export default {
     'exports',
     'types',
     'duplicates',
-    'cycles',
   ],
-  rules: { cycles: 'error' },
-  cycles: { dynamicImports: true },
   ignoreBinaries: [
     'clang',
     'mount',

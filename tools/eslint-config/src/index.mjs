@@ -8,6 +8,7 @@ import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
 import { agentRule } from './agent-rule.mjs';
+import { cycleRule } from './cycle-rule.mjs';
 import { inputsRule } from './inputs-rule.mjs';
 import { layerRule } from './layer-rule.mjs';
 
@@ -59,10 +60,12 @@ export const config = defineConfig(
           'declared-inputs': inputsRule,
           layers: layerRule,
           'no-agent-names': agentRule,
+          'no-cycles': cycleRule,
         },
       },
     },
     rules: {
+      'aepkit/no-cycles': 'error',
       complexity: ['error', { max: 15, variant: 'modified' }],
       curly: ['error', 'multi-line'],
       eqeqeq: 'error',
