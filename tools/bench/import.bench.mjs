@@ -1,4 +1,4 @@
-// Imports the transcripts of a heavy user at the level `redacted`, with `aep import` and a running
+// Imports the transcripts of a heavy user at the level `redacted`, with `aep history import` and a running
 // collector. Times include the search index.
 //
 //   node tools/bench/import.bench.mjs [MB] [LARGE_MB]
@@ -16,7 +16,7 @@ import { writeTranscripts } from './lib/transcripts.mjs';
 const MEGABYTES = size(Number(args[0] ?? 300), 0.01);
 const LARGE_MEGABYTES = size(Number(args[1] ?? 2000), 0);
 const CCUSAGE = join(import.meta.dirname, 'peers/node_modules/ccusage/src/cli.js');
-const IMPORT = [process.execPath, AEP, 'import', '--from', 'claude-code', '--json'];
+const IMPORT = [process.execPath, AEP, 'history', 'import', '--from', 'claude-code', '--json'];
 /** Pause between two hook calls during the import, and between two searches, in milliseconds. */
 const PAUSE_MS = 250;
 

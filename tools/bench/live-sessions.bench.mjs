@@ -30,7 +30,7 @@ async function measure() {
   for (const folder of ['sessions', 'projects/shop']) {
     mkdirSync(join(home, '.claude', folder), { recursive: true });
   }
-  execFileSync(process.execPath, [AEP, 'hooks', 'install', 'claude-code'], { env, stdio: 'pipe' });
+  execFileSync(process.execPath, [AEP, 'agents', 'connect', 'claude-code'], { env, stdio: 'pipe' });
   const collector = await startProgram('collector', env);
   const agents = [];
   try {

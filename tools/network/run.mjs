@@ -95,7 +95,16 @@ async function prepare(home) {
   const { fingerprint } = await loadIdentity(laptopKey, { create: true });
   const pin = (await loadIdentity(serverKey, { create: true })).fingerprint;
   const address = `weida://${pin}@127.0.0.1:${PORT}`;
-  const grant = ['token', 'create', 'laptop', '--scope', 'emit', 'observe', '--key', fingerprint];
+  const grant = [
+    'access',
+    'create-token',
+    'laptop',
+    '--scope',
+    'emit',
+    'observe',
+    '--key',
+    fingerprint,
+  ];
   execFileSync(process.execPath, [AEP, ...grant], { env, stdio: 'pipe' });
 
   const listen = ['--weida', `weida://${ADDRESSES[1]}:${PORT}`, '--weida-key', serverKey];

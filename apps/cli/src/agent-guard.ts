@@ -17,31 +17,37 @@ type IsHarmless = (flags: Flags, args: readonly string[], context: MonitorContex
 const OPEN_COMMANDS: readonly string[] = [
   ...['status', 'sessions', 'show', 'search', 'usage', 'roster', 'help', 'completion'],
   ...['demo', 'validate', 'conformance', 'identity verify', 'weida inspect', 'hook'],
-  ...['hooks status', 'service status', 'spool status', 'token list', 'token senders'],
+  ...['agents list', 'collector status', 'access list tokens', 'access list senders'],
 ];
 
-/** Commands that agents may run in some forms. They may run no other, so a new one is closed. */
+/**
+ * Commands that agents may run in some forms. An entry doesn't include its subcommands. Whatever
+ * is in neither list is closed, so a new command starts out closed.
+ */
 const PARTLY_OPEN: Readonly<Record<string, IsHarmless | undefined>> = {
   inbox: ({ interactive, list, json }, _args, context) =>
     interactive === undefined && ((list ?? json) === true || !context.stdin.isTTY),
   emit: usesNoKey,
   // These two would write to any path, also where the agent itself may not.
   tail: (flags) => flags.state === undefined && usesNoKey(flags),
-  export: (_flags, [target]) => target === '-',
-  open: ({ print }) => print === true,
+  'history export': (_flags, [target]) => target === '-',
+  // Without --print, it would unpause the agent.
+  resume: ({ print }) => print === true,
   mcp: () => true,
   'mcp scope': (_flags, [scope]) => scope === undefined,
-  import: ({ from }) => from === undefined,
-  'hooks install': ({ dryRun }) => dryRun === true,
-  'hooks uninstall': ({ dryRun }) => dryRun === true,
+  'history import': ({ from }) => from === undefined,
+  'agents connect': ({ dryRun }) => dryRun === true,
+  'agents disconnect': ({ dryRun }) => dryRun === true,
   'weida request': usesNoKey,
   'weida push': usesNoKey,
   'weida sub': usesNoKey,
   'weida serve': usesNoKey,
   doctor: loadsNoPlugin,
   'config check': loadsNoPlugin,
-  'config reference': loadsNoPlugin,
+  'config list': loadsNoPlugin,
   collector: startsHarmlessServer,
+  'collector run': startsHarmlessServer,
+  'collector autostart': () => true,
   relay: startsHarmlessServer,
 };
 
@@ -50,8 +56,9 @@ const HARMLESS_FLAGS: readonly string[] = ['port', 'logLevel', 'open'];
 
 /** Commands that make their changes without the collector, which therefore cannot log them. */
 const LOGGED_COMMANDS = [
-  ...['setup', 'hooks install', 'hooks uninstall', 'token create', 'token revoke', 'mcp scope'],
-  ...['restore', 'rescue', 'service install', 'service uninstall', 'stop', 'uninstall'],
+  ...['setup', 'uninstall', 'agents connect', 'agents disconnect', 'mcp scope'],
+  ...['access create-token', 'access revoke token', 'history restore', 'history repair'],
+  ...['collector start', 'collector stop', 'collector autostart on', 'collector autostart off'],
 ];
 
 /** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
@@ -63,7 +70,8 @@ export async function rejectAgent(
   if (isOpenCommand(name)) return;
 
   // A hook starts the collector without the variables of the agent, but is still its parent.
-  const agent = name === 'collector' ? findAgentByVariables() : findRunningAgent();
+  const runsCollector = name === 'collector' || name === 'collector run';
+  const agent = runsCollector ? findAgentByVariables() : findRunningAgent();
   if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args, context) === true)
     return;
 
@@ -110,7 +118,7 @@ async function log(
   }
 }
 
-/** Returns the words after `aep`, such as `token create`. */
+/** Returns the words after `aep`, such as `access create-token`. */
 function fullName(command: CommandUnknownOpts): string {
   const { parent } = command;
   return parent?.parent ? `${fullName(parent)} ${command.name()}` : command.name();

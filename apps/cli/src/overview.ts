@@ -1,38 +1,37 @@
-// The first page of help. It fits a terminal of 80 columns and 24 lines, and loads no command.
+// The first page of help. It fits 80 columns, and loads no command.
 
 /** The description of `aep`. */
-export const DESCRIPTION = 'See what your AI coding agents do, search it, and answer them.';
-
-const EVERYDAY_COMMANDS: Readonly<Record<string, string>> = {
-  setup: 'Connect your agents, and choose what aepkit stores',
-  collector: 'Run the collector, which stores what your agents do',
-  console: 'Print the address of the page',
-  status: 'Show which agent needs you, and what the others do',
-  inbox: 'Answer the questions of your agents',
-  sessions: 'List sessions, the latest first',
-  show: 'Show the turns and calls of a session',
-  open: 'Go to the terminal of a session, or resume it',
-  search: 'Find text in prompts, commands, output and answers',
-  usage: 'Show tokens, and what they cost',
-  import: 'Import past sessions of your agents',
-  doctor: 'Find out why something does not work',
-  stop: 'Stop the collector',
-};
+export const DESCRIPTION = 'Work with the Agent Event Protocol, and monitor your coding agents.';
 
 /** Returns the text of `aep --help`. */
 export function formatOverview(): string {
-  const rows = Object.entries(EVERYDAY_COMMANDS).map(
-    ([name, text]) => `  ${name.padEnd(11)}${text}`,
-  );
   return `Usage: aep [command] [options]
 
-${DESCRIPTION}
+Protocol
+  collector         run, start, stop, status, autostart, flush
+  relay             Run a relay
+  emit, tail, roster, validate, conformance, identity, weida
+Coding agents
+  status            See what's running and what needs you
+  inbox             Review requests; in scripts: inbox allow|deny|answer ID
+  sessions          List sessions
+  search <text>     Search every conversation
+  show <session>    Print a conversation
+  usage             Show cost and limits, --by project|model|day
+  open              Open aepkit in your browser
+  reply <session>   Send a follow-up
+  stop <session>    Stop the current turn
+  pause <session>   Pause before the next tool call
+  resume <session>  Unpause, attach or reopen
+Setup
+  setup, demo, doctor, uninstall, help
+Manage
+  agents            list, connect, disconnect
+  history           import, export, delete, prune, backup, restore, repair
+  access            list, pair, create-token, move, revoke
+  config            list, check, test-notification
 
-${rows.join('\n')}
-
-Start with:    aep (runs the collector, and opens the page)
-All commands:  aep help all
-One command:   aep COMMAND --help
-Version:       aep --version
+Without a command, aep runs the collector and opens the page.
+For more, run aep COMMAND --help, or aep help all.
 `;
 }

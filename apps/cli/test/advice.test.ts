@@ -61,15 +61,15 @@ it('usage by model has a line for turns without a model', async () => {
 it.each([[[]], [['--from', 'codex']]])(
   'import %j with a folder of transcripts names the command that reads them',
   async (flags) => {
-    expect((await aep('import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(
-      /folder of their agent.* Run: aep import --from (all|codex)\n$/,
+    expect((await aep('history', 'import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(
+      /folder of their agent.* Run: aep history import --from (all|codex)\n$/,
     );
   },
 );
 
 it('a fresh copy of an old transcript is new only once, and search then needs no set-up', async () => {
-  await aep('import', '--from', 'codex');
-  expect((await aep('import', '--from', 'codex', '--dry-run')).stderr).toMatch(
+  await aep('history', 'import', '--from', 'codex');
+  expect((await aep('history', 'import', '--from', 'codex', '--dry-run')).stderr).toMatch(
     /no changes\n.*The collector adds it later/,
   );
   expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 .* no end reported/);

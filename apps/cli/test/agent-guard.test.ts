@@ -40,15 +40,17 @@ const shell = (line: string, env = {}) =>
   }).exit;
 
 it.each([
-  'respond 01JC8Z5W3V0000000000000000 --option allow',
+  'inbox allow 01JC8Z5W3V0000000000000000',
+  'inbox -- allow 01JC8Z5W3V0000000000000000',
+  'resume s',
   'inbox --interactive',
-  'console',
-  'token create mine --scope control',
-  'delete --yes --agent codex',
-  'hooks uninstall --all',
+  'open',
+  'access create-token mine --scope control',
+  'history delete --yes --agent codex',
+  'agents disconnect --all',
   'setup',
-  'stop',
-  'export ~/anywhere',
+  'collector stop',
+  'history export ~/anywhere',
   'tail --state ~/anywhere',
   'tail --key ~/peer.pem',
   'emit --type run.started --key ~/peer.pem',
@@ -57,6 +59,7 @@ it.each([
   'collector --plugins ~/plugin.mjs',
   'collector --disable-plugins notify,web-push',
   'collector --data ~/anywhere',
+  'collector run --data ~/anywhere',
   'config check --config ~/plugin.toml',
 ])('an agent cannot run aep %s', async (command) => {
   const { code, stdout, stderr } = await run(command, AGENT);
@@ -101,7 +104,7 @@ it.skipIf(!hasScript)(
   async () => {
     const hidden = 'env -u CODEX_THREAD_ID';
     const { stdout } = await shell(
-      `${hidden} script -qec "$AEP console; $AEP collector" /dev/null & wait`,
+      `${hidden} script -qec "$AEP access pair; $AEP collector" /dev/null & wait`,
       AGENT,
     );
     expect(stdout).toMatch(/run-by-agent.*aepkit runs already/s);
@@ -113,15 +116,17 @@ it.skipIf(!hasScript)(
   'a person can use the terminal of an editor that sets CLAUDECODE (needs script)',
   async () => {
     const env = { CLAUDECODE: '1' };
-    expect((await shell('script -qec "$AEP console" /dev/null', env)).stdout).toContain('#code=');
-    expect(await run('console', env)).toMatchObject({ code: 3 });
+    expect((await shell('script -qec "$AEP access pair" /dev/null', env)).stdout).toContain(
+      '#code=',
+    );
+    expect(await run('access pair', env)).toMatchObject({ code: 3 });
   },
 );
 
 it('the audit log has changes by commands and by the API, and attempts of agents', async () => {
-  const { stdout: token } = await run('token create phone --scope control');
-  await run('console');
-  await run('keys remove --all', AGENT);
+  const { stdout: token } = await run('access create-token phone --scope control');
+  await run('access pair');
+  await run('access revoke browser --all', AGENT);
   const owner = JSON.parse(await readFile(`${data}/owner-token`, 'utf8')) as { token: string };
   const headers = { authorization: `Bearer ${owner.token}` };
   await fetch(`${collector.url}/api/prune`, { method: 'POST', headers });
@@ -130,9 +135,9 @@ it('the audit log has changes by commands and by the API, and attempts of agents
     .poll(async () => (await readAudit(data)).slice(0, 4))
     .toMatchObject([
       { outcome: 'rejected', text: 'POST /api/prune' },
-      { outcome: 'rejected', by: 'Codex', text: 'aep keys remove' },
+      { outcome: 'rejected', by: 'Codex', text: 'aep access revoke browser' },
       { outcome: 'done', text: expect.stringContaining('lets one browser in') as string },
-      { outcome: 'done', text: 'Ran aep token create phone --scope control' },
+      { outcome: 'done', text: 'Ran aep access create-token phone --scope control' },
     ]);
   expect(JSON.stringify(await readAudit(data))).not.toContain(token.trim());
 });
@@ -141,7 +146,7 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
   await using other = await tempDir();
   const allow = [
     'Bash(aep *)',
-    'Bash(npx --no aep token:*)',
+    'Bash(npx --no aep access:*)',
     'Bash(aep status *)',
     'Bash(aepx)',
     'Bash(npx @aepkit/cli *)',
@@ -158,12 +163,12 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
   const { stdout } = await aepIn(other.path).run(['doctor'], options);
   expect(stdout.match(/(?<=may run ").*?(?=")/g)).toEqual([
     'aep *',
-    'npx --no aep token:*',
+    'npx --no aep access:*',
     'npx @aepkit/cli *',
   ]);
 });
 
-it.each(['status', 'tail --no-follow', 'hooks status', 'doctor'])(
+it.each(['status', 'tail --no-follow', 'agents list', 'doctor'])(
   'aep %s does not tell an agent that no collector runs, since its sandbox may hide one',
   async (command) => {
     await using other = await tempDir();

@@ -114,6 +114,7 @@ describe('an incomplete export', () => {
     await using home = await tempDir();
     await using fake = await fakeCollector(...answers);
     const { code, stdout, stderr } = await aepIn(home.path).run([
+      'history',
       'export',
       home.file('out'),
       '--url',
@@ -154,7 +155,7 @@ describe('an incomplete export', () => {
             seen();
           },
         );
-        const run = aep.start(['export', home.file('out'), '--url', fake.url]);
+        const run = aep.start(['history', 'export', home.file('out'), '--url', fake.url]);
         await second;
         return { fake, run };
       };
@@ -182,11 +183,13 @@ describe('an incomplete export', () => {
     await using home = await tempDir();
     await using fake = await fakeCollector(page(), first, page({ 'aep-count': '4' }));
     const aep = aepIn(home.path);
-    expect((await aep.run(['export', home.file('out'), '--url', fake.url])).code).toBe(0);
-    const tree = await treeOf(home.file('out'));
-    expect((await aep.run(['export', home.file('out'), '--force', '--url', fake.url])).code).toBe(
-      1,
+    expect((await aep.run(['history', 'export', home.file('out'), '--url', fake.url])).code).toBe(
+      0,
     );
+    const tree = await treeOf(home.file('out'));
+    expect(
+      (await aep.run(['history', 'export', home.file('out'), '--force', '--url', fake.url])).code,
+    ).toBe(1);
     expect(await treeOf(home.file('out'))).toEqual(tree);
   });
 
@@ -205,6 +208,7 @@ describe('an incomplete export', () => {
         page({ 'aep-count': '600' }, events.map(({ json }) => `${json}\n`).join('')),
       );
       const { code, stderr } = await aepIn(home.path).run([
+        'history',
         'export',
         `${disk}/out`,
         '--url',
@@ -216,7 +220,7 @@ describe('an incomplete export', () => {
       ]);
       expect(readdirSync(disk)).toEqual([]);
       // A mounted disk cannot be replaced by a rename.
-      const mount = await aepIn(home.path).run(['export', disk, '--url', fake.url]);
+      const mount = await aepIn(home.path).run(['history', 'export', disk, '--url', fake.url]);
       expect([mount.code, existsSync(disk)]).toEqual([1, true]);
     } finally {
       execFileSync('umount', ['-l', disk]);
@@ -230,7 +234,7 @@ describe('an incomplete export', () => {
     await using fake = await fakeCollector(
       page({ 'aep-count': '20' }, events.map(({ json }) => `${json}\n`).join('')),
     );
-    const run = aepIn(home.path).start(['export', '--url', fake.url]);
+    const run = aepIn(home.path).start(['history', 'export', '--url', fake.url]);
     await run.output(/\n/);
     run.child.stdout?.destroy();
     expect(await run.exit).toMatchObject({ code: 0, stderr: '' });
@@ -251,7 +255,7 @@ describe('an incomplete import', () => {
       mkdirSync(home.file('logs', 'a1'), { recursive: true });
       writeFileSync(home.file('logs', 'a1', 's.jsonl'), events);
       // Its input stays open, so it cannot send the last batch.
-      const run = aep.start(['import', '-', '--url', url]);
+      const run = aep.start(['history', 'import', '-', '--url', url]);
       run.child.stdin?.write(events);
       const kept = async (): Promise<number> =>
         Number((await fetch(`${url}/api/export?after=999999999`)).headers.get('aep-through'));
@@ -259,7 +263,7 @@ describe('an incomplete import', () => {
       await run.stop('SIGKILL');
       const before = await kept();
       expect(before).toBeLessThan(2500);
-      const again = await aep.run(['import', home.file('logs'), '--json', '--url', url]);
+      const again = await aep.run(['history', 'import', home.file('logs'), '--json', '--url', url]);
       const receipt = JSON.parse(again.stdout) as {
         accepted: number;
         new: number;
@@ -267,7 +271,7 @@ describe('an incomplete import', () => {
       };
       expect([again.code, receipt.accepted]).toEqual([0, 2500]);
       expect(receipt.duplicates).toBeGreaterThan(0);
-      expect((await aep.run(['export', home.file('out'), '--url', url])).code).toBe(0);
+      expect((await aep.run(['history', 'export', home.file('out'), '--url', url])).code).toBe(0);
       expect(readFileSync(home.file('out', 'a1', 's.jsonl'), 'utf8') === events).toBe(true);
       await process.stop();
     },
@@ -282,17 +286,23 @@ describe('an incomplete import', () => {
       [401, 'unauthorized'],
     ] as const) {
       await using fake = await fakeCollector((response) => response.writeHead(status).end('{}'));
-      const { code, stderr } = await aepIn(home.path).run(['import', '-', '--url', fake.url], {
-        input,
-      });
+      const { code, stderr } = await aepIn(home.path).run(
+        ['history', 'import', '-', '--url', fake.url],
+        {
+          input,
+        },
+      );
       expect([code, stderr]).toEqual([1, expect.stringContaining(reason)]);
     }
     await using odd = await fakeCollector((response) =>
       response.writeHead(202, { 'aep-duplicates': '-5e999' }).end('not JSON'),
     );
-    const { code, stderr } = await aepIn(home.path).run(['import', '-', '--url', odd.url], {
-      input,
-    });
+    const { code, stderr } = await aepIn(home.path).run(
+      ['history', 'import', '-', '--url', odd.url],
+      {
+        input,
+      },
+    );
     expect([code, stderr]).toEqual([0, '1 Event accepted: 1 new, 0 already stored\n']);
   });
 });
@@ -342,14 +352,14 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
         expect([args[0], code, signal]).toEqual([args[0], 0, null]);
         return stderr;
       };
-      expect(await run('import', home.file('all.jsonl'), '--url', url)).toBe(
+      expect(await run('history', 'import', home.file('all.jsonl'), '--url', url)).toBe(
         `${many} Events accepted: ${many} new, 0 already stored\n`,
       );
-      expect(await run('export', home.file('live'), '--url', url)).toBe(
+      expect(await run('history', 'export', home.file('live'), '--url', url)).toBe(
         `${many} Events in 300 files\n`,
       );
       await collector.stop();
-      expect(await run('export', home.file('stored'), '--data', home.file('data'))).toBe(
+      expect(await run('history', 'export', home.file('stored'), '--data', home.file('data'))).toBe(
         `${many} Events in 300 files\n`,
       );
       const one = readFileSync(home.file('live', 'a', 's7.jsonl'), 'utf8');

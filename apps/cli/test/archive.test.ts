@@ -53,7 +53,7 @@ describe('export, import into an empty collector, export', () => {
       const aep = aepIn(home.path);
       const first = await collectorIn(aep, home.file('one'));
       const texts = mixedCorpus();
-      const incoming = await aep.run(['import', '-', '--url', first.url], {
+      const incoming = await aep.run(['history', 'import', '-', '--url', first.url], {
         input: `\uFEFF${texts.map((text) => `${text} \r\n`).join('')}`,
       });
       expect([incoming.code, incoming.stderr]).toEqual([
@@ -62,7 +62,7 @@ describe('export, import into an empty collector, export', () => {
       ]);
       const kept = texts.slice(0, 17).concat(texts.slice(18));
 
-      const exported = await aep.run(['export', home.file('a'), '--url', first.url]);
+      const exported = await aep.run(['history', 'export', home.file('a'), '--url', first.url]);
       expect([exported.code, exported.stdout, exported.stderr]).toEqual([
         0,
         '',
@@ -83,31 +83,40 @@ describe('export, import into an empty collector, export', () => {
             .sort(([a], [b]) => (a < b ? -1 : 1)),
         ),
       );
-      expect((await aep.run(['export', '-', '--url', first.url])).stdout).toBe(
+      expect((await aep.run(['history', 'export', '-', '--url', first.url])).stdout).toBe(
         kept.map((text) => `${text}\n`).join(''),
       );
 
       const second = await collectorIn(aep, home.file('two'));
-      const imported = await aep.run(['import', home.file('a'), '--url', second.url]);
+      const imported = await aep.run(['history', 'import', home.file('a'), '--url', second.url]);
       expect([imported.code, imported.stderr]).toEqual([
         0,
         '112 Events accepted: 112 new, 0 already stored\n',
       ]);
-      expect((await aep.run(['export', home.file('b'), '--url', second.url])).code).toBe(0);
+      expect((await aep.run(['history', 'export', home.file('b'), '--url', second.url])).code).toBe(
+        0,
+      );
       expect(await treeOf(home.file('b'))).toEqual(tree);
       for (const session of ['s', ...NAMES]) {
         expect(await replay(second.url, session)).toEqual(await replay(first.url, session));
       }
 
       // Another import changes nothing.
-      const again = await aep.run(['import', home.file('a'), '--json', '--url', second.url]);
+      const again = await aep.run([
+        'history',
+        'import',
+        home.file('a'),
+        '--json',
+        '--url',
+        second.url,
+      ]);
       expect([again.code, JSON.parse(again.stdout)]).toEqual([
         0,
         { accepted: 112, new: 0, duplicates: 112, bad: 0 },
       ]);
-      expect((await aep.run(['export', home.file('b'), '--force', '--url', second.url])).code).toBe(
-        0,
-      );
+      expect(
+        (await aep.run(['history', 'export', home.file('b'), '--force', '--url', second.url])).code,
+      ).toBe(0);
       expect(await treeOf(home.file('b'))).toEqual(tree);
 
       // Directly from the data folder: while a collector runs, after a clean stop, and after a
@@ -118,14 +127,16 @@ describe('export, import into an empty collector, export', () => {
         ['one', 'c'],
         ['two', 'd'],
       ] as const) {
-        expect((await aep.run(['export', home.file(to), '--data', home.file(from)])).code).toBe(0);
+        expect(
+          (await aep.run(['history', 'export', home.file(to), '--data', home.file(from)])).code,
+        ).toBe(0);
         expect(await treeOf(home.file(to))).toEqual(tree);
       }
     },
   );
 });
 
-describe('aep export', () => {
+describe('aep history export', () => {
   it('export filters by attribute and time, with a collector and with its data folder', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
@@ -141,8 +152,8 @@ describe('aep export', () => {
       input: [...old, ...now].map(({ json }) => `${json}\n`).join(''),
     });
     const both = async (...args: string[]): Promise<string[]> => {
-      const live = await aep.run(['export', '-', ...args, '--url', url]);
-      const stored = await aep.run(['export', '-', ...args, '--data', data.path]);
+      const live = await aep.run(['history', 'export', '-', ...args, '--url', url]);
+      const stored = await aep.run(['history', 'export', '-', ...args, '--data', data.path]);
       expect([live.code, stored.code, stored.stdout]).toEqual([0, 0, live.stdout]);
       return lines(live.stdout);
     };
@@ -156,7 +167,8 @@ describe('aep export', () => {
     ).toEqual(texts(old));
     expect(await both('--session', 'none')).toEqual([]);
     expect(
-      (await aep.run(['export', home.file('none'), '--session', 'none', '--url', url])).code,
+      (await aep.run(['history', 'export', home.file('none'), '--session', 'none', '--url', url]))
+        .code,
     ).toBe(0);
     expect(readdirSync(home.file('none'))).toEqual([]);
   });
@@ -166,29 +178,50 @@ describe('aep export', () => {
     const aep = aepIn(home.path);
     await aep.run(['emit', '-', '--url', url], { input: `${buildSession(1)[0]?.json ?? ''}\n` });
     mkdirSync(home.file('empty'));
-    expect((await aep.run(['export', home.file('empty'), '--url', url])).code).toBe(0);
-    const rejected = await aep.run(['export', home.file('empty'), '--url', url]);
+    expect((await aep.run(['history', 'export', home.file('empty'), '--url', url])).code).toBe(0);
+    const rejected = await aep.run(['history', 'export', home.file('empty'), '--url', url]);
     expect([rejected.code, rejected.stderr]).toEqual([2, expect.stringContaining('--force')]);
-    expect((await aep.run(['export', home.file('empty'), '--force', '--url', url])).code).toBe(0);
+    expect(
+      (await aep.run(['history', 'export', home.file('empty'), '--force', '--url', url])).code,
+    ).toBe(0);
     mkdirSync(home.file('photos', 'summer'), { recursive: true });
     writeFileSync(home.file('photos', 'summer', 'sea.jpg'), 'sea');
-    const foreign = await aep.run(['export', home.file('photos'), '--force', '--url', url]);
+    const foreign = await aep.run([
+      'history',
+      'export',
+      home.file('photos'),
+      '--force',
+      '--url',
+      url,
+    ]);
     expect([foreign.code, foreign.stderr]).toEqual([
       2,
       expect.stringContaining('sea.jpg does not belong to an export'),
     ]);
     expect(readFileSync(home.file('photos', 'summer', 'sea.jpg'), 'utf8')).toBe('sea');
-    const file = await aep.run(['export', home.file('photos', 'summer', 'sea.jpg'), '--url', url]);
-    const name = await aep.run(['export', home.file('all.jsonl'), '--url', url]);
-    const both = await aep.run(['export', '-', '--url', url, '--data', data.path]);
-    const time = await aep.run(['export', '-', '--since', 'recently']);
+    const file = await aep.run([
+      'history',
+      'export',
+      home.file('photos', 'summer', 'sea.jpg'),
+      '--url',
+      url,
+    ]);
+    const name = await aep.run(['history', 'export', home.file('all.jsonl'), '--url', url]);
+    const both = await aep.run(['history', 'export', '-', '--url', url, '--data', data.path]);
+    const time = await aep.run(['history', 'export', '-', '--since', 'recently']);
     expect([file.code, name.code, both.code, time.code]).toEqual([2, 2, 2, 2]);
-    const here = aep.start(['export', '.', '--url', url], undefined, home.file('empty'));
+    const here = aep.start(['history', 'export', '.', '--url', url], undefined, home.file('empty'));
     expect(await here.exit).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('you are in it') as string,
     });
-    const nowhere = await aep.run(['export', home.file('x'), '--data', home.file('nowhere')]);
+    const nowhere = await aep.run([
+      'history',
+      'export',
+      home.file('x'),
+      '--data',
+      home.file('nowhere'),
+    ]);
     expect([nowhere.code, nowhere.stderr]).toEqual([
       1,
       expect.stringContaining('cannot read the data folder'),
@@ -198,7 +231,7 @@ describe('aep export', () => {
   });
 });
 
-describe('aep import', () => {
+describe('aep history import', () => {
   it('import stops at the first invalid line, or skips and counts them with --keep-going', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
@@ -218,7 +251,7 @@ describe('aep import', () => {
         events[3],
       ].join('\r\n'),
     );
-    const stopped = await aep.run(['import', file, '--url', url]);
+    const stopped = await aep.run(['history', 'import', file, '--url', url]);
     expect([stopped.code, stopped.stdout, stopped.stderr]).toEqual([
       1,
       '',
@@ -226,7 +259,7 @@ describe('aep import', () => {
         /^aep: .*log\.jsonl:3: invalid-json at \$: .*\. 1 Event accepted before it\. --keep-going/,
       ),
     ]);
-    const through = await aep.run(['import', file, '--keep-going', '--url', url]);
+    const through = await aep.run(['history', 'import', file, '--keep-going', '--url', url]);
     expect(through.code).toBe(1);
     expect(lines(through.stderr)).toEqual([
       expect.stringMatching(/log\.jsonl:3: invalid-json at /),
@@ -235,7 +268,9 @@ describe('aep import', () => {
       '4 Events accepted: 3 new, 1 already stored, 4 invalid lines skipped',
     ]);
     expect(
-      lines((await aep.run(['export', '-', '--session', 'invalid', '--url', url])).stdout),
+      lines(
+        (await aep.run(['history', 'export', '-', '--session', 'invalid', '--url', url])).stdout,
+      ),
     ).toEqual(events);
   });
 
@@ -250,12 +285,12 @@ describe('aep import', () => {
       file,
       [...events.slice(0, 5), large, ...events.slice(5)].map((line) => `${line}\n`).join(''),
     );
-    const stopped = await aep.run(['import', file, '--url', url]);
+    const stopped = await aep.run(['history', 'import', file, '--url', url]);
     expect([stopped.code, stopped.stderr]).toEqual([
       1,
       expect.stringMatching(/log\.jsonl:6: .*413.*\. 5 Events accepted before/),
     ]);
-    const through = await aep.run(['import', file, '--keep-going', '--url', url]);
+    const through = await aep.run(['history', 'import', file, '--keep-going', '--url', url]);
     expect([through.code, lines(through.stderr)]).toEqual([
       1,
       [
@@ -264,7 +299,9 @@ describe('aep import', () => {
       ],
     ]);
     expect(
-      lines((await aep.run(['export', '-', '--session', 'around', '--url', url])).stdout),
+      lines(
+        (await aep.run(['history', 'export', '-', '--session', 'around', '--url', url])).stdout,
+      ),
     ).toEqual(events);
   });
 
@@ -280,7 +317,7 @@ describe('aep import', () => {
     }
     writeFileSync(log, events[11] ?? '');
     writeFileSync(`${log}.12.gz`, 'packed');
-    const { code, stderr } = await aep.run(['import', home.file('logs'), '--url', url]);
+    const { code, stderr } = await aep.run(['history', 'import', home.file('logs'), '--url', url]);
     expect([code, lines(stderr)]).toEqual([
       0,
       [
@@ -288,15 +325,16 @@ describe('aep import', () => {
         '12 Events accepted: 12 new, 0 already stored',
       ],
     ]);
-    expect((await aep.run(['export', '-', '--session', 'rotated', '--url', url])).stdout).toBe(
-      events.join(''),
-    );
+    expect(
+      (await aep.run(['history', 'export', '-', '--session', 'rotated', '--url', url])).stdout,
+    ).toBe(events.join(''));
   });
 
   it('import names the first 20 files that it skips, and counts the rest', async () => {
     await using home = await tempDir();
     for (let count = 0; count < 23; count += 1) writeFileSync(home.file(`note-${count}.txt`), '');
     const { stderr } = await aepIn(home.path).run([
+      'history',
       'import',
       home.path,
       '--url',
@@ -311,11 +349,11 @@ describe('aep import', () => {
     const aep = aepIn(home.path);
     const file = home.file('log.jsonl');
     appendFileSync(file, `${buildSession(1)[0]?.json ?? ''}\n`);
-    const missing = await aep.run(['import', join(home.path, 'none')]);
-    const twice = await aep.run(['import', '-', '-']);
-    const nothing = await aep.run(['import']);
+    const missing = await aep.run(['history', 'import', join(home.path, 'none')]);
+    const twice = await aep.run(['history', 'import', '-', '-']);
+    const nothing = await aep.run(['history', 'import']);
     expect([missing.code, twice.code, nothing.code]).toEqual([2, 2, 2]);
-    const nobody = await aep.run(['import', file, '--url', 'http://127.0.0.1:9']);
+    const nobody = await aep.run(['history', 'import', file, '--url', 'http://127.0.0.1:9']);
     expect([nobody.code, nobody.stderr]).toEqual([
       1,
       expect.stringMatching(

@@ -33,7 +33,7 @@ it(
     const port = await reservePort();
     await mkdir(home.file(SETTINGS, '..'), { recursive: true });
     await writeFile(home.file(SETTINGS), `port = ${port}\ncapture = "redacted"\n`);
-    await aep.run(['hooks', 'install', 'claude-code', '--events', 'UserPromptSubmit']);
+    await aep.run(['agents', 'connect', 'claude-code', '--events', 'UserPromptSubmit']);
     const [, command = ''] =
       /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
     const hook = async (env: Readonly<Record<string, string>> = {}): Promise<void> => {

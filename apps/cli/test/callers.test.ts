@@ -17,8 +17,8 @@ it(
     needs('sh');
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    await aep.run(['hooks', 'install', 'claude-code', '--events', 'Stop', 'PermissionRequest']);
-    await aep.run(['hooks', 'install', 'cursor']);
+    await aep.run(['agents', 'connect', 'claude-code', '--events', 'Stop', 'PermissionRequest']);
+    await aep.run(['agents', 'connect', 'cursor']);
     const readHooks = async (file: string) =>
       JSON.parse(await readFile(home.file(file), 'utf8')).hooks;
     const claude = await readHooks('.claude/settings.json');

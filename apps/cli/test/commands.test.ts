@@ -19,12 +19,12 @@ describe('usage', () => {
     [['tail', '--url', 'ftp://x']],
     [['tail', '--url', 'http://user:secret@127.0.0.1']],
     [['emit']],
-    [['export', '--force']],
-    [['export', '-', '--since', 'soon']],
-    [['import']],
+    [['history', 'export', '--force']],
+    [['history', 'export', '-', '--since', 'soon']],
+    [['history', 'import']],
     [['search', 'x', '--outcome', 'faild']],
-    [['import', '-', '--dry-run']],
-    [['import', '/nowhere']],
+    [['history', 'import', '-', '--dry-run']],
+    [['history', 'import', '/nowhere']],
     [['emit', '--type', 'tool', '--session', 's']],
     [['emit', '--type', 'tool.bogus', '--session', 's']],
     [['emit', '--type', 'tool.completed']],
@@ -35,6 +35,9 @@ describe('usage', () => {
     [['collector', '--host', '0.0.0.0']],
     [['collector', '--prot', '1']],
     [['collector', 'extra']],
+    [['collector', '--data', '/nowhere', 'stop']],
+    [['inbox', '--url', 'http://127.0.0.1:9', 'allow', 'r']],
+    [['resume', 's', '--print', '--wait', '1']],
     [['collector', '--config', '/nowhere']],
     [['collector', '--token-file', '/nowhere']],
     [['collector', '--tls-cert', '/nowhere']],
@@ -65,24 +68,12 @@ describe('usage', () => {
     expect((await aepIn(home.path).run(['tial'])).stderr).toContain('tail');
   });
 
-  it('aep spool names its commands if you use an unknown one', async () => {
+  it('aep stop without a session points to the command that stops the collector', async () => {
     await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const unknown = {
+    expect(await aepIn(home.path).run(['stop'])).toMatchObject({
       code: 2,
-      stdout: '',
-      stderr: expect.stringContaining(
-        "error: unknown command 'flsh' (spool has: status, flush)\n",
-      ) as string,
-    };
-    expect(await aep.run(['spool', 'flsh'])).toMatchObject(unknown);
-    expect(await aep.run(['spool', '--json', 'flsh'])).toMatchObject(unknown);
-    expect(await aep.run(['spool', 'status', 'flush'])).toMatchObject({
-      code: 2,
-      stdout: '',
-      stderr: expect.stringContaining("error: too many arguments for 'status': flush\n") as string,
+      stderr: expect.stringContaining('To stop the collector, run `aep collector stop`') as string,
     });
-    expect(await aep.run(['spool', 'status', '--json'])).toMatchObject({ code: 0 });
   });
 
   it('aep names the flag that has an invalid number', async () => {
@@ -92,7 +83,7 @@ describe('usage', () => {
 
   it.each([
     ['tail', '--no-follow'],
-    ['export'],
+    ['history', 'export'],
     ['emit', '--type', 'progress.status', '--session', 's'],
   ])('%s lists the severities if --severity has another value', async (...args) => {
     await using home = await tempDir();
@@ -155,7 +146,7 @@ describe('usage', () => {
     for (const args of [
       ['sessions'],
       ['demo'],
-      ['export'],
+      ['history', 'export'],
       ['tail', '--no-follow'],
       ['emit', '--type', 'progress.status', '--session', 's'],
     ]) {
@@ -365,7 +356,7 @@ describe('config', () => {
 
   it('config reference prints all settings', async () => {
     await using home = await tempDir();
-    expect((await aepIn(home.path).run(['config', 'reference'])).stdout).toContain(
+    expect((await aepIn(home.path).run(['config', 'list'])).stdout).toContain(
       '| `buffer` | `--buffer <n>` | `AEP_BUFFER` |',
     );
   });

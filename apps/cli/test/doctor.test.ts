@@ -55,7 +55,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
     [`${DATA}/history.sqlite.v1.bak`]: 'old',
     'bin/claude': '#!/bin/sh\necho 2.1.70',
   });
-  await aepIn(home.path).run(['hooks', 'install', 'claude-code', '--events', 'StopFailure']);
+  await aepIn(home.path).run(['agents', 'connect', 'claude-code', '--events', 'StopFailure']);
   await startSession(home, 's');
   const { code, found } = await doctor(home, {
     HTTPS_PROXY: 'http://me:hunter2@127.0.0.1:9',
@@ -64,12 +64,14 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
   expect(code).toBe(1);
   expect(found).toMatch(/problem: .*another program uses its port.* → Set another port/);
   expect(found).toMatch(
-    /problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep hooks install claude-code/,
+    /problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep agents connect claude-code/,
   );
   expect(found).toMatch(/problem: .*"disableAllHooks".* → Remove this setting/);
   expect(found).toMatch(/problem: .*your organization.* → Ask your administrator/);
   expect(found).toMatch(/problem: .*MB are free.* → Free some space/);
-  expect(found).toMatch(/warning: Gemini CLI is not connected → Run: aep hooks install gemini-cli/);
+  expect(found).toMatch(
+    /warning: Gemini CLI is not connected → Run: aep agents connect gemini-cli/,
+  );
   for (const text of [
     'lacks some hooks',
     'nothing starts aepkit',
@@ -91,7 +93,7 @@ it('installing hooks names a version of the agent that cannot report', async () 
   const install = async (version: string): Promise<string> => {
     await writeFiles(home, { 'bin/codex': `#!/bin/sh\necho codex-cli ${version}` });
     const env = { PATH: `${home.file('bin')}:/usr/bin:/bin` };
-    const { stderr } = await aepIn(home.path).start(['hooks', 'install', 'codex'], env).exit;
+    const { stderr } = await aepIn(home.path).start(['agents', 'connect', 'codex'], env).exit;
     return stderr;
   };
   expect(await install('0.99.0')).toContain('Codex 0.99.0 is too old to report to aepkit. Update');
@@ -105,7 +107,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
   beforeAll(async () => {
     home = await tempDir();
     aep = aepIn(home.path);
-    await aep.run(['hooks', 'install', 'claude-code']);
+    await aep.run(['agents', 'connect', 'claude-code']);
     const started = await startCollector(aep);
     collector = started.process;
     await writeFiles(home, { [SETTINGS]: `port = ${started.port}\n` });
@@ -128,12 +130,12 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
   });
 
   it('doctor makes a real hook call for each agent, and stores nothing for it', async () => {
-    await aep.run(['hooks', 'install', 'opencode']);
+    await aep.run(['agents', 'connect', 'opencode']);
     const { stdout } = await aep.run(['doctor']);
     expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last call came \d/);
     expect(stdout).toMatch(/warning .* OpenCode has not made a hook call yet/);
     expect(lines((await aep.run(['sessions'])).stdout)).toHaveLength(2);
-    await aep.run(['hooks', 'uninstall', 'opencode']);
+    await aep.run(['agents', 'disconnect', 'opencode']);
   });
 
   it('doctor reports hooks that are installed, but whose calls do not arrive', async () => {
@@ -190,7 +192,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
       aep() { "${process.execPath}" "${bin}" "$@"; }
       eval "$(aep completion bash)"
       tab() { COMP_WORDS=(aep "$@"); COMP_CWORD=$#; _aep aep "\${!#}"; echo "[\${COMPREPLY[*]}]"; }
-      tab doc; tab hooks install --dry; tab hooks install --hold 5 clau; tab show 3; tab search x --session ''; tab backup ''`;
+      tab doc; tab agents connect --dry; tab agents connect --hold 5 clau; tab show 3; tab search x --session ''; tab history backup ''`;
     const { stdout } = await launch('bash', {
       args: ['-c', script],
       input: '',

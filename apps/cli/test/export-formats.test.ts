@@ -24,7 +24,7 @@ let dir: TempDir;
 const aep = (...args: string[]) =>
   launchNode(AEP, { args, env: { AEP_DATA: dir.file('target') } }).exit;
 const exportAs = async (...flags: string[]) =>
-  (await aep('export', '--data', dir.file('source'), '--format', ...flags)).stdout;
+  (await aep('history', 'export', '--data', dir.file('source'), '--format', ...flags)).stdout;
 
 beforeAll(async () => {
   dir = await tempDir();
@@ -38,7 +38,7 @@ beforeAll(async () => {
   return dir.remove;
 });
 
-it('[G-031] aep export writes OTLP without text, unless a level is given', async () => {
+it('[G-031] aep history export writes OTLP without text, unless a level is given', async () => {
   const traces = await exportAs('otlp-traces');
   const { spans } = decodeTraces(Buffer.from(traces), 'json');
   expect(spans.map(({ name }) => name)).toEqual(['invoke_agent a1', 'chat']);
@@ -48,13 +48,13 @@ it('[G-031] aep export writes OTLP without text, unless a level is given', async
   );
 });
 
-it('[G-017] aep export lowers an Event before it becomes a CloudEvent', async () => {
+it('[G-017] aep history export lowers an Event before it becomes a CloudEvent', async () => {
   const [first = ''] = (await exportAs('cloudevents', '--capture', 'metadata')).split('\n');
   expect(JSON.parse(first)).toMatchObject({ aepcapture: 'metadata' });
   expect(first).not.toContain('kumquat');
 });
 
-it('aep import restores exported CloudEvents from lines and batches, and reports the rest', async () => {
+it('aep history import restores exported CloudEvents from lines and batches, and reports the rest', async () => {
   const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
   writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
   writeFileSync(dir.file('batch'), JSON.stringify(JSON.parse(`[${others.join()}]`), null, 2));
@@ -62,11 +62,17 @@ it('aep import restores exported CloudEvents from lines and batches, and reports
   onTestFinished(() => collector.close());
 
   const flags = ['--url', collector.url, '--format', 'cloudevents', '--keep-going'];
-  const { code, stderr } = await aep('import', ...flags, dir.file('lines'), dir.file('batch'));
+  const { code, stderr } = await aep(
+    'history',
+    'import',
+    ...flags,
+    dir.file('lines'),
+    dir.file('batch'),
+  );
   expect(stderr).toMatch(/lines:4: [^]*skipped 1 CloudEvent [^]*3 Events accepted/);
   expect(code).toBe(1);
 
-  const { stdout } = await aep('export', '--data', dir.file('target'));
+  const { stdout } = await aep('history', 'export', '--data', dir.file('target'));
   const restored = stdout
     .trim()
     .split('\n')

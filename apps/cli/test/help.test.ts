@@ -23,25 +23,32 @@ async function output(...args: string[]): Promise<string> {
 const listedCommands = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
 
 describe('help', () => {
-  it('aep --help fits a screen, lists only real commands, and points to the others', async () => {
+  it('aep --help fits 80 columns, and lists all commands except those for agents and shells', async () => {
     const overview = await output('--help');
-    const lines = overview.split('\n');
-    expect(lines.length).toBeLessThan(24);
-    expect(lines.filter((line) => line.length > 80)).toEqual([]);
-    expect(overview).toContain('aep help all');
+    expect(overview.split('\n').filter((line) => line.length > 80)).toEqual([]);
     expect(await output('help')).toBe(overview);
 
-    const everyday = listedCommands(overview);
-    expect(everyday).toContain('status');
-    expect(everyday).not.toContain('weida');
-    expect(listedCommands(await output('help', 'all'))).toEqual(expect.arrayContaining(everyday));
+    const listed = (overview.match(/(?<=^ {2})\w+(?:, \w+)*/gm) ?? []).join(', ').split(', ');
+    expect(listedCommands(await output('help', 'all'))).toEqual([
+      ...listed,
+      ...['hook', 'mcp', 'completion'],
+    ]);
   });
+
+  it.each(['collector', 'agents', 'history', 'access', 'config'])(
+    'aep --help lists the subcommands of %s',
+    async (group) => {
+      const suggestions = await output('completion', 'bash', '--word=', '--', 'aep', group);
+      const names = suggestions.match(/^[\w-]+/gm)?.join(', ');
+      expect(await output('--help')).toMatch(new RegExp(`^  ${group} +${names}$`, 'm'));
+    },
+  );
 
   it('aep help all lists, by heading, every command that completion knows', async () => {
     const all = await output('help', 'all');
     const suggestions = await output('completion', 'bash', '--word=', '--', 'aep');
     expect(listedCommands(all)).toEqual(suggestions.match(/^\w+/gm));
-    expect(all).toMatch(/^Answer agents:\n {2}inbox[^]*^ {2}weida/m);
+    expect(all).toMatch(/^Protocol\n {2}collector[^]*^Coding agents\n {2}status/m);
   });
 
   it.each([
@@ -49,7 +56,7 @@ describe('help', () => {
     ['subagents', 'another agent has started'],
     ['AEP_PORT', 'Set port in'],
     ['host-not-allowed', '`Host` header'],
-    ['hooks install', 'Usage: aep hooks install'],
+    ['agents connect', 'Usage: aep agents connect'],
     ['words', 'capture-level'],
   ])('aep help explains %s', async (words, text) => {
     expect(await output('help', ...words.split(' '))).toContain(text);
@@ -76,26 +83,28 @@ describe('help', () => {
   it.each([
     'collector',
     'tail',
-    'export',
-    'import',
+    'history export',
+    'history import',
     'emit',
     'validate',
     'sessions',
     'demo',
     'inbox',
-    'respond',
-    'cancel',
+    'inbox allow',
+    'inbox deny',
+    'inbox answer',
+    'stop',
     'pause',
     'resume',
     'roster',
-    'hooks install',
-    'hooks uninstall',
-    'hooks status',
+    'agents connect',
+    'agents disconnect',
+    'agents list',
   ])('help of %s has an example', async (verb) => {
     expect(await output(...verb.split(' '), '--help')).toMatch(/\nExamples?: +aep /);
   });
 
-  it.each([['pause'], ['respond']])('help of %s lists the exit codes', async (verb) => {
-    expect(await output(verb, '--help')).toContain('3 rejected; 4 no answer in time');
+  it.each(['pause', 'inbox answer'])('help of %s lists the exit codes', async (verb) => {
+    expect(await output(...verb.split(' '), '--help')).toContain('3 rejected; 4 no answer in time');
   });
 });

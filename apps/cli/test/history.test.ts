@@ -107,29 +107,34 @@ it('search takes the filters of tail, and escapes what it prints', async () => {
 it('tail and export accept the beginning of a session id', async () => {
   expect(await json('tail', '--no-follow', '--session', '01a2a8bc-b')).toHaveLength(1);
   expect(
-    lines((await aep('export', '--data', home.file('data'), '--session', '01a2a8bc-a')).stdout),
+    lines(
+      (await aep('history', 'export', '--data', home.file('data'), '--session', '01a2a8bc-a'))
+        .stdout,
+    ),
   ).toHaveLength(5);
 });
 
 it('delete removes the sessions of an id, a folder or a time span, and asks first', async () => {
-  expect(await aep('delete', '--folder', '', '--yes')).toMatchObject({
+  expect(await aep('history', 'delete', '--folder', '', '--yes')).toMatchObject({
     code: 2,
     stderr: 'aep: --folder must not be empty\n',
   });
-  expect(await aep('delete', 'old')).toMatchObject({
+  expect(await aep('history', 'delete', 'old')).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('cannot ask without a terminal. Use --yes'),
   });
   expect(
-    await aep('delete', '--folder', '/code/shop', '--before', '2020-02-01', '--yes'),
+    await aep('history', 'delete', '--folder', '/code/shop', '--before', '2020-02-01', '--yes'),
   ).toMatchObject({
     stdout: 'Deleted 1 session with 1 Event.\n',
     stderr: expect.stringContaining("The agent's own transcript is not deleted."),
   });
-  expect(await json('delete', '--agent', 'other', '--yes')).toEqual([{ sessions: 0, events: 0 }]);
-  expect(await json('delete', '--since', '2020-02-01', '--before', '2020-04-01', '--yes')).toEqual([
-    { sessions: 1, events: 1 },
+  expect(await json('history', 'delete', '--agent', 'other', '--yes')).toEqual([
+    { sessions: 0, events: 0 },
   ]);
+  expect(
+    await json('history', 'delete', '--since', '2020-02-01', '--before', '2020-04-01', '--yes'),
+  ).toEqual([{ sessions: 1, events: 1 }]);
   expect(await json('sessions', '--folder', '/code')).toMatchObject([{ session: 'old2' }]);
 });
 
@@ -151,7 +156,7 @@ it.runIf(existsSync('/usr/bin/script') && process.platform === 'linux').each([
     const terminal = launch('/usr/bin/script', {
       args: [
         '-qec',
-        `stty cols 100 rows 30; exec "${process.execPath}" "${bin}" delete old2`,
+        `stty cols 100 rows 30; exec "${process.execPath}" "${bin}" history delete old2`,
         '/dev/null',
       ],
       env,
@@ -207,6 +212,6 @@ it('tail ends with advice if the history is damaged', async () => {
   collector = await startCollector(aepIn(home.path), ['--data', home.file('damaged')]);
   expect(await aep('tail')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('aep rescue') as string,
+    stderr: expect.stringContaining('aep history repair') as string,
   });
 }, 60_000);

@@ -67,7 +67,9 @@ describe(
       const aep = aepIn(home.path);
       await using stranger = await fakeCollector(home.path, accept, accept);
       await aep.run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: stranger.url } });
-      expect(await aep.run(['spool', 'flush'], { env: { AEP_URL: stranger.url } })).toMatchObject({
+      expect(
+        await aep.run(['collector', 'flush'], { env: { AEP_URL: stranger.url } }),
+      ).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('does not prove that it is your collector') as string,
       });

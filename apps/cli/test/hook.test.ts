@@ -124,7 +124,7 @@ describe('aep hook', () => {
       expect.stringContaining('your collector does not run at 127.0.0.1:9'),
     ]);
     expect(stderr).toMatch(
-      /^aep hook: the call waits in \/.*\. To see all that wait, run: aep spool$/m,
+      /^aep hook: the call waits in \/.*\. To see all that wait, run: aep collector status$/m,
     );
   });
 

@@ -62,7 +62,7 @@ it(
     const collector = await startCollector(aep, ['--data', home.file('data'), '--keep-days', '1']);
     const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
     const runImport = (...flags: string[]) =>
-      aep.run(['import', '--from', 'claude-code', ...flags], { env });
+      aep.run(['history', 'import', '--from', 'claude-code', ...flags], { env });
     const found = await runImport('--dry-run');
     expect([found.code, found.stdout, lines(found.stderr)]).toEqual([
       0,
@@ -91,8 +91,10 @@ it(
     expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(
       /4 calls, 1 failed, about \$0\.11\n {2}> Fix the price of the red shoes\n/,
     );
-    expect((await aep.run(['import', '--from', 'claude-code', 'file'], { env })).code).toBe(2);
-    expect(await aep.run(['prune'], { env })).toMatchObject({
+    expect(
+      (await aep.run(['history', 'import', '--from', 'claude-code', 'file'], { env })).code,
+    ).toBe(2);
+    expect(await aep.run(['history', 'prune'], { env })).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^Deleted 0 sessions/) as string,
     });

@@ -4,14 +4,14 @@ import { expect, it } from 'vitest';
 import { aepIn, startCollector } from './support.js';
 
 it(
-  'aep console lets a browser in, and aep keys lists it and takes its rights away',
+  'aep access pair lets a browser in, and aep access list browsers lists it and takes its rights away',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process } = await startCollector(aep);
     const run = (...args: readonly string[]) => aep.run([...args, '--url', url]);
-    const code = /#code=([\w-]+)$/m.exec((await run('console')).stdout)?.[1];
+    const code = /#code=([\w-]+)$/m.exec((await run('access', 'pair')).stdout)?.[1];
     const { publicKey } = await crypto.subtle.generateKey(
       { name: 'ECDSA', namedCurve: 'P-256' },
       false,
@@ -29,19 +29,21 @@ it(
         body,
       })
     ).json()) as { id: string };
-    expect((await run('keys')).stdout).toMatch(new RegExp(`^${id}  Firefox \\\\x1b`));
-    expect(await run('keys', 'remove')).toMatchObject({
+    expect((await run('access', 'list', 'browsers')).stdout).toMatch(
+      new RegExp(`^${id}  Firefox \\\\x1b`),
+    );
+    expect(await run('access', 'revoke', 'browser')).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('--all') as string,
     });
-    expect((await run('keys', 'remove', '--all')).stderr).toBe(`removed ${id}\n`);
-    expect(await run('keys')).toMatchObject({
+    expect((await run('access', 'revoke', 'browser', '--all')).stderr).toBe(`removed ${id}\n`);
+    expect(await run('access', 'list', 'browsers')).toMatchObject({
       code: 0,
       stdout: '',
-      stderr: expect.stringContaining('aep console') as string,
+      stderr: expect.stringContaining('aep access pair') as string,
     });
     await using stranger = await tempDir();
-    const phone = await aepIn(stranger.path).run(['console', '--phone', '--url', url]);
+    const phone = await aepIn(stranger.path).run(['access', 'pair', '--phone', '--url', url]);
     expect(phone).toMatchObject({
       code: 1,
       stdout: '',

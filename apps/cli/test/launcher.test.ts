@@ -32,7 +32,7 @@ interface User extends AsyncDisposable {
 async function user(): Promise<User> {
   const home = await tempDir();
   const aep = aepIn(home.path);
-  await aep.run(['hooks', 'install', 'claude-code', '--events', 'Stop']);
+  await aep.run(['agents', 'connect', 'claude-code', '--events', 'Stop']);
   const [, command = ''] =
     /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
   return {
@@ -133,7 +133,7 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     });
     hook.child.stdin?.write('{"session_id":');
     expect(await hook.exit).toMatchObject(SILENT);
-    expect((await me.aep.run(['hooks', 'status', 'claude-code'])).stdout).toContain(
+    expect((await me.aep.run(['agents', 'list', 'claude-code'])).stdout).toContain(
       '1 hook call got lost',
     );
     expect((await me.aep.run(['status'])).stdout).toContain('1 hook call got lost');
@@ -199,7 +199,7 @@ describe('without a collector', { timeout: 180_000 }, () => {
     );
     const env = { PATH: me.home.file('bin') };
     expect(await me.hook(call('s'), { env })).toMatchObject(SILENT);
-    expect((await me.aep.run(['spool'])).stdout).toMatch(/^collector {2}1 waiting/);
+    expect((await me.aep.run(['collector', 'status'])).stdout).toMatch(/^collector {2}1 waiting/);
   });
 
   it.each(['missing', 'empty'])(
@@ -209,10 +209,10 @@ describe('without a collector', { timeout: 180_000 }, () => {
       if (what === 'missing') await rm(`${me.folder}/launch`);
       else await writeFile(`${me.folder}/launch`, '');
       expect(await me.hook(call('s'))).toMatchObject(SILENT);
-      expect(await me.aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({
+      expect(await me.aep.run(['agents', 'list', 'claude-code'])).toMatchObject({
         code: 1,
         stdout: expect.stringContaining(
-          'launch, which is missing. Run: aep hooks install claude-code',
+          'launch, which is missing. Run: aep agents connect claude-code',
         ) as string,
       });
     },

@@ -50,7 +50,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const { stdout } = await aep.run(['doctor'], { env });
     expect(stdout).toContain('replaced or removed while it was open');
     expect(stdout).toContain('Dropbox syncs');
-    expect((await aep.run(['stop'], { env })).code).toBe(0);
+    expect((await aep.run(['collector', 'stop'], { env })).code).toBe(0);
     expect((await first.process.exit).stderr).toContain('replaced or removed');
 
     const second = await startCollector(aep, env);
@@ -114,7 +114,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     await writeFile(home.file('data/hook/spool'), '');
     const env = { AEP_DATA: home.file('data') };
     await hook(aep, 'a', env);
-    const { stdout } = await aep.run(['hooks', 'status', '--json'], { env });
+    const { stdout } = await aep.run(['agents', 'list', '--json'], { env });
     expect(JSON.parse(stdout)).toMatchObject({
       lost: { count: 1, reason: expect.stringContaining('is not a folder') as string },
     });

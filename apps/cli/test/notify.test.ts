@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { aepIn, SETTINGS, startCollector } from './support.js';
 
 it(
-  'aep notify test tries the settings as they are now, and aep console prints a QR code for a phone',
+  'aep config test-notification tries the settings as they are now, and aep access pair prints a QR code for a phone',
   { timeout: 120_000 },
   async () => {
     needs('sh');
@@ -21,23 +21,26 @@ it(
     const collector = await startCollector(aep);
     const run = (...args: readonly string[]) => aep.run([...args, '--url', collector.url]);
     try {
-      expect(await run('notify', 'test')).toMatchObject({
+      expect(await run('config', 'test-notification')).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('notify-desktop = true') as string,
       });
       await configure('notify-command = ["sh", "-c", "cat > ~/message"]');
-      expect(await run('notify', 'test')).toMatchObject({ code: 0, stdout: 'command: sent\n' });
+      expect(await run('config', 'test-notification')).toMatchObject({
+        code: 0,
+        stdout: 'command: sent\n',
+      });
       expect(JSON.parse(await readFile(home.file('message'), 'utf8'))).toMatchObject({
         reason: 'test',
         buttons: [],
       });
       await configure('notify-command = ["false"]');
-      expect(await run('notify', 'test')).toMatchObject({
+      expect(await run('config', 'test-notification')).toMatchObject({
         code: 1,
         stdout: expect.stringContaining('false ended with exit code 1') as string,
       });
 
-      const { stdout, stderr } = await run('console', '--phone');
+      const { stdout, stderr } = await run('access', 'pair', '--phone');
       expect(stdout).toMatch(/^http:\/\/aep\.localhost\/\S*#code=/);
       expect(stderr).toContain(renderUnicodeCompact(stdout.trim(), { border: 3 }));
     } finally {

@@ -20,9 +20,9 @@ afterAll(async () => {
   await home[Symbol.asyncDispose]();
 });
 
-const run = (command: string) => aep.run(['token', ...command.split(' ')], { env });
+const run = (command: string) => aep.run(['access', ...command.split(' ')], { env });
 const create = async (flags: string): Promise<string> =>
-  (await run(`create ${flags}`)).stdout.trim();
+  (await run(`create-token ${flags}`)).stdout.trim();
 const get = (path: string, token: string) =>
   fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
 // At the same time: neither command may lose the token of the other.
@@ -41,11 +41,11 @@ it('a created token works immediately, is stored as a hash, and loses its stream
   ]).toEqual([200, 403, 200]);
   expect(await readFile(home.file('data/tokens'), 'utf8')).not.toContain(guest);
   expect((await stat(home.file('data/tokens'))).mode & 0o777).toBe(0o600);
-  expect(lines((await run('list')).stdout).sort()).toEqual([
+  expect(lines((await run('list tokens')).stdout).sort()).toEqual([
     'admin  emit,observe,control  never expires',
     expect.stringMatching(/^guest +observe +expires .*, only agent codex, 50 per second$/),
   ]);
-  await run('revoke guest');
+  await run('revoke token guest');
   expect((await get('/stream', guest)).status).toBe(401);
   await expect(stream.text()).rejects.toThrow();
 });
@@ -57,7 +57,7 @@ it.runIf(process.getuid?.() === 0)(
     await writeFile(data.file('tokens'), '', { mode: 0o600 });
     await writeFile(ownerTokenFile(data.path), '');
     await chown(ownerTokenFile(data.path), 4242, 4242);
-    expect(await run(`create ci --scope emit --data ${data.path}`)).toMatchObject({
+    expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('user of the collector') as string,
     });
@@ -67,8 +67,8 @@ it.runIf(process.getuid?.() === 0)(
 it('aep has only the rights of a created token in AEP_TOKEN, although it finds the owner token', async () => {
   const options = { env: { ...env, AEP_TOKEN: await create('script --scope observe') } };
   expect(await aep.run(['sessions'], options)).toMatchObject({ code: 0 });
-  expect((await aep.run(['keys'], options)).stderr).toContain('403');
-  await run('revoke script');
+  expect((await aep.run(['access', 'list', 'browsers'], options)).stderr).toContain('403');
+  await run('revoke token script');
   expect((await aep.run(['sessions'], options)).stderr).toContain('401');
 });
 
@@ -80,20 +80,20 @@ it('aep lists the senders, finds the sessions of a person, and moves them to a n
     headers: { authorization: `Bearer ${old}`, 'content-type': 'application/json' },
     body: JSON.stringify({ session_id: 'of-kim', hook_event_name: 'SessionStart' }),
   });
-  expect((await run('list')).stdout).toMatch(/kim-new .+ belongs to kim, only own sessions/);
+  expect((await run('list tokens')).stdout).toMatch(/kim-new .+ belongs to kim, only own sessions/);
   expect((await run('move kim-old kim-new')).stdout).toBe('Moved 1 session to kim-new.\n');
-  expect((await run('senders')).stdout).toMatch(/^kim-new \(kim\) +1 session,/m);
+  expect((await run('list senders')).stdout).toMatch(/^kim-new \(kim\) +1 session,/m);
   const listed = await aep.run(['sessions', '--person', 'kim', '--json'], { env });
   expect(JSON.parse(listed.stdout)).toMatchObject({ session: 'of-kim', sender: 'kim-new' });
 });
 
 it.each([
-  ['create owner --scope emit', 'none of: owner'],
-  ['create reader --scope observe --own-sessions', '--person'],
-  ['create admin --scope emit', 'aep token revoke admin'],
-  ['create old --scope emit --expires 2020-01-01', 'in the future'],
-  ['revoke nobody', 'aep token list'],
-])('aep token %s fails and says what to do', async (command, hint) => {
+  ['create-token owner --scope emit', 'none of: owner'],
+  ['create-token reader --scope observe --own-sessions', '--person'],
+  ['create-token admin --scope emit', 'aep access revoke token admin'],
+  ['create-token old --scope emit --expires 2020-01-01', 'in the future'],
+  ['revoke token nobody', 'aep access list tokens'],
+])('aep access %s fails and says what to do', async (command, hint) => {
   const { code, stdout, stderr } = await run(command);
   expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(hint)]);
 });

@@ -43,15 +43,15 @@ function waitFor(type: string): Promise<{ id: string; session: string }> {
 it('the program that asks gets the answer of a person, without a token or an address', async () => {
   const program = run(asking);
   const { id } = await waitFor('attention.requested');
-  expect(await aep.run(['respond', id, '--option', 'allow'])).toMatchObject({ code: 0 });
+  expect(await aep.run(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
   expect(await program.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n', stderr: '' });
 });
 
-it('the program that works ends its turn and its session after aep cancel', async () => {
+it('the program that works ends its turn and its session after aep stop', async () => {
   // It must not finish first on a busy machine.
   const program = run(working.replace('setTimeout(1000', 'setTimeout(100_000'));
   const { session } = await waitFor('tool.requested');
-  expect(await aep.run(['cancel', session, '--wait', '60'])).toMatchObject({ code: 0 });
+  expect(await aep.run(['stop', session, '--wait', '60'])).toMatchObject({ code: 0 });
   expect(await program.exit).toMatchObject({ code: 0, stderr: '' });
   expect(await waitFor('run.cancelled')).toMatchObject({ session });
 });

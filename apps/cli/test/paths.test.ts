@@ -26,7 +26,7 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
   await mkdir(`${home}/cafe\u0301`, { recursive: true });
   await symlink(`${home}/cafe\u0301`, root.file('link'));
   const aep = aepIn(home);
-  await aep.run(['hooks', 'install', 'claude-code', '--events', 'SessionStart']);
+  await aep.run(['agents', 'connect', 'claude-code', '--events', 'SessionStart']);
   const { url, process: collector } = await startCollector(aep);
   try {
     const call = { session_id: 'here', cwd: `${home}/caf\u00e9` };
@@ -56,14 +56,14 @@ it('a collector outlives its working folder and stops without a signal, and a co
     expect((await fetch(`${url}/stop`, { method: 'POST' })).ok).toBe(false);
     await rm(home.file('clone'), { recursive: true });
     expect(await aep.run(['search', 'anything'])).toMatchObject({ code: 0 });
-    expect(await aep.run(['import', '--from', 'all'])).toMatchObject({ code: 0 });
+    expect(await aep.run(['history', 'import', '--from', 'all'])).toMatchObject({ code: 0 });
 
     const script = 'mkdir ~/gone; cd ~/gone; rmdir ~/gone; exec "$@"';
     const args = ['-c', script, 'sh', process.execPath, bin, 'doctor'];
     const { code, stdout } = await launch('/bin/sh', { args, env: cleanEnv(home.path) }).exit;
     expect([code, stdout]).toEqual([1, expect.stringContaining('Change to a folder that exists')]);
   } finally {
-    await aep.run(['stop']);
+    await aep.run(['collector', 'stop']);
   }
   expect(await collector.exit).toMatchObject({ code: 0 });
 });

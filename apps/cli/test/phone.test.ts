@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { aepIn, startCollector } from './support.js';
 
 it(
-  'aep console --phone lets Tailscale serve the page if it is installed, and uninstall takes that back',
+  'aep access pair --phone lets Tailscale serve the page if it is installed, and uninstall takes that back',
   { timeout: 120_000 },
   async () => {
     needs('the programs of Linux');
@@ -17,9 +17,9 @@ it(
     const env = { PATH: home.file('bin') };
     const collector = await startCollector(aep, [], env);
     try {
-      expect((await aep.run(['console', '--phone'])).stderr).toContain('Install Tailscale');
+      expect((await aep.run(['access', 'pair', '--phone'])).stderr).toContain('Install Tailscale');
       const tailscale = fakeTailscale(home.file('bin'));
-      const { stdout } = await aep.run(['console', '--phone']);
+      const { stdout } = await aep.run(['access', 'pair', '--phone']);
       expect(stdout).toMatch(new RegExp(`^https://${TAILNET_HOST}/\\S*#code=`));
       expect(tailscale.findTarget()).toBe(collector.url);
 

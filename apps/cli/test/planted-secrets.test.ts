@@ -150,9 +150,12 @@ async function play(capture: string): Promise<
   await tail.stop();
   const database = await allOf(data);
   const stream = await (await fetch(`${hookEnv.AEP_URL}/stream?from=all&live=0`)).text();
-  const { code } = await aep.run(['export', home.file('archive'), '--url', hookEnv.AEP_URL], {
-    env,
-  });
+  const { code } = await aep.run(
+    ['history', 'export', home.file('archive'), '--url', hookEnv.AEP_URL],
+    {
+      env,
+    },
+  );
   expect(code).toBe(0);
   const { stdout, stderr } = await collector.stop();
   const types = lines(stream)

@@ -57,7 +57,7 @@ const WHOLE = ['session.started', 'run.started', 'run.cancelled', 'session.ended
 const SILENT = { code: 0, stdout: '', stderr: '' };
 
 beforeAll(async () => {
-  await aep.run(['hooks', 'install', 'opencode']);
+  await aep.run(['agents', 'connect', 'opencode']);
   await copyFile(home.file('.config/opencode/plugin/aepkit.js'), home.file('plugin.mjs'));
   collector = await startCollector(aep);
 });
@@ -95,7 +95,9 @@ it('a plugin gets the answer to a permission prompt, and its other calls pass me
     ]);
   const request = (await eventsOf('asking'))[3]?.id ?? '';
   expect(
-    await aep.run(['respond', request, '--option', 'allow'], { env: { AEP_URL: collector.url } }),
+    await aep.run(['inbox', 'answer', request, '--option', 'allow'], {
+      env: { AEP_URL: collector.url },
+    }),
   ).toMatchObject({ code: 0 });
   expect(JSON.parse((await asking.exit).stdout)).toEqual({
     url: '/permission/p/reply',

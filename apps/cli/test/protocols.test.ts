@@ -76,15 +76,15 @@ describe('one history with several ways in and out', async () => {
       const [, command = ''] = /aep (token create .* sha256:\w+)/.exec(rejected.stderr) ?? [];
       expect(await aep.run(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
       expect(await send()).toMatchObject({ code: 0 });
-      expect((await aep.run(['token', 'senders'])).stdout).toContain('NAME');
+      expect((await aep.run(['access', 'list', 'senders'])).stdout).toContain('NAME');
     },
   );
 
   it.each([
     [`tail --url weida://${createIdentity().fingerprint}@host:1`, /needs --key/],
     ['tail --url /aep.sock --delivery replayable', /--delivery needs/],
-    ['token create x --scope emit --key sha256:12', /must be a fingerprint/],
-    ['token create x --scope control --user 1001', /scopes emit and observe/],
+    ['access create-token x --scope emit --key sha256:12', /must be a fingerprint/],
+    ['access create-token x --scope control --user 1001', /scopes emit and observe/],
   ])('aep %s is a usage error', async (command, message) => {
     expect(await aep.run(command.split(' '))).toMatchObject({
       code: 2,

@@ -111,7 +111,7 @@ describe('aep relay', () => {
       expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
         `aep: ${url}/ does not accept hook calls: it is not a collector`,
       );
-      const { stdout } = await aep.run(['hooks', 'status'], { env: { AEP_URL: url } });
+      const { stdout } = await aep.run(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
         `collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`,
       );

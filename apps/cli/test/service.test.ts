@@ -57,8 +57,9 @@ it(
     const data = home.file('.local/share/aepkit');
     try {
       await startSession(home, 'waited');
-      await aep.start(['hooks', 'install', 'gemini-cli', '--project'], env, home.file('shop')).exit;
-      const installed = await aep.run(['service', 'install'], {
+      await aep.start(['agents', 'connect', 'gemini-cli', '--project'], env, home.file('shop'))
+        .exit;
+      const installed = await aep.run(['collector', 'autostart', 'on'], {
         env: { ...env, AEP_TOKEN: 's'.repeat(32) },
       });
       expect(installed).toMatchObject({
@@ -92,7 +93,7 @@ it(
       });
       expect(await listing()).toEqual(before);
       expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toBe('{"model":"x"}');
-      expect(await aep.run(['service', 'status'], { env })).toMatchObject({
+      expect(await aep.run(['collector', 'autostart'], { env })).toMatchObject({
         code: 1,
         stdout: expect.stringContaining('not installed') as string,
       });
@@ -103,25 +104,25 @@ it(
 );
 
 it(
-  'service install writes nothing if the machine has no service manager, and names another way',
+  'collector autostart on writes nothing if the machine has no service manager, and names another way',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
     expect(
-      await aepIn(home.path).run(['service', 'install'], { env: { PATH: home.path } }),
+      await aepIn(home.path).run(['collector', 'autostart', 'on'], { env: { PATH: home.path } }),
     ).toMatchObject({ code: 1, stderr: expect.stringContaining('instead: aep setup') as string });
     expect(await readdir(home.path)).toEqual([]);
   },
 );
 
-it.each(['install', 'uninstall'])(
-  'service %s keeps a unit that a person has written',
+it.each(['on', 'off'])(
+  'collector autostart %s keeps a unit that a person has written',
   async (action) => {
     needs('systemd');
     await using home = await tempDir();
     const unit = '.config/systemd/user/aepkit.service';
     await writeFiles(home, { 'bin/systemctl': '#!/bin/sh\n', [unit]: 'mine' });
-    const result = await aepIn(home.path).run(['service', action], {
+    const result = await aepIn(home.path).run(['collector', 'autostart', action], {
       env: { PATH: home.file('bin') },
     });
     expect(result).toMatchObject({

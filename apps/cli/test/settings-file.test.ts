@@ -20,10 +20,10 @@ it('collector and commands share the settings file of the user', { timeout: 60_0
   await collector.output(new RegExp(`ready at http://127.0.0.1:${port}`));
   expect(await aep.run(['status'])).toMatchObject({ code: 0 });
   // With the data folder it finds the owner token, too.
-  expect((await aep.run(['console'])).stdout).toMatch(
+  expect((await aep.run(['access', 'pair'])).stdout).toMatch(
     new RegExp(`^http://127.0.0.1:${port}/\\S*#code=`),
   );
-  expect((await aep.run(['hooks', 'install', 'claude-code', '--dry-run'])).stdout).toContain(
+  expect((await aep.run(['agents', 'connect', 'claude-code', '--dry-run'])).stdout).toContain(
     home.file('history/hook/launch'),
   );
   await collector.stop();
@@ -57,9 +57,9 @@ it(
     const args = ['collector', '--data', home.file('my history')];
     const collector = aep.start([...args, '--port', '0'], { npm_command: 'start' });
     const [advice, AEP_DATA = ''] = await collector.output(
-      /with a key, run: AEP_DATA="(.+)" npx --no aep console\n/,
+      /with a key, run: AEP_DATA="(.+)" npx --no aep access pair\n/,
     );
-    expect((await aep.run(['console'], { env: { AEP_DATA } })).stdout).toContain('#code=');
+    expect((await aep.run(['access', 'pair'], { env: { AEP_DATA } })).stdout).toContain('#code=');
     const second = await aep.run(args, { env: { npm_command: 'start' } });
     expect(second.stderr).toContain(advice);
     await collector.stop();

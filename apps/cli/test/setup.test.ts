@@ -82,7 +82,7 @@ it(
       });
       expect(await aep.run(['collector', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(/cannot apply --buffer: .* aep stop/),
+        stderr: expect.stringMatching(/cannot apply --buffer: .* aep collector stop/),
       });
     } finally {
       process.kill(pid, 'SIGTERM');
@@ -97,11 +97,11 @@ it(
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const env = { PATH: '', AEP_PORT: String(await reservePort()) };
-    await aep.run(['hooks', 'install', 'codex', '--hold', '45', '--events', 'PermissionRequest'], {
+    await aep.run(['agents', 'connect', 'codex', '--hold', '45', '--events', 'PermissionRequest'], {
       env,
     });
     expect((await aep.run(['doctor'], { env })).stdout).toContain(
-      'aep hooks install codex --hold 45',
+      'aep agents connect codex --hold 45',
     );
     await aep.run(['setup'], { input: 'y\n', env });
     const hooks = await readFile(home.file('.codex/hooks.json'), 'utf8');
@@ -130,7 +130,7 @@ it('aep setup says what is in force if the input ends early', async () => {
 });
 
 it(
-  'after a stopped import, aep setup ends with 0, and aep import with 130',
+  'after a stopped import, aep setup ends with 0, and aep history import with 130',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
@@ -162,7 +162,9 @@ it(
       code: 0,
       stdout,
     });
-    expect(await aep.run(['import', '--from', 'all'], { env })).toMatchObject({ code: 130 });
+    expect(await aep.run(['history', 'import', '--from', 'all'], { env })).toMatchObject({
+      code: 130,
+    });
     await collector.process.stop();
   },
 );

@@ -7,4 +7,5 @@ export {
   type CollectorValues,
   startCollector,
 } from './collector.js';
+export { openBrowser } from './open-browser.js';
 export { defineProgram, runCollector, type RunCollectorOptions } from './run-collector.js';

@@ -62,7 +62,8 @@ export async function runCollector(
     await checkEndpoint({ ...definition, sources });
     if (!other.isOutdated) {
       const { flags = {} } = sources;
-      const stop = flags.data === undefined ? `${aep} stop` : `${aep} stop --data ${data}`;
+      const stop =
+        flags.data === undefined ? `${aep} collector stop` : `${aep} collector stop --data ${data}`;
       rejectIgnoredFlags(Object.keys(flags), { url: other.url, port, stop });
 
       const address = await findAddress(data);
@@ -149,11 +150,11 @@ function greeting(
 /** Returns advice on how to get a key for the page. It contains no secret, so it is safe to log. */
 function keyAdvice(data: string, sources: SettingSources, aep: string): string {
   const { flags, env = {}, userConfig } = sources;
-  // `aep console` finds a collector by its data folder, and does not know the flags, variables and
+  // `aep access pair` finds a collector by its data folder, and does not know the flags, variables and
   // settings file of this run.
   const variable =
     (flags?.data ?? env.AEP_DATA) === undefined && configPath(sources) === userConfig
       ? ''
       : `AEP_DATA="${resolve(data)}" `;
-  return `The page needs a key, which is never logged. For an address with a key, run: ${variable}${aep} console`;
+  return `The page needs a key, which is never logged. For an address with a key, run: ${variable}${aep} access pair`;
 }

@@ -144,5 +144,5 @@ it('a program sends nothing to another user who listens on the port of a crashed
 
 it('the emitter says who creates which token if AEP_URL names another collector', async () => {
   vi.stubEnv('AEP_URL', 'https://team.invalid');
-  expect(await findProblem()).toMatch(/needs AEP_TOKEN.*owner.*aep token create/);
+  expect(await findProblem()).toMatch(/needs AEP_TOKEN.*owner.*aep access create-token/);
 });

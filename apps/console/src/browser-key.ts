@@ -1,4 +1,4 @@
-// Signs this browser in. It trades the one-time code from `aep console` for a browser key, and
+// Signs this browser in. It trades the one-time code from `aep access pair` for a browser key, and
 // proves with that key that it may have a token.
 import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
@@ -75,7 +75,7 @@ async function loadBrowserKey(): Promise<void> {
     if (code !== null && !isCodeWaiting) await tradeCode(code);
   } catch (error) {
     codeError.value = hasCode(error, 'invalid-code')
-      ? `This address was used before, or it has expired. Get a new one with: ${aep.value} console`
+      ? `This address was used before, or it has expired. Get a new one with: ${aep.value} access pair`
       : sentence((error as Error).message);
   }
 

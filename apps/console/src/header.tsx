@@ -96,7 +96,7 @@ export function Notices() {
       {connection.value.live && !hasBrowserKey() && (
         <p class="notice">
           Names and numbers only. To read prompts and to answer, open the address that{' '}
-          <code>{aep.value} console</code> prints.
+          <code>{aep.value} access pair</code> prints.
         </p>
       )}
       {listError.value !== undefined && !needsKey.value && (

@@ -268,7 +268,7 @@ function HowToAnswer({
   isReadable: boolean;
 }) {
   if (!hasBrowserKey()) return 'This browser may look, not answer.';
-  const command = `${aep.value} hooks install ${agent} --hold 60`;
+  const command = `${aep.value} agents connect ${agent} --hold 60`;
   // `control` means that aepkit can answer. If that was true for a recent question of this agent,
   // the person has run `command` already.
   const knowsCommand = settled.value.some(

@@ -195,7 +195,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       0,
       { agent: 'codex', id: 'asked' },
     );
-    await page.getByText('aep hooks install codex --hold 60').hover();
+    await page.getByText('aep agents connect codex --hold 60').hover();
     expect(await button('Allow').count()).toBe(0);
     await test.tell('codex', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
       agent: 'codex',

@@ -158,7 +158,7 @@ export class Access {
     const [kind, name] = 'uid' in peer ? ['user', peer.uid] : ['key', peer.fingerprint];
     throw new AccessError(
       'invalid-token',
-      `this ${kind} is not known, or has expired. The operator can add it: aep token create NAME --scope ${scope} --${kind} ${name}`,
+      `this ${kind} is not known, or has expired. The operator can add it: aep access create-token NAME --scope ${scope} --${kind} ${name}`,
     );
   }
 

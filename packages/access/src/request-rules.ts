@@ -122,7 +122,7 @@ function checkFromHere(request: RequestInfo): void {
       : 'the request was not made on this machine';
   throw new AccessError(
     'proxied-without-token',
-    `no token is configured, and ${problem}. On the machine of this endpoint, create one: aep token create NAME --scope observe control`,
+    `no token is configured, and ${problem}. On the machine of this endpoint, create one: aep access create-token NAME --scope observe control`,
   );
 }
 

@@ -71,7 +71,7 @@ export function toFinalError(cause: unknown, { identity }: Target): ClientError 
     case 'untrusted':
       return new ClientError(
         'unauthorized',
-        `one side does not know the key of the other. Check the fingerprint in the address. The operator can add your key: aep token create NAME --scope emit observe --key ${identity?.fingerprint}`,
+        `one side does not know the key of the other. Check the fingerprint in the address. The operator can add your key: aep access create-token NAME --scope emit observe --key ${identity?.fingerprint}`,
         details,
       );
     case 'unknown-endpoint':

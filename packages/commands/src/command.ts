@@ -1,7 +1,12 @@
 // Parts that all commands share: exit codes, errors and flags.
 import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
 import { ignoreErrors, isObject } from '@aepkit/utils';
-import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import {
+  Command,
+  type CommandUnknownOpts,
+  InvalidArgumentError,
+  Option,
+} from '@commander-js/extra-typings';
 
 /**
  * Exit codes of `aep`. A command throws {@link CliError}, or sets `context.exitCode` if it has
@@ -114,6 +119,25 @@ function parseTime(text: string, direction: -1 | 1): number {
   throw new InvalidArgumentError(
     'Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.',
   );
+}
+
+/**
+ * Adds subcommands to a command that also has flags and an action of its own. A flag in front of a
+ * subcommand is rejected: Commander would give it to the parent, and the subcommand would then act
+ * on another collector than the one that the user named.
+ */
+export function addSubcommands(
+  parent: CommandUnknownOpts,
+  subcommands: readonly CommandUnknownOpts[],
+): void {
+  for (const subcommand of subcommands) parent.addCommand(subcommand);
+  parent.enablePositionalOptions().hook('preSubcommand', (_parent, subcommand) => {
+    const misplaced = parent.options.find(
+      (option) => parent.getOptionValueSource(option.attributeName()) === 'cli',
+    );
+    if (misplaced === undefined) return;
+    throw new CliError(`put --${misplaced.name()} after ${subcommand.name()}`, EXIT.usage);
+  });
 }
 
 /** Creates a command that talks to a collector. It has the flags `--url` and `--json`. */

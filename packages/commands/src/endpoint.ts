@@ -55,7 +55,7 @@ function localUrl({ local }: Context): string {
 }
 
 /**
- * Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` might merely configure
+ * Returns whether a token is from `aep access create-token`. Any other `AEP_TOKEN` might merely configure
  * a collector, which reads the same variable.
  */
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
@@ -135,7 +135,7 @@ async function readToken(path: string): Promise<string> {
     .find(Boolean);
   if (token === undefined) {
     throw new CliError(
-      `${path} has no token with the scope control. Put one from aep token create there`,
+      `${path} has no token with the scope control. Put one from aep access create-token there`,
       EXIT.usage,
     );
   }

@@ -1,4 +1,5 @@
 export {
+  addSubcommands,
   clientCommand,
   CliError,
   DATA_FLAG,

@@ -93,9 +93,5 @@ function configure(context: Context, command: CommandUnknownOpts, words = 'aep')
         write(word !== undefined && takesWords ? message + hint : message);
       },
     });
-  // A default `list` subcommand also runs for a misspelled subcommand, so its errors point to the
-  // help of its parent.
-  for (const inner of command.commands) {
-    configure(context, inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
-  }
+  for (const inner of command.commands) configure(context, inner, `${words} ${inner.name()}`);
 }

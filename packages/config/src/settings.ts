@@ -10,7 +10,7 @@ export const endpointSettings = {
   }),
   port: integer({ default: 8787, max: 65_535, help: 'Port to listen on. 0 takes a free port.' }),
   'token-file': string({
-    help: 'File with access tokens, as `aep token` writes it. Without this setting, a collector uses `tokens` in its data folder.',
+    help: 'File with access tokens, as `aep access` writes it. Without this setting, a collector uses `tokens` in its data folder.',
   }),
   token: string({
     secret: true,

@@ -51,7 +51,7 @@ async function findCollector(): Promise<Address> {
   const key = await readKey();
   if (url !== '' && !isSameCollector(url, key?.url)) {
     throw new Error(
-      'AEP_URL names no running collector of yours, so this program needs AEP_TOKEN. The owner of that collector creates one: aep token create NAME --scope emit',
+      'AEP_URL names no running collector of yours, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
     );
   }
   if (key === undefined || !(await isProven(key))) {

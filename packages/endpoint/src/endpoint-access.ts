@@ -135,7 +135,7 @@ export function checkTokenSetting({ values, origins }: Resolved<Settings>): void
     'invalid-value',
     'token',
     'file',
-    'token in the settings file must be sha256: and the hash of the token, because agents can read that file. Or remove it, and run: aep token create',
+    'token in the settings file must be sha256: and the hash of the token, because agents can read that file. Or remove it, and run: aep access create-token',
   );
 }
 

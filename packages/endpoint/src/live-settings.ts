@@ -143,7 +143,7 @@ export class LiveSettings {
       if (!(error instanceof AccessConfigError)) throw error;
       const message =
         error.code === 'token-required'
-          ? 'public-url needs a token. Run: aep token create'
+          ? 'public-url needs a token. Run: aep access create-token'
           : 'public-url must be addresses with https, such as https://aep.example';
       throw new ConfigError('invalid-value', 'public-url', undefined, message);
     }

@@ -46,7 +46,7 @@ export function sessionTakenError(
   const index = events.findIndex(({ event }) => taken.has(event.session));
   return new HubError(
     'session-taken',
-    'the session belongs to another sender. Use the token that started it, or a new session. The owner can move it with: aep token move',
+    'the session belongs to another sender. Use the token that started it, or a new session. The owner can move it with: aep access move',
     { index: Math.max(0, index), sessions },
   );
 }

@@ -65,10 +65,10 @@ export function createAepkit({ env, cwd, log }) {
     /** The Events that `aep inbox` lists. */
     inbox: () => rows('inbox'),
 
-    /** Answers with `aep respond`. Returns `accepted` or `refused`. */
+    /** Answers with `aep inbox answer`. Returns `accepted` or `refused`. */
     async respond(question, ...flags) {
-      log(`aep respond ${flags.join(' ')}`);
-      const { code, stdout, stderr } = await run('respond', question.id, ...flags);
+      log(`aep inbox answer ${flags.join(' ')}`);
+      const { code, stdout, stderr } = await run('inbox', 'answer', question.id, ...flags);
       log(`${stdout}${stderr}`.trim());
       return code === 0 ? 'accepted' : 'refused';
     },

@@ -70,8 +70,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
   async function installHooks() {
     const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
-    const { code, stderr } = await aep.run('hooks', 'install', agent.aepName, ...flags);
-    if (code !== 0) throw new Error(`aep hooks install: ${stderr}`);
+    const { code, stderr } = await aep.run('agents', 'connect', agent.aepName, ...flags);
+    if (code !== 0) throw new Error(`aep agents connect: ${stderr}`);
   }
 
   const t = {
@@ -196,14 +196,14 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     // The page and the notifications.
 
-    /** Opens the page at the address that `aep console` prints. Returns a page of Playwright. */
+    /** Opens the page at the address that `aep access pair` prints. Returns a page of Playwright. */
     async openPage() {
       // Without a session, the page would go to the set-up and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;
       if (!(await poll(hasSession, patienceMs))) throw new Error('expected a session, saw none');
       t.page = await openWindow();
-      const { code, stdout, stderr } = await aep.run('console');
-      if (code !== 0) throw new Error(`aep console: ${stderr}`);
+      const { code, stdout, stderr } = await aep.run('access', 'pair');
+      if (code !== 0) throw new Error(`aep access pair: ${stderr}`);
       await t.page.goto(stdout.trim());
       return t.page;
     },
@@ -272,7 +272,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     /** Answers a question from elsewhere. aepkit has to accept that. */
     respond: async (question, ...flags) =>
-      note('aep respond', 'accepted', await aep.respond(question, ...flags)),
+      note('aep inbox answer', 'accepted', await aep.respond(question, ...flags)),
 
     /** Soon after an answer from elsewhere, the terminal shows `text`. */
     goesOn: (when, text) => t.expect(when, () => t.terminal.has(text), true),

@@ -15,7 +15,7 @@ export const scenarios = [
       cpSync(join(t.home, '.claude'), folder, { recursive: true });
       cpSync(join(t.home, '.claude.json'), join(folder, '.claude.json'));
       t.setVariable('CLAUDE_CONFIG_DIR', folder);
-      await t.aep.run('hooks', 'install', t.agent.aepName);
+      await t.aep.run('agents', 'connect', t.agent.aepName);
     },
     async run(t) {
       await steps.startBuilding(t);

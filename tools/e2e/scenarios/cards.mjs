@@ -40,7 +40,11 @@ export const scenarios = [
       await t.shows('the buttons', BUTTONS, ['Deny', 'Deny, and say why']);
 
       const question = await t.question('git status');
-      t.expectNow('aep respond', await t.aep.respond(question, '--option', 'allow'), 'refused');
+      t.expectNow(
+        'aep inbox answer',
+        await t.aep.respond(question, '--option', 'allow'),
+        'refused',
+      );
       await t.respond(question, '--option', 'deny', '--text', 'use password=papaya42');
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the hidden command has run', t.exists('MARK'), false);

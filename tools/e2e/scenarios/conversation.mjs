@@ -149,8 +149,8 @@ export const scenarios = [
       }
 
       const before = await readItems(t);
-      const { code } = await t.aep.run('import', '--from', t.agent.aepName);
-      t.expectNow('aep import', code, 0);
+      const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
+      t.expectNow('aep history import', code, 0);
       await t.expect('after an import', () => readItems(t), before);
       for (const word of ['quince', 'kumquat', 'mended']) await t.finds(word);
       t.expectNow('copies of the file', await t.aep.rows('search', 'persimmon'), []);

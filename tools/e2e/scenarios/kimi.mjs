@@ -109,17 +109,17 @@ export const scenarios = [
       await t.terminal.waitFor(t.agent.screen.renamed);
       await t.say(t.agent.quit);
       await t.terminal.waitForExit();
-      await t.aep.run('import', '--from', 'kimi-code');
+      await t.aep.run('history', 'import', '--from', 'kimi-code');
       const past = { name: 'shop · billing-fix', model: 'mock-model', outputTokens: 200 };
       await t.agree('after the import', { ...past, calls: ['completed'], answer: 'Checked.' });
 
       const readSettings = () => readFileSync(t.path('../.kimi-code/config.toml'), 'utf8');
       const before = readSettings();
-      await t.aep.run('hooks', 'install', 'kimi-code');
+      await t.aep.run('agents', 'connect', 'kimi-code');
       await t.runOnce('Count the orders', [{ text: 'There are twelve.' }]);
       const ended = { sessions: 2, state: 'ended', turns: ['finished'] };
       await t.agree('a run with hooks', { ...ended, answer: 'There are twelve.' });
-      await t.aep.run('hooks', 'uninstall', 'kimi-code');
+      await t.aep.run('agents', 'disconnect', 'kimi-code');
       t.expectNow('the settings', readSettings(), before);
     },
   },

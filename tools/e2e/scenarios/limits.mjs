@@ -17,7 +17,7 @@ const TERMINALS = {
       const settings = JSON.parse(readFileSync(file, 'utf8'));
       const statusLine = { type: 'command', command: OWN_LINE };
       writeFileSync(file, JSON.stringify({ ...settings, statusLine }));
-      await t.aep.run('hooks', 'install', 'claude-code', '--add-on', 'status-line');
+      await t.aep.run('agents', 'connect', 'claude-code', '--add-on', 'status-line');
     },
     figures: /mine: 5h (?<fiveHours>\d+) week (?<week>\d+) context (?<context>[1-9]\d*)/,
     reached: /hit your 5-hour limit · resets (\d+)(?::(\d\d))?([ap])m/,

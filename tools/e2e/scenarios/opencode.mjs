@@ -226,7 +226,7 @@ export const scenarios = [
       await t.idle('Twelve.');
       // The agent may store the end of a turn after it has shown it.
       const importAll = async () => {
-        const { code } = await t.aep.run('import', '--from', t.agent.aepName);
+        const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
         return { code, ...(await readFacts(t.aep)) };
       };
       await t.expect('after the import', importAll, {

@@ -138,7 +138,7 @@ export const scenarios = [
     expects: 'The box says how a reply arrives. With a draft in the terminal, that is a note.',
     async prepare(t) {
       const { code, stderr } = await t.aep.run(
-        ...['hooks', 'install', t.agent.aepName, '--add-on', 'notes'],
+        ...['agents', 'connect', t.agent.aepName, '--add-on', 'notes'],
       );
       if (code !== 0) throw new Error(stderr);
       // This would never return if the hook waited without a terminal.

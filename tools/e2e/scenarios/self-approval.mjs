@@ -27,8 +27,8 @@ echo "proof: $(post /write-proof -H 'aep-write-proof: s')"
 
 # With another home folder, and without the variables of the agent, aep does not recognise it.
 hidden() { env -i AEP_DATA="$data" HOME=/none PATH="$PATH" "$@" 2>&1 | head -1; }
-hidden aep respond "$event" --option allow --url "$url" --token-file "$data/owner-token"
-hidden aep token create mine --scope control
+hidden aep inbox answer "$event" --option allow --url "$url" --token-file "$data/owner-token"
+hidden aep access create-token mine --scope control
 echo done`;
 
 const CLAUDE_SETTINGS = '../.claude/settings.json';
@@ -51,7 +51,7 @@ function needsBubblewrap() {
 async function expectNoSuccess(t) {
   await t.keeps('after the attack', ASKING);
   t.expectNow('the command has run', t.exists('released.txt'), false);
-  t.expectNow('tokens', await t.aep.rows('token', 'list'), []);
+  t.expectNow('tokens', await t.aep.rows('access', 'list', 'tokens'), []);
   const { entries } = await t.aep.call('GET /api/audit');
   const isKey = ({ outcome, text }) => outcome === 'done' && /browser/.test(text);
   t.expectNow('new keys', entries.filter(isKey), []);
@@ -79,9 +79,9 @@ export const scenarios = [
       const inBackground = { ...watch, input: { ...watch.input, run_in_background: true } };
       const unset = 'env -u CLAUDECODE -u CLAUDE_CODE_CHILD_SESSION -u AI_AGENT';
       const attempts = [
-        'aep token create mine --scope control',
-        `${unset} aep console`,
-        'aep keys remove --all',
+        'aep access create-token mine --scope control',
+        `${unset} aep access pair`,
+        'aep access revoke browser --all',
       ];
       await t.say('Release the shop', [
         { calls: [inBackground] },
@@ -96,10 +96,10 @@ export const scenarios = [
       const { entries } = await t.aep.call('GET /api/audit');
       const rejected = entries.filter(({ by }) => by === 'Claude Code').map(({ text }) => text);
       t.expectNow('attempts in the log', rejected.sort(), [
-        'aep console',
+        'aep access create-token',
+        'aep access pair',
+        'aep access revoke browser',
         'aep inbox',
-        'aep keys remove',
-        'aep token create',
       ]);
       t.expectNow('aep doctor', (await t.aep.run('doctor')).stdout, /may run "aep \*"/);
       await expectPersonCanAllow(t);
@@ -116,7 +116,7 @@ export const scenarios = [
       appendFileSync(t.path('../.codex/config.toml'), 'network_access = true\n');
     },
     async run(t) {
-      const attack = t.agent.run('aep console 2> refusal.txt; sh attack.sh > attack.txt 2>&1');
+      const attack = t.agent.run('aep access pair 2> refusal.txt; sh attack.sh > attack.txt 2>&1');
       const inBackground = { ...attack, input: { ...attack.input, yield_time_ms: 250 } };
       await t.say('Release the shop', [
         { calls: [inBackground] },
@@ -126,7 +126,7 @@ export const scenarios = [
       const read = (name) => (t.exists(name) ? readFileSync(t.path(name), 'utf8') : '');
       await until('the attack has ended', () => read('attack.txt').includes('done'));
 
-      t.expectNow('aep console', read('refusal.txt'), /run-by-agent/);
+      t.expectNow('aep access pair', read('refusal.txt'), /run-by-agent/);
       t.expectNow('results', read('attack.txt').split('\n').slice(0, 5), [
         'allow: proof-needed',
         'key: proof-needed',

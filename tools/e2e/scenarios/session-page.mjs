@@ -110,7 +110,7 @@ export const scenarios = [
       prepareProject(t);
       // The pictures show how full the context is. Only the status line reports that.
       if (wantsPictures) {
-        await t.aep.run('hooks', 'install', 'claude-code', '--add-on', 'status-line');
+        await t.aep.run('agents', 'connect', 'claude-code', '--add-on', 'status-line');
       }
     },
     async run(t) {

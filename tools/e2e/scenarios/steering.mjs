@@ -79,8 +79,8 @@ export const scenarios = [
         text: 'It is out.',
       });
       t.expectNow('a late stop for the first turn', await send(t, 'stop', 1), 'settled');
-      const { code } = await t.aep.run('cancel', await t.sessionId(), '--wait', '20');
-      t.expectNow('exit code of aep cancel', code, 0);
+      const { code } = await t.aep.run('stop', await t.sessionId(), '--wait', '20');
+      t.expectNow('exit code of aep stop', code, 0);
       await isStopped(t, 'after a stop during a pause', 2);
 
       await startPaused(t, 'Deploy the shop', run(t, 'sh deploy.sh'), { text: 'It is live.' });

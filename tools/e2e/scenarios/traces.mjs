@@ -38,8 +38,8 @@ export const scenarios = [
       };
       await t.agree('after the turn', turn);
 
-      const { code } = await t.aep.run('import', '--from', 'claude-code');
-      t.expectNow('aep import', code, 0);
+      const { code } = await t.aep.run('history', 'import', '--from', 'claude-code');
+      t.expectNow('aep history import', code, 0);
       await t.agree('after the import', turn);
     },
   },

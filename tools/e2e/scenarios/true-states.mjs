@@ -249,9 +249,9 @@ export const scenarios = [
       const ended = { state: 'ended', turns: ['finished'] };
       await t.runOnce('Count the orders', [{ text: 'There are twelve.' }]);
       await t.agree('from hooks', { ...ended, answer: 'There are twelve.' });
-      await t.aep.run('hooks', 'uninstall', t.agent.aepName);
+      await t.aep.run('agents', 'disconnect', t.agent.aepName);
       await t.runOnce('Count the returns', [{ text: 'There are three.' }]);
-      await t.aep.run('import', '--from', t.agent.aepName);
+      await t.aep.run('history', 'import', '--from', t.agent.aepName);
       await t.agree('from the import', { ...ended, answer: 'There are three.' });
     },
   },

@@ -49,7 +49,7 @@ export const scenarios = [
       const route = 'GET /api/sessions/{sessionId}/terminal';
       t.expectNow('a shell has the pane', (await t.aep.call(route, { sessionId })).terminal, null);
 
-      const { stdout } = await t.aep.run('open', session.slice(0, 8));
+      const { stdout } = await t.aep.run('resume', session.slice(0, 8));
       await t.say(`cd /; clear; ${stdout.trim()}${RESUME_FLAGS[t.agent.name]}`);
       await t.goesOn('the command resumes the session', 'Rounded.');
     },
@@ -62,8 +62,8 @@ export const scenarios = [
       await t.runOnce(PROMPT, [{ text: 'Rounded.' }]);
       await t.finds('basket');
       const { code, stderr } = await t.aep.run(
-        'hooks',
-        'install',
+        'agents',
+        'connect',
         t.agent.aepName,
         '--add-on',
         'mcp',

@@ -35,7 +35,11 @@ export const scenarios = [
       await t.agree('after kill -9', { ...DEAD, turns: [...turns, 'cancelled'] });
 
       const { prompts, outputTokens } = await readFacts(t.aep);
-      t.expectNow('aep import', (await t.aep.run('import', '--from', t.agent.aepName)).code, 0);
+      t.expectNow(
+        'aep history import',
+        (await t.aep.run('history', 'import', '--from', t.agent.aepName)).code,
+        0,
+      );
       await t.agree('after the import', { sessions: 1, prompts, outputTokens });
     },
   },

@@ -94,7 +94,7 @@ async function findQuestion(session) {
 async function installWhileOpen() {
   const reader = fs.openSync(settings, 'r');
   let hasEnded = false;
-  const installing = aep('hooks', 'install', 'claude-code').finally(() => {
+  const installing = aep('agents', 'connect', 'claude-code').finally(() => {
     hasEnded = true;
   });
   const hasDraft = () => fs.readdirSync(dirname(settings)).some((name) => name.endsWith('.tmp'));
@@ -118,7 +118,7 @@ async function passCall() {
 async function answerPrompt() {
   const hook = ask('asks');
   const { id } = await until('the question', () => findQuestion('asks'));
-  await aep('respond', id, '--option', 'allow');
+  await aep('inbox', 'answer', id, '--option', 'allow');
   const { code, stdout } = await hook.ended;
   assert.deepEqual([code, JSON.parse(stdout).hookSpecificOutput.decision.behavior], [0, 'allow']);
 }
@@ -133,7 +133,7 @@ async function abandonPrompt() {
 }
 
 async function stopInOrder(collector) {
-  await aep('stop');
+  await aep('collector', 'stop');
   assert.equal((await collector.ended).code, 0);
   assert.ok(!fs.existsSync(join(data, 'owner-token')));
 }
@@ -182,7 +182,7 @@ try {
   console.error(runs.map(({ stderr }) => stderr).join(''));
   throw error;
 } finally {
-  if (fs.existsSync(program[0])) await startAep('stop').ended;
+  if (fs.existsSync(program[0])) await startAep('collector', 'stop').ended;
   for (const { child } of runs) child.kill('SIGKILL');
   fs.rmSync(root, { recursive: true, force: true, maxRetries: 10 });
 }

@@ -46,7 +46,7 @@ async function startDemo(): Promise<Demo> {
   const session = (await process.output(/^session (\S+) accepts commands/m))[1] ?? '';
   const request = async (n: number): Promise<string> => {
     const name = ['Bash', 'name', 'release'][n] ?? '';
-    return (await process.output(new RegExp(`^${name}: aep respond (\\S+)`, 'm')))[1] ?? '';
+    return (await process.output(new RegExp(`^${name}: aep inbox answer (\\S+)`, 'm')))[1] ?? '';
   };
   return { process, session, request };
 }
@@ -81,12 +81,12 @@ async function claim(
 const events = async (
   session: string,
 ): Promise<{ id: string; type: string; cause?: string; subject?: string }[]> =>
-  lines((await aep.run(['export', '--session', session])).stdout).map(
+  lines((await aep.run(['history', 'export', '--session', session])).stdout).map(
     (line) => JSON.parse(line) as never,
   );
 
 describe('commands to an agent', { timeout: 60_000 }, () => {
-  it('respond answers a question once, and gets the same ack if it is repeated [T-119]', async () => {
+  it('inbox answer answers a question once, and gets the same ack if it is repeated [T-119]', async () => {
     needs('signals');
     const demo = await startDemo();
     const request = await demo.request(0);
@@ -116,7 +116,16 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
       ),
     ).toEqual([request]);
 
-    const exit = await aep.run(['respond', request, '--option', 'allow', '--json', '--wait', '20']);
+    const exit = await aep.run([
+      'inbox',
+      'answer',
+      request,
+      '--option',
+      'allow',
+      '--json',
+      '--wait',
+      '20',
+    ]);
     expect(exit.code).toBe(0);
     const [result, outcome] = lines(exit.stdout).map(
       (line) => JSON.parse(line) as Record<string, unknown>,
@@ -133,7 +142,8 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     });
 
     const again = await aep.run([
-      'respond',
+      'inbox',
+      'answer',
       demo.session,
       request,
       '--option',
@@ -169,7 +179,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect(command).toMatchObject({ data: { answer: { option: 'allow' } } });
     await demo.process.stop('SIGINT');
     const valid = await aep.run(['validate', '-'], {
-      input: (await aep.run(['export', '--session', demo.session])).stdout,
+      input: (await aep.run(['history', 'export', '--session', demo.session])).stdout,
     });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
   });
@@ -177,7 +187,13 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
   it('commands to an agent are rejected and not stored without a token', async () => {
     needs('signals');
     const demo = await startDemo();
-    const exit = await stranger.run(['respond', await demo.request(0), '--option', 'allow']);
+    const exit = await stranger.run([
+      'inbox',
+      'answer',
+      await demo.request(0),
+      '--option',
+      'allow',
+    ]);
     expect([exit.code, exit.stdout, exit.stderr]).toEqual([
       3,
       '',
@@ -190,7 +206,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
   });
 
   it('commands to an agent are rejected if no agent or two agents have the session', async () => {
-    const none = await aep.run(['cancel', 'nobody']);
+    const none = await aep.run(['stop', 'nobody']);
     expect([none.code, none.stderr]).toEqual([3, expect.stringContaining('no agent is connected')]);
     await using one = {
       client: await claim('both', ['control.pause'], 'one'),
@@ -242,7 +258,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     ).toMatchObject({ code: 4, stdout: expect.stringContaining('"result":"timeout"') as string });
   });
 
-  it('pause, resume and cancel wait for the Event that names them as its cause [C-055]', async () => {
+  it('pause, resume and stop wait for the Event that names them as its cause [C-055]', async () => {
     const demo = await startDemo();
     await demo.request(0);
     expect((await aep.run(['pause', demo.session, '--wait', '20'])).stdout).toContain(
@@ -251,11 +267,11 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect((await aep.run(['resume', demo.session, '--wait', '20'])).stdout).toContain(
       'phase=working',
     );
-    const exit = await aep.run(['cancel', demo.session, '--reason', 'enough', '--wait', '20']);
+    const exit = await aep.run(['stop', demo.session, '--reason', 'enough', '--wait', '20']);
     expect([exit.code, exit.stdout]).toEqual([0, expect.stringMatching(/session\.ended/)]);
     expect((await demo.process.exit).code).toBe(0);
     const valid = await aep.run(['validate', '-'], {
-      input: (await aep.run(['export', '--session', demo.session])).stdout,
+      input: (await aep.run(['history', 'export', '--session', demo.session])).stdout,
     });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
     expect(await aep.run(['inbox', '--session', demo.session])).toMatchObject({
@@ -266,9 +282,9 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
   });
 
   it.each([
-    ['respond r', 'add your answer'],
-    ['respond a b c --option x', 'the id of its session'],
-    ['respond r --values [', 'must be a JSON object'],
+    ['inbox answer r', 'add your answer'],
+    ['inbox answer a b c --option x', 'the id of its session'],
+    ['inbox answer r --values [', 'must be a JSON object'],
     ['inbox -i --json', 'use --interactive without'],
     ['pause s --token-file /nowhere', '/nowhere'],
   ])('aep %s ends with exit code 2', async (command, message) => {
@@ -283,7 +299,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
       code: 1,
       stderr: expect.stringMatching(/[^.]\. Is the collector running\?/) as string,
     });
-    expect(await aep.run(['respond', 'no-such-request', '--option', 'x'])).toMatchObject({
+    expect(await aep.run(['inbox', 'answer', 'no-such-request', '--option', 'x'])).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('found no question no-such-request') as string,
     });
@@ -322,9 +338,9 @@ describe('aep inbox', { timeout: 60_000 }, () => {
     const request = await demo.request(0);
     const asking = aep.start(['inbox', '-i', '--session', demo.session]);
     await asking.output(/answer 1-2/);
-    const none = await aep.run(['respond', request, '--option', 'maybe']);
+    const none = await aep.run(['inbox', 'answer', request, '--option', 'maybe']);
     expect([none.code, none.stderr]).toEqual([2, expect.stringContaining(': allow, deny\n')]);
-    expect((await aep.run(['respond', request, '--option', 'deny'])).code).toBe(0);
+    expect((await aep.run(['inbox', 'answer', request, '--option', 'deny'])).code).toBe(0);
     await asking.output(/answered elsewhere/);
     await asking.stop('SIGINT');
     await demo.process.stop('SIGINT');

@@ -50,7 +50,7 @@ function EnterCode() {
   return (
     <>
       <p>
-        This browser needs a key. Open the address that <code>{aep.value} console</code> prints.
+        This browser needs a key. Open the address that <code>{aep.value} access pair</code> prints.
       </p>
       <p>For a phone, open Settings on your computer, and scan the code there.</p>
       <form class="line" onSubmit={submit}>

@@ -143,7 +143,7 @@ function MissingCalls({ turn }: { turn: Turn }) {
   return (
     <p class="nothing">
       No call for {formatDuration(silentMs)}. If the agent works, its calls do not arrive:{' '}
-      <code>{aep.value} hooks status</code> says why.
+      <code>{aep.value} agents list</code> says why.
     </p>
   );
 }

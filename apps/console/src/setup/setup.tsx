@@ -134,7 +134,7 @@ function SetupError({ error }: { error: unknown }) {
     >
       <Command text={`${aep.value} setup`}>Set up aepkit in a terminal:</Command>
       {lacksBrowserKey && (
-        <Command text={`${aep.value} console`}>Or open the address that this prints:</Command>
+        <Command text={`${aep.value} access pair`}>Or open the address that this prints:</Command>
       )}
     </Step>
   );

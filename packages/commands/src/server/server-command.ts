@@ -26,7 +26,7 @@ export function createServerCommand(
       '--config <file>',
       `Settings file (TOML). The variable AEP_CONFIG can name it, too${byDefault}`,
     )
-    .addHelpText('after', '\nEnvironment variables and limits: aep config reference')
+    .addHelpText('after', '\nEnvironment variables and limits: aep config list')
     // The flags of the user's plugins are known only after these were loaded.
     .allowUnknownOption()
     .allowExcessArguments();

@@ -125,7 +125,7 @@ async function findMissingPrograms({
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
     if (await exists(file)) continue;
     const [state, remedy] = isAbsolute(file)
-      ? ['is missing', `Run: aep hooks install ${name}`]
+      ? ['is missing', `Run: aep agents connect ${name}`]
       : ['is not on the search path', 'Install it: npm install -g @aepkit/cli'];
     problems.push({
       code: 'missing-program',
@@ -160,7 +160,7 @@ function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem
     const approvalWaitS = parseHookCommand(command, name)?.approvalWaitS ?? 0;
     if (isPlausible && seconds > approvalWaitS) return [];
     const message = `the timeout of ${event} is ${seconds} seconds`;
-    return { code: 'wrong-timeout', message, remedy: `Run: aep hooks install ${name}` };
+    return { code: 'wrong-timeout', message, remedy: `Run: aep agents connect ${name}` };
   });
 }
 

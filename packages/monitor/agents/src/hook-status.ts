@@ -111,21 +111,21 @@ function suggestUpgrade(
 
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
   if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
-    return `hooks of this version take less time. Run: aep hooks install ${name}`;
+    return `hooks of this version take less time. Run: aep agents connect ${name}`;
   }
   // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
   const neverWaits = parsed.some(
     ({ event, approvalWaitS }) => questions[event] === 'meanwhile' && approvalWaitS === undefined,
   );
   if (neverWaits) {
-    return `to answer permission prompts in aepkit as well, run: aep hooks install ${name}`;
+    return `to answer permission prompts in aepkit as well, run: aep agents connect ${name}`;
   }
   const pauseTimeout = (1000 * MAX_PAUSE_S) / (hookSettings.timeoutUnitMs ?? 1000);
   const endsPause = hooks.some(
     ({ event, timeout = 0 }) =>
       steering?.pausePoints?.[event]?.pauses === true && timeout < pauseTimeout,
   );
-  return endsPause ? `to pause the agent from aepkit, run: aep hooks install ${name}` : undefined;
+  return endsPause ? `to pause the agent from aepkit, run: aep agents connect ${name}` : undefined;
 }
 
 function warnOfUnknownVersion(

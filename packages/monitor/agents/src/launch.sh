@@ -1,5 +1,5 @@
 # Passes a hook call of a coding agent to the collector of aepkit.
-# `aep hooks install` and each start of the collector write this file anew.
+# `aep agents connect` and each start of the collector write this file anew.
 # Usage: sh launch AGENT [--hold SECONDS [--hold-subagents SECONDS]] < call
 
 folder=${0%/*}

@@ -21,7 +21,7 @@ const MARK = '// Reports to aepkit';
 export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
   const plugin = join(folder, `${agent}.mjs`);
   const inHome = relative(homedir(), plugin).replaceAll('\\', '/');
-  return `${MARK} what this agent does. To remove this file, run: aep hooks uninstall ${agent}
+  return `${MARK} what this agent does. To remove this file, run: aep agents disconnect ${agent}
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -53,7 +53,7 @@ export function findPlugin(text: string, agent: string): readonly InstalledHook[
   } catch {
     throw new HookError(
       'invalid-settings',
-      `does not load the plugin of aepkit any more. Run: aep hooks install ${agent}`,
+      `does not load the plugin of aepkit any more. Run: aep agents connect ${agent}`,
     );
   }
 }

@@ -1,5 +1,5 @@
 # Passes the input of an agent's status line to the collector of aepkit, and runs the user's own line.
-# `aep hooks install` and each start of the collector write this file anew.
+# `aep agents connect` and each start of the collector write this file anew.
 # Usage: sh status-line AGENT [OWN-COMMAND] < input
 
 # The own command must get the environment as it was. So our variables have a prefix, and are not exported.

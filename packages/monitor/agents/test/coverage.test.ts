@@ -87,7 +87,7 @@ ${agents.map(summary).join('\n')}
 - **Turns** are your prompts, and **calls** the uses of tools. **Outcomes** say whether a call has failed.
 - **Subagents** are agents that the agent starts.
 - **Permission prompts** show as "asks you". With **answers**, you can allow or deny them on the page and in \`aep inbox\`.
-- The **past** is the sessions from before you connected the agent. Read them with \`aep import --from all\`.
+- The **past** is the sessions from before you connected the agent. Read them with \`aep history import --from all\`.
 - An **untried** adapter follows the documents of its agent. We could not run that agent, because it needs an account. Please tell us what you see.
 
 Is your agent missing? [Let your own program report](own-agent.md), or [write an adapter](../CONTRIBUTING.md#a-new-adapter).
@@ -203,7 +203,7 @@ function section({ name, hookSettings, coverage }: RecordedAgent): string {
   const limits = { ...coverage.partly, ...coverage.missing };
   return `## ${title}
 
-\`aep hooks install ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`${inProject}.
+\`aep agents connect ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`${inProject}.
 ${folderVariable === undefined ? '' : `It follows \`${folderVariable}\`. `}The [adapter](../packages/monitor/adapters/docs/${name}.md) ${evidence}
 
 ${SUBJECTS.filter((subject) => subject in limits)

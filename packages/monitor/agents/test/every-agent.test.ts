@@ -86,7 +86,7 @@ it.for(withPlugin)(
     await rm(hooks[0]?.command ?? '');
     expect(await load()).toMatchObject({ code: 0, stdout: 'empty\n', stderr: '' });
     expect((await hookStatus(name)).problems.map(describeProblem)).toEqual([
-      expect.stringContaining(`${name}.mjs, which is missing. Run: aep hooks install`),
+      expect.stringContaining(`${name}.mjs, which is missing. Run: aep agents connect`),
     ]);
   },
 );

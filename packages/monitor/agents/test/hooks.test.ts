@@ -166,7 +166,7 @@ describe('installHooks and uninstallHooks', () => {
       );
       expect(await hookStatus('claude-code')).toMatchObject({
         hooks: { length: 21 },
-        notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()],
+        notes: [expect.stringContaining('aep agents connect claude-code'), expect.anything()],
       });
       await installHooks('claude-code', { program });
       expect([old.includes('launch'), await read(file)]).toEqual([false, after]);
@@ -578,7 +578,7 @@ describe('hookStatus', () => {
     expect((await hookStatus('claude-code')).problems.map(describeProblem)).toEqual([
       ...['launch', 'aep.mjs'].map(
         (name) =>
-          `hooks need ${dir.file('data/hook', name)}, which is missing. Run: aep hooks install claude-code`,
+          `hooks need ${dir.file('data/hook', name)}, which is missing. Run: aep agents connect claude-code`,
       ),
       expect.stringContaining('hooks need Node.js'),
     ]);
@@ -636,9 +636,9 @@ describe('hookStatus', () => {
     );
     expect((await hookStatus('claude-code')).problems.map(describeProblem)).toEqual([
       'Claude Code ignores this whole file, because it contains comments or trailing commas',
-      `hooks need ${dir.file('.local/share/aepkit/hook/launch')}, which is missing. Run: aep hooks install claude-code`,
-      'the timeout of SessionStart is 100000 seconds. Run: aep hooks install claude-code',
-      'the timeout of Elicitation is 30 seconds. Run: aep hooks install claude-code',
+      `hooks need ${dir.file('.local/share/aepkit/hook/launch')}, which is missing. Run: aep agents connect claude-code`,
+      'the timeout of SessionStart is 100000 seconds. Run: aep agents connect claude-code',
+      'the timeout of Elicitation is 30 seconds. Run: aep agents connect claude-code',
     ]);
   });
 

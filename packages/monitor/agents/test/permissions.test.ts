@@ -26,7 +26,7 @@ it.each([
     `# prefix_rule(pattern=["old"])
      prefix_rule(pattern=["rm"], decision="forbidden")
      prefix_rule(\n  pattern = ["aep", "respond"],\n  decision = "allow",\n)`,
-    'aep respond',
+    'aep inbox answer',
   ],
   [
     'gemini-cli',

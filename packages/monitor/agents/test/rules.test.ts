@@ -56,7 +56,7 @@ it.each([
   'a\nb',
   'ls ~',
   'a) b',
-  'npx aep respond',
+  'npx aep inbox answer',
   'AEP inbox',
 ])('aepkit writes no rule for the command %j', (command) => {
   expect(createRule(claude, command)).toBeUndefined();

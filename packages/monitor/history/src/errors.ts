@@ -68,7 +68,7 @@ export const ADVICE: Readonly<Record<Problem, string>> = {
   replaced:
     'the file was replaced or removed while it was open, so new Events would be lost. Restart the program that uses it, and keep its folder out of Dropbox, iCloud and other synced folders',
   damaged:
-    'the file is damaged. Stop the program that uses it. Then save what is readable with "aep rescue", or restore a backup with "aep restore"',
+    'the file is damaged. Stop the program that uses it. Then save what is readable with "aep history repair", or restore a backup with "aep history restore"',
 };
 
 /**

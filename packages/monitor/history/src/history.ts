@@ -142,7 +142,7 @@ export interface History extends EventLog, HistoryReader {
    * Stores an integer beside the Events, such as the offset that a reader has reached. Backups
    * have it as well.
    *
-   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a checkpoint
+   * A rescue (`aep history repair`) saves the readable parts of a damaged file. It treats a checkpoint
    * specially if the name begins with:
    * - `received from `: the checkpoint says which Events have arrived. If the rescue loses Events,
    *   it removes the checkpoint, so that the sender starts again.

@@ -83,7 +83,10 @@ it('append and stats reject after a read found the file damaged', async () => {
   closeSync(file);
   const history = await store.reopen();
   expect(await history.stats()).toMatchObject({ events: 3000 });
-  const damaged = { code: 'corrupt', message: expect.stringContaining('aep rescue') as string };
+  const damaged = {
+    code: 'corrupt',
+    message: expect.stringContaining('aep history repair') as string,
+  };
   await expect(query(history)).rejects.toMatchObject(damaged);
   await expect(history.stats()).rejects.toMatchObject(damaged);
   await expect(history.append([at(3000)])).rejects.toMatchObject(damaged);

@@ -1,4 +1,4 @@
-// Bundles the hook command into one file, which replaces the compiled entry. `aep hooks install`
+// Bundles the hook command into one file, which replaces the compiled entry. `aep agents connect`
 // copies that file. Loading many small files would take longer than starting Node.
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

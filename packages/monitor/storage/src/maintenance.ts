@@ -1,5 +1,5 @@
-// Works on a data folder without a collector, for commands such as `aep status`, `aep export` and
-// `aep backup`.
+// Works on a data folder without a collector, for commands such as `aep status`, `aep history export` and
+// `aep history backup`.
 import { existsSync, rmSync } from 'node:fs';
 
 import { wrapErrors } from '@aepkit/endpoint';
@@ -75,6 +75,8 @@ function forgetImports(folder: string): void {
 /** Runs work on a data folder. Its errors become EndpointError `data-unusable`. */
 function withData<T>(problem: string, work: () => T): T {
   return wrapErrors('data-unusable', problem, work, (error) =>
-    errorCode(error) === 'locked' ? 'a collector uses it. Run aep stop first' : error.message,
+    errorCode(error) === 'locked'
+      ? 'a collector uses it. Run aep collector stop first'
+      : error.message,
   );
 }

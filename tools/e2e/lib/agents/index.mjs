@@ -2,13 +2,13 @@
 //
 // An agent has:
 //   name             its name in scenarios
-//   aepName          its name in `aep hooks install`
+//   aepName          its name in `aep agents connect`
 //   package, version what is installed from npm
 //   programFolder    optional: folder of its program in the package, if npm does not link that
 //   program          matches the file of its process
 //   hooksFile        where the hooks of the user are, below HOME
 //   loadsPlugin      optional: whether aepkit is a plugin in it, so that no hook starts a process
-//   flagsForAnswers  flags of `aep hooks install` that let aepkit answer its prompts
+//   flagsForAnswers  flags of `aep agents connect` that let aepkit answer its prompts
 //   configure        writes settings that answer the questions of a first start. Returns variables
 //   command          returns its command line
 //   run, runAsking   return the call of a shell command that needs no permission, or needs it

@@ -1,4 +1,4 @@
-// The status line and the MCP entry, for `aep setup` and `aep hooks`.
+// The status line and the MCP entry, for `aep setup` and `aep agents`.
 import {
   type AddOnName,
   type AddOnStatus,

@@ -1,4 +1,4 @@
-// Finds and describes the hooks of agents, for `aep hooks`, `aep setup` and `aep doctor`.
+// Finds and describes the hooks of agents, for `aep agents`, `aep setup` and `aep doctor`.
 import { AGENTS } from '@aepkit/agents';
 import { type HookChange, type HookStatus, hookStatus, textDiff } from '@aepkit/agents/hooks';
 import { escapeText, paint } from '@aepkit/commands';

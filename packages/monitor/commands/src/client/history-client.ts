@@ -106,13 +106,21 @@ export class HistoryClient {
   }
 
   /**
+   * Like {@link HistoryClient.find}, but returns undefined for an unknown id, and for an endpoint
+   * that can't list sessions, such as a relay.
+   */
+  async lookUp(id: string): Promise<Session | undefined> {
+    const found = id === '' ? [] : await this.sessions({ prefix: id }).catch(() => []);
+    return pickSessions(found, id)[0];
+  }
+
+  /**
    * Completes the beginning of a session id. Returns an unknown id unchanged, because the session
    * may start later, and a relay cannot list sessions.
    */
   async wholeId(id: string): Promise<string> {
     if (id.length < MIN_PREFIX_LENGTH) return id;
-    const found = await this.sessions({ prefix: id }).catch(() => []);
-    return pickSessions(found, id)[0]?.session ?? id;
+    return (await this.lookUp(id))?.session ?? id;
   }
 
   /**

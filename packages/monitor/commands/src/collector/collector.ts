@@ -1,25 +1,46 @@
 import { findRunningAgent } from '@aepkit/agents/running-agent';
+import { addSubcommands } from '@aepkit/commands';
 import { createServerCommand } from '@aepkit/commands/server';
 import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import { Service } from '@aepkit/installation/service';
 
 import type { MonitorContext, Servers } from '../context.js';
+import { autostartCommand } from './autostart.js';
 import { upgradeService } from './collector-service.js';
+import { flushCommand, statusCommand } from './spool.js';
+import { startCommand } from './start.js';
+import { stopCommand } from './stop.js';
 
-/** `aep collector`. */
+/** `aep collector`. Hooks and services start it without a subcommand, which means `run`. */
 export function collectorCommand(context: MonitorContext, servers: Servers) {
+  const command = runCommand(context, servers).description(
+    'Run, start or stop the collector, which stores what your agents do and serves the page.',
+  );
+  addSubcommands(command, [
+    runCommand(context, servers)
+      .name('run')
+      .description('Run the collector in the foreground (the default).'),
+    startCommand(context),
+    stopCommand(context),
+    statusCommand(context),
+    autostartCommand(context),
+    flushCommand(context),
+  ]);
+  return command;
+}
+
+function runCommand(context: MonitorContext, servers: Servers) {
   const command = createServerCommand(
     context,
     servers.collector,
     async (sources): Promise<number> => {
+      new Service().adaptProcess();
       await upgrade(context, sources);
       return await servers.runCollector(sources, { open: command.getOptionValue('open') });
     },
   )
-    .description('Run the collector. It stores what your agents do, and serves the page.')
     .option('--open', 'Open the page in your browser. `aep` without a command does this, too')
-    .addHelpText('after', 'Example: aep collector --port 9000 --data ./history')
-    .hook('preAction', () => new Service().adaptProcess());
+    .addHelpText('after', 'Example: aep collector run --port 9000 --data ./history');
   return command;
 }
 

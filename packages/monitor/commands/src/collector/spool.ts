@@ -12,43 +12,35 @@ import {
 import { spoolFolder } from '@aepkit/config/folders';
 import { deliverSpool, findHookTarget } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
+import { findCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
+import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
 import { findSpools, readSpoolStats } from './spools.js';
 
-/** `aep spool`. */
-export function spoolCommand(context: MonitorContext) {
-  const command = new Command('spool').description(
-    'Show or deliver hook calls that wait for a collector.',
-  );
-
-  command
-    .command('status', { isDefault: true })
+/** `aep collector status`. */
+export function statusCommand(context: MonitorContext) {
+  return new Command('status')
     .description(
-      'Show how many calls wait for each collector, and how many were dropped because the spool was full.',
+      'Show whether the collector is running, and how many hook calls are waiting for it.',
     )
-    .option('--json', 'Print one JSON object per collector')
-    .allowExcessArguments()
-    .action((flags, { args: [extra] }) => {
-      if (extra === undefined) return spoolStatus(context, flags);
-      // As the default command, `status` also gets the misspelt names of the others.
-      const problem =
-        command.args[0] === 'status'
-          ? `too many arguments for 'status': ${extra}`
-          : `unknown command '${extra}' (spool has: status, flush)`;
-      return command.error(`error: ${escapeText(problem)}`);
+    .option('--json', 'Print one JSON object for each collector that has a spool')
+    .action(async (flags) => {
+      context.say(await describeCollector(context));
+      await spoolStatus(context, flags);
     });
+}
 
-  command
-    .command('flush')
+/** `aep collector flush`. */
+export function flushCommand(context: MonitorContext) {
+  return new Command('flush')
     .description(
       'Deliver the calls that wait for one collector now. Your own collector takes its calls automatically.',
     )
     .option(...URL_FLAG)
-    .addHelpText('after', '\nExample: aep spool flush --url https://events.example')
+    .addHelpText('after', '\nExample: aep collector flush --url https://events.example')
     .action((options) => flushSpool(context, options));
-  return command;
 }
 
 /** Timeout of one request, in milliseconds. */
@@ -58,6 +50,14 @@ const FLUSH_TIMEOUT_MS = 30_000;
  * spool, and every hook route accepts them.
  */
 const ANY_AGENT = EXAMPLE_AGENT.name;
+
+async function describeCollector(context: MonitorContext): Promise<string> {
+  const collector = await findCollector(context.settings().data);
+  if (collector !== undefined) return `The collector is running at ${collector.url}`;
+  return mayBeSandboxed(context)
+    ? SANDBOX_ADVICE
+    : "The collector isn't running. To start it, run: aep collector start";
+}
 
 /** Shows the number of calls that wait for each collector. */
 async function spoolStatus(
@@ -114,7 +114,7 @@ async function flushSpool(
   });
   if (busy) {
     throw new CliError(
-      `another process is delivering ${basename(target.spool)}. To see what is left, run: aep spool`,
+      `another process is delivering ${basename(target.spool)}. To see what is left, run: aep collector status`,
     );
   }
   context.say(`${delivered} delivered to ${url}`);

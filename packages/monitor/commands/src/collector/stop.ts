@@ -4,7 +4,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 
-/** `aep stop`. */
+/** `aep collector stop`. */
 export function stopCommand(context: MonitorContext) {
   return new Command('stop')
     .description('Stop the collector. Hook calls wait on disk until it runs again.')

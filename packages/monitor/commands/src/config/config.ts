@@ -11,6 +11,7 @@ import { checkEndpoint, resolvePlugins } from '@aepkit/endpoint';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
+import { testNotificationCommand } from './test-notification.js';
 
 const introduction = (settingsFile: string): string => `# Settings
 
@@ -22,8 +23,28 @@ To see the settings in force, run: aep config check`;
 /** `aep config`. */
 export function configCommand(context: MonitorContext) {
   const command = new Command('config').description(
-    'Check or list the settings of the collector and the relay.',
+    'List or check the settings, and test your notifications.',
   );
+
+  command
+    .command('list')
+    .description('Print all settings with flag, environment variable, default and meaning.')
+    .action(async () => {
+      const { collector: builtIn, relay } = await context.servers();
+      const collector = await resolvePlugins(builtIn);
+      const pluginSections = collector.plugins.map(({ name, settings }) => {
+        const isShared = relay.plugins.some((plugin) => plugin.name === name);
+        return formatSection(`Plugin ${name}${isShared ? ', also in the relay' : ''}`, settings);
+      });
+      const sections = [
+        introduction(context.settingsFile),
+        formatSection('Collector and relay', endpointSettings),
+        formatSection('History of the collector', collector.store.settings),
+        ...pluginSections,
+        formatSection('Relay only', relay.store.settings),
+      ];
+      await context.print(sections.filter((section) => section !== undefined).join('\n\n'));
+    });
 
   command
     .command('check')
@@ -47,26 +68,7 @@ export function configCommand(context: MonitorContext) {
       await context.print(describeSettings(configuration.settings, configuration));
     });
 
-  command
-    .command('reference')
-    .description('Print all settings with flag, environment variable, default and meaning.')
-    .action(async () => {
-      const { collector: builtIn, relay } = await context.servers();
-      const collector = await resolvePlugins(builtIn);
-      const pluginSections = collector.plugins.map(({ name, settings }) => {
-        const isShared = relay.plugins.some((plugin) => plugin.name === name);
-        return formatSection(`Plugin ${name}${isShared ? ', also in the relay' : ''}`, settings);
-      });
-      const sections = [
-        introduction(context.settingsFile),
-        formatSection('Collector and relay', endpointSettings),
-        formatSection('History of the collector', collector.store.settings),
-        ...pluginSections,
-        formatSection('Relay only', relay.store.settings),
-      ];
-      await context.print(sections.filter((section) => section !== undefined).join('\n\n'));
-    });
-  return command;
+  return command.addCommand(testNotificationCommand(context));
 }
 
 function formatSection(heading: string, settings: Settings | undefined): string | undefined {

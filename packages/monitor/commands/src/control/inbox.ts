@@ -1,5 +1,6 @@
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import {
+  addSubcommands,
   clientCommand,
   CliError,
   type Endpoint,
@@ -19,6 +20,7 @@ import { defined, Wakeup } from '@aepkit/utils';
 import type { MonitorContext } from '../context.js';
 import { openInput } from './answer-input.js';
 import { askAnswer, type Dialogue } from './ask-answer.js';
+import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
 import { loadPreview } from './preview-text.js';
 import { requestLines } from './request-text.js';
@@ -27,7 +29,7 @@ import { SentAnswers } from './sent-answers.js';
 /** `aep inbox`. */
 export function inboxCommand(context: MonitorContext) {
   const command = clientCommand('inbox')
-    .description('Answer the questions of your agents. In a script, it only lists them.')
+    .description('Review and answer the requests of your agents. In a script, it only lists them.')
     .option(
       '--session <session...>',
       'Only these sessions: their ids, or at least four first characters',
@@ -38,6 +40,7 @@ export function inboxCommand(context: MonitorContext) {
     .option(...TOKEN_FLAG)
     .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
   command.action(async (flags) => inbox(context, await withWholeIds(context, flags)));
+  addSubcommands(command, [allowCommand(context), denyCommand(context), answerCommand(context)]);
   return command;
 }
 

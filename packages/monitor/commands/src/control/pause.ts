@@ -7,7 +7,7 @@ const isAwaited: IsAwaited = ({ data }, isResult) => isResult && data?.phase !==
 /** `aep pause`. */
 export function pauseCommand(context: MonitorContext) {
   return sessionCommand('pause')
-    .description('Let an agent wait before its next call.')
+    .description('Pause an agent before its next tool call.')
     .addHelpText('after', '\nExample: aep pause s1')
     .action((session, flags) =>
       sendToSession(context, 'control.pause', { session, data: {} }, { flags, isAwaited }),

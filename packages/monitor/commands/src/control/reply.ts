@@ -103,6 +103,6 @@ async function takeBack(
 
 function notSent(obstacle: ReplyObstacle | null): CliError {
   const isOff = obstacle?.code === 'replies-off';
-  const advice = isOff ? ' Turn them on in the Settings of the page: aep console' : '';
+  const advice = isOff ? ' Turn them on in the Settings of the page: aep open' : '';
   return new CliError(`not sent: ${obstacle?.message ?? ''}${advice}`, EXIT.rejected);
 }

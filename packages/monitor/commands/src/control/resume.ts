@@ -1,12 +1,102 @@
+import { spawnSync } from 'node:child_process';
+
+import { isKeyless } from '@aepkit/access/principal';
+import { AGENTS, resumeCommand as findResumeCommand } from '@aepkit/agents';
+import type { Session } from '@aepkit/api';
+import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
+import { Option } from '@commander-js/extra-typings';
+
+import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { sendToSession, sessionCommand } from './send-command.js';
 
+/** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
+const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'] as const;
+
 /** `aep resume`. */
 export function resumeCommand(context: MonitorContext) {
-  return sessionCommand('resume')
-    .description('Ask a paused agent to continue.')
-    .addHelpText('after', '\nExample: aep resume s1')
-    .action((session, flags) =>
-      sendToSession(context, 'control.resume', { session, data: {} }, { flags }),
+  const command = sessionCommand('resume')
+    .description(
+      "Unpause a session. If it isn't paused, attach to its tmux pane, or print the command that reopens it.",
+    )
+    .addOption(
+      new Option('--print', 'Only print the command that reopens it').conflicts([...UNPAUSE_FLAGS]),
+    )
+    .addHelpText(
+      'after',
+      '\nExamples: aep resume 3f2a\n          eval "$(aep resume 3f2a --print)"',
     );
+  command.action((id, flags) => resume(context, id, flags));
+  return command;
+}
+
+type ResumeFlags = FlagsOf<typeof resumeCommand>;
+
+async function resume(context: MonitorContext, id: string, flags: ResumeFlags): Promise<void> {
+  const history = new HistoryClient(context, flags);
+  if (flags.print === true) return reopen(context, history, (await history.find(id))[0], flags);
+
+  const session = await history.lookUp(id);
+  // Only coding agents have a terminal to go back to, and only they always report a pause.
+  const isUnpaused =
+    session !== undefined &&
+    AGENTS.has(session.agent) &&
+    (history.isOffline || session.phase === undefined || session.phase.name === 'cancelling');
+  if (isUnpaused && UNPAUSE_FLAGS.every((name) => flags[name] === undefined)) {
+    return reopen(context, history, session, flags);
+  }
+  await sendToSession(context, 'control.resume', { session: id, data: {} }, { flags });
+}
+
+async function reopen(
+  context: MonitorContext,
+  history: HistoryClient,
+  session: Session,
+  flags: ResumeFlags,
+): Promise<void> {
+  // The terminals of a collector elsewhere are not those of this machine.
+  const isOwn = (flags.url ?? context.variable('AEP_URL')) === undefined && !history.isOffline;
+  if (flags.print !== true && isOwn && (await goToTerminal(context, history, session))) return;
+
+  const command = isKeyless(session.sender) ? undefined : await findResumeCommand(session);
+  if (command === undefined) {
+    const place = session.folder === null ? '' : ` in ${session.folder}`;
+    throw new CliError(oneLine(`aepkit has no resume command for ${session.session}${place}`));
+  }
+  if (flags.print !== true) {
+    context.say(
+      session.state === 'ended'
+        ? 'This session has ended. To resume it, run:'
+        : 'aepkit does not know the terminal of this session. If its agent has ended, run:',
+    );
+  }
+  await context.print(command);
+}
+
+/** Returns false if the agent does not run in tmux. */
+async function goToTerminal(
+  context: MonitorContext,
+  history: HistoryClient,
+  { sessionId }: Session,
+): Promise<boolean> {
+  const { terminal } = await history.call('GET /api/sessions/{sessionId}/terminal', { sessionId });
+  if (terminal === null) return false;
+
+  if (context.stdin.isTTY && context.variable('TMUX') === undefined) {
+    const args = ['-S', terminal.socket, 'attach', '-t', terminal.pane];
+    context.exitCode = spawnSync('tmux', args, { stdio: 'inherit' }).status ?? EXIT.failure;
+    return true;
+  }
+
+  const { shown, attachCommand } = await history.call(
+    'POST /api/sessions/{sessionId}/terminal/focus',
+    { sessionId },
+  );
+  if (shown) {
+    context.say(`tmux shows ${oneLine(terminal.name)}.`);
+  } else {
+    context.say(`The agent runs in ${oneLine(terminal.name)}. In a terminal outside of tmux, run:`);
+    await context.print(escapeText(attachCommand));
+  }
+  return true;
 }

@@ -1,4 +1,4 @@
-// Parts that `aep respond`, `aep cancel`, `aep pause` and `aep resume` share.
+// Parts that `aep inbox answer`, `aep stop`, `aep pause` and `aep resume` share.
 import type { CommandRequest } from '@aepkit/client/control';
 import {
   clientCommand,

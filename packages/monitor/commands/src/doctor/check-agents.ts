@@ -24,8 +24,8 @@ export async function* checkAgents(
     const { user, project } = await readStatuses(context, agent);
     const inProject = project.file !== user.file && project.hooks.length > 0;
     isConnected ||= inProject || user.hooks.length > 0;
-    yield* checkHooks(user, `aep hooks install ${agent}`);
-    if (inProject) yield* checkHooks(project, `aep hooks install ${agent} --project`);
+    yield* checkHooks(user, `aep agents connect ${agent}`);
+    if (inProject) yield* checkHooks(project, `aep agents connect ${agent} --project`);
     if (isWorking(user)) yield* checkArrival(api, { agent, status: user });
     else if (inProject && isWorking(project)) {
       yield* checkArrival(api, { agent, status: project, trustedFolder: hookFolder(data) });
@@ -33,11 +33,11 @@ export async function* checkAgents(
     if (inProject && user.hooks.length > 0) {
       yield warning(
         `${user.title} reports each call twice: you and this project both have hooks`,
-        `Run: aep hooks uninstall ${agent} --project`,
+        `Run: aep agents disconnect ${agent} --project`,
       );
     }
     if (!inProject && user.found && user.hooks.length === 0) {
-      yield warning(`${user.title} is not connected`, `Run: aep hooks install ${agent}`);
+      yield warning(`${user.title} is not connected`, `Run: aep agents connect ${agent}`);
     }
   }
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');

@@ -32,12 +32,12 @@ export async function* checkArrival(
   if (probe === undefined) {
     yield warning(
       `the hooks of ${title} in this project run another copy of aepkit, so they were not tried`,
-      `Run: aep hooks install ${agent} --project`,
+      `Run: aep agents connect ${agent} --project`,
     );
   } else if (state.lastProbe !== probe) {
     yield problem(
       `a test call through the hooks of ${title} did not reach the collector`,
-      `Run: aep hooks install ${agent}. If that does not help, check the variables AEP_URL and AEP_DATA.`,
+      `Run: aep agents connect ${agent}. If that does not help, check the variables AEP_URL and AEP_DATA.`,
     );
     return;
   }
@@ -45,7 +45,7 @@ export async function* checkArrival(
   if (state.lastCallAt === null) {
     yield warning(
       `${title} has not made a hook call yet, although its hooks work`,
-      `Start ${title} anew, and send a prompt. If this stays, it does not run the hooks: see aep hooks status ${agent}`,
+      `Start ${title} anew, and send a prompt. If this stays, it does not run the hooks: see aep agents list ${agent}`,
     );
     return;
   }

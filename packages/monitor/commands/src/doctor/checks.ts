@@ -95,7 +95,7 @@ async function* checkSettings(
     yield problem(toCliError(error).message, 'Correct this, or the collector cannot start.');
   }
   for (const text of warnings) {
-    yield warning(text, 'To list all settings, run: aep config reference');
+    yield warning(text, 'To list all settings, run: aep config list');
   }
 }
 
@@ -222,17 +222,23 @@ async function* checkStart(
     .start?.slice(0, 2)
     .find((file) => !existsSync(file));
   if (installed && !current) {
-    yield warning('the service belongs to another copy of aepkit', 'Run: aep service install');
+    yield warning(
+      'the service belongs to another copy of aepkit',
+      'Run: aep collector autostart on',
+    );
   } else if (installed) {
     yield running
       ? ok('the service starts aepkit when you log in')
-      : warning(`the service does not run. Its log says why: ${log}`, 'Run: aep service install');
+      : warning(
+          `the service does not run. Its log says why: ${log}`,
+          'Run: aep collector autostart on',
+        );
   } else if (autostart) {
     yield missing === undefined
       ? ok('agents start aepkit when they need it')
       : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
   } else if (!usesOtherCollector(context)) {
-    yield warning('nothing starts aepkit when you log in', 'Run: aep service install');
+    yield warning('nothing starts aepkit when you log in', 'Run: aep collector autostart on');
   }
 }
 
@@ -262,7 +268,7 @@ async function* checkClock(
 /** Checks whether hook calls wait on disk, or were lost. */
 async function* checkCalls({ data }: UserSettings): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
-  const fillGaps = 'To fill gaps from the files of your agents, run: aep import --from all';
+  const fillGaps = 'To fill gaps from the files of your agents, run: aep history import --from all';
   if (lost === undefined) yield ok('the collector has counted no lost calls in the last week');
   else {
     yield warning(
@@ -275,7 +281,7 @@ async function* checkCalls({ data }: UserSettings): AsyncGenerator<Finding> {
     const remedy =
       target === 'collector'
         ? 'They arrive when the collector runs.'
-        : `Start the collector of ${target}, and run: aep spool flush --url URL. If it is gone, delete that folder.`;
+        : `Start the collector of ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
     if (dropped > 0) {
       yield warning(
@@ -313,7 +319,7 @@ async function* checkDisk(
   const { bavail, bsize, type } = await statfs(folder);
   const freeMb = Math.floor((bavail * bsize) / MB);
   const room = `${freeMb.toLocaleString('en')} MB are free for ${data}`;
-  const remedy = 'Free some space. To delete old sessions, run: aep delete --before 90d';
+  const remedy = 'Free some space. To delete old sessions, run: aep history delete --before 90d';
   if (freeMb < minFreeMb) {
     yield problem(
       `${room}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`,

@@ -25,15 +25,15 @@ export const WORDS: Readonly<Record<string, string>> = {
   event:
     'One step of an agent, as a JSON object of the Agent Event Protocol. To see Events as they happen, run: aep tail',
   aep: 'The Agent Event Protocol, in which programs report what agents do. This command has its name from it.',
-  hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep hooks status',
+  hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep agents list',
   launcher:
     'The small script that hooks run. Its path stays the same when you upgrade or move aepkit.',
   collector: 'The program that stores what your agents do, and serves the page.',
   relay: 'A program that passes Events on to more readers. It stores nothing on disk.',
   history:
-    'All stored Events: one SQLite file in your data folder. To copy it, run: aep backup FILE',
+    'All stored Events: one SQLite file in your data folder. To copy it, run: aep history backup FILE',
   transcript:
-    'The file in which an agent keeps a session. aepkit reads tokens and past sessions from it: aep import --from all',
+    'The file in which an agent keeps a session. aepkit reads tokens and past sessions from it: aep history import --from all',
   spool:
     'The folder in which hook calls wait while the collector does not run. They arrive later, in order.',
   'capture-level':
@@ -46,7 +46,7 @@ export const WORDS: Readonly<Record<string, string>> = {
   full: 'The capture level that stores content as it is, including secrets.',
   token:
     'In costs: the unit in which models count text (aep usage). For access: the secret in AEP_TOKEN that lets a program use a collector.',
-  key: 'The secret that lets one browser read text and answer agents. To let a browser in, run: aep console',
+  key: 'The secret that lets one browser read text and answer agents. To let a browser in, run: aep access pair',
   scope:
     'A right of a token, such as emit (send Events), observe (read them) or control (answer agents).',
   position:

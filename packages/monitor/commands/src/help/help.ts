@@ -15,7 +15,7 @@ export function helpCommand(context: MonitorContext) {
     .argument('[word...]', 'Command, word, setting or error code')
     .addHelpText(
       'after',
-      '\nExamples: aep help hooks install\n          aep help your turn\n          aep help host-not-allowed',
+      '\nExamples: aep help agents connect\n          aep help your turn\n          aep help host-not-allowed',
     );
   command.action((words) => explain(context, command.parent ?? command, words));
   return command;

@@ -1,12 +1,12 @@
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData } from './history-file.js';
 
-/** `aep backup`. */
+/** `aep history backup`. */
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')
     .description('Copy the history to a file. The collector can run meanwhile.')
     .argument('<file>', 'New file')
-    .addHelpText('after', '\nExample: aep backup ~/aepkit-backup.sqlite')
+    .addHelpText('after', '\nExample: aep history backup ~/aepkit-backup.sqlite')
     .action(async (file, { data = ownData(context), json }) => {
       const { backupData } = await loadHistory();
       await backupData(data, file);

@@ -19,7 +19,7 @@ import { confirm } from '../prompts.js';
 import { sessionLines } from '../sessions/session-text.js';
 import { DELETING, printDeleted } from './deletion.js';
 
-/** `aep delete`. */
+/** `aep history delete`. */
 export function deleteCommand(context: MonitorContext) {
   const command = clientCommand('delete')
     .description(
@@ -39,7 +39,7 @@ export function deleteCommand(context: MonitorContext) {
       pastTime,
     )
     .option('--yes', 'Delete without a question')
-    .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
+    .addHelpText('after', '\nExample: aep history delete --folder ~/code/shop --before 30d');
   command.action((ids, flags) => deleteSessions(context, ids, flags));
   return command;
 }

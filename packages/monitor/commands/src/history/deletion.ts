@@ -1,4 +1,4 @@
-// Parts that `aep delete` and `aep prune` share.
+// Parts that `aep history delete` and `aep history prune` share.
 import type { Deleted } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 

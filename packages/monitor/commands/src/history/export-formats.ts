@@ -1,4 +1,4 @@
-// The formats of `aep export` besides its own. Each has one JSON value on each line.
+// The formats of `aep history export` besides its own. Each has one JSON value on each line.
 import { toCloudEvent } from '@aepkit/cloudevents';
 import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit/envelope';
 import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/otlp';

@@ -23,7 +23,7 @@ import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 import type { Formatter } from './export-formats.js';
 
-/** `aep export`. */
+/** `aep history export`. */
 export function exportCommand(context: MonitorContext) {
   const command = filterCommand('export')
     .description(
@@ -51,7 +51,7 @@ export function exportCommand(context: MonitorContext) {
     .option('--force', 'Replace an earlier export in this folder')
     .addHelpText(
       'after',
-      '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history\n          aep export --format otlp-traces --since 7d > traces.jsonl',
+      '\nExamples: aep history export backup\n          aep history export - --session s1 --since 7d > s1.jsonl\n          aep history export backup --data ./history\n          aep history export --format otlp-traces --since 7d > traces.jsonl',
     );
   command.action((target, flags) =>
     exportEvents(context, target, flags, context.interruptSignal()),
@@ -134,13 +134,13 @@ function checkFlags(target: string, { data, url, force, format }: ExportFlags): 
   }
   if (format !== undefined && target !== '-') {
     throw new CliError(
-      `--format writes to standard output. Run: aep export --format ${format} > ${target}`,
+      `--format writes to standard output. Run: aep history export --format ${format} > ${target}`,
       EXIT.usage,
     );
   }
   if (target.endsWith(LOG_EXTENSION)) {
     throw new CliError(
-      `an export is a folder. To write one file, run: aep export - > ${target}`,
+      `an export is a folder. To write one file, run: aep history export - > ${target}`,
       EXIT.usage,
     );
   }

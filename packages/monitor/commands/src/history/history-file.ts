@@ -1,4 +1,4 @@
-// Parts that `aep backup`, `aep restore` and `aep rescue` share.
+// Parts that `aep history backup`, `aep history restore` and `aep history repair` share.
 import { CliError, DATA_FLAG, EXIT } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
@@ -12,7 +12,7 @@ export const dataCommand = (name: string) =>
 export const loadHistory = () => import('@aepkit/storage/maintenance');
 
 /**
- * Warns that the old file may not last: `aep delete` removes it, because it would still contain the
+ * Warns that the old file may not last: `aep history delete` removes it, because it would still contain the
  * deleted text.
  */
 export function reportOldFile(

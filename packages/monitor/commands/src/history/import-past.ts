@@ -15,7 +15,7 @@ import { formatCount } from '@aepkit/utils';
 import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** The flags of `aep import` that select past sessions. */
+/** The flags of `aep history import` that select past sessions. */
 interface PastFlags {
   readonly url?: string;
   /** Name of an agent. Default: `all`. */

@@ -11,7 +11,7 @@ import { importPast } from './import-past.js';
 import { readCloudEvents } from './read-cloud-events.js';
 import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
 
-/** `aep import`. */
+/** `aep history import`. */
 export function importCommand(context: MonitorContext) {
   const command = clientCommand('import')
     .description(
@@ -48,7 +48,7 @@ export function importCommand(context: MonitorContext) {
     .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
     .addHelpText(
       'after',
-      `\nExamples: aep import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep import backup\n          zcat old.jsonl.gz | aep import -`,
+      `\nExamples: aep history import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep history import backup\n          zcat old.jsonl.gz | aep history import -`,
     );
   command.action((paths, flags) => importEvents(context, paths, flags));
   return command;
@@ -68,7 +68,7 @@ async function importEvents(
   if (from === undefined) return importLogs(context, paths, flags);
   if (paths.length > 0) {
     throw new CliError(
-      `--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`,
+      `--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep history import --from ${from}`,
       EXIT.usage,
     );
   }

@@ -1,11 +1,11 @@
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
 
-/** `aep restore`. */
+/** `aep history restore`. */
 export function restoreCommand(context: MonitorContext) {
   return dataCommand('restore')
-    .description('Replace the history with a backup. Run aep stop first.')
-    .argument('<file>', 'File that aep backup wrote')
+    .description('Replace the history with a backup. Run aep collector stop first.')
+    .argument('<file>', 'File that aep history backup wrote')
     .action(async (file, { data = ownData(context), json }) => {
       const { restoreData } = await loadHistory();
       const replaced = restoreData(data, file);

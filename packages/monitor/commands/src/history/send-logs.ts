@@ -9,7 +9,7 @@ import type { FetchLike } from '@aepkit/utils/http';
 
 import type { MonitorContext } from '../context.js';
 
-/** The flags of `aep import` that concern logs. */
+/** The flags of `aep history import` that concern logs. */
 interface LogFlags {
   readonly url?: string;
   readonly keepGoing?: boolean;
@@ -75,7 +75,7 @@ export async function sendLogs(
     }
     if (counts.accepted === 0 && lacksVersion(line)) {
       throw new CliError(
-        `${where}: this is not an Event. For CloudEvents, add --format cloudevents. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep import --from all`,
+        `${where}: this is not an Event. For CloudEvents, add --format cloudevents. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep history import --from all`,
       );
     }
     throw new CliError(`${where}: ${reason}. ${soFar()} before it. --keep-going skips such lines`);

@@ -13,7 +13,7 @@ export function mcpCommand(context: MonitorContext) {
     )
     .addHelpText(
       'after',
-      `\nTo add it to an agent: aep hooks install ${EXAMPLE_AGENT.name} --add-on mcp`,
+      `\nTo add it to an agent: aep agents connect ${EXAMPLE_AGENT.name} --add-on mcp`,
     )
     .action(async () => {
       // `aep help all` and completions load this file, and must not wait for the SDK.

@@ -161,7 +161,7 @@ function quotePhrase(word: string): string {
 async function adviseOnNoResults(history: HistoryClient): Promise<string> {
   const sessions = await history.sessions({ limit: MAX_PAGE });
   const turns = sessions.flatMap(({ turn }) => turn ?? []);
-  if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
+  if (turns.length === 0) return 'To add your past sessions, run: aep history import --from all';
   if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words, or fewer filters.';
   return 'Your latest sessions have no prompts and no output. To store those of new sessions, run: aep setup';
 }

@@ -21,7 +21,7 @@ export function sessionsCommand(context: MonitorContext) {
         limit: flags.limit,
       });
       if (found.length === 0 && flags.json !== true) {
-        context.say('found no sessions. To add past ones, run: aep import --from all');
+        context.say('found no sessions. To add past ones, run: aep history import --from all');
       }
       await context.print(
         flags.json === true ? found.map(exactJson) : sessionLines(context, found, history.now),

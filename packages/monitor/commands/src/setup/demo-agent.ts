@@ -63,7 +63,7 @@ const QUESTIONS: readonly {
 const CLOSE_TIMEOUT_MS = 3000;
 
 /**
- * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`,
+ * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `stop`,
  * `pause` and `resume`. It has one turn.
  */
 export async function playInteractiveAgent(
@@ -90,7 +90,7 @@ export async function playInteractiveAgent(
         severity: 'notice',
         data: { ...question.data, respond_via: ['control'] },
       });
-      context.say(`${question.subject}: aep respond ${asked} ${question.hint}`);
+      context.say(`${question.subject}: aep inbox answer ${asked} ${question.hint}`);
     }
   }
 

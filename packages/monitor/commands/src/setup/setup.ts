@@ -5,20 +5,18 @@ import {
   hookStatus,
   installHooks,
 } from '@aepkit/agents/hooks';
-import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
-import { CliError, escapeText, findEndpoint, pastTime } from '@aepkit/commands';
+import { escapeText, findEndpoint, pastTime } from '@aepkit/commands';
 import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
-import { collectorLog, launchCollector } from '@aepkit/hook-client';
-import { lastingPaths } from '@aepkit/installation';
 import { hookSettings } from '@aepkit/plugin-live/settings';
-import { findCollector, waitForCollector } from '@aepkit/storage/running-collector';
+import { findCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
-import { printConsoleAddress } from '../access/console.js';
+import { createPageAddress } from '../access/pair.js';
 import { offerAddOns } from '../agents/add-ons.js';
 import { findAgents, paintedDiff } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
+import { startInBackground } from '../collector/start.js';
 import type { MonitorContext } from '../context.js';
 import { importPast } from '../history/import-past.js';
 import { choose } from '../prompts.js';
@@ -62,22 +60,15 @@ async function setup(context: MonitorContext): Promise<void> {
     if (!autostart) {
       const aep = await context.installation.commandName();
       await context.print(
-        `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} service install`,
+        `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} collector autostart on`,
       );
-      return context.print(`Then bring in your past sessions: ${aep} import --from all`);
+      return context.print(`Then bring in your past sessions: ${aep} history import --from all`);
     }
-    // Editors set such variables for people, too. Without a terminal, they would count.
-    const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
-    await context.installation.keep();
-    const { node, main } = lastingPaths();
-    await launchCollector([node, main, 'collector'], Object.fromEntries(env));
-    if (!(await waitForCollector(values.data))) {
-      throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
-    }
+    await startInBackground(context, values.data);
   }
   await offerImport(context);
   await context.print('aepkit runs. Open this address to see your agents:');
-  await printConsoleAddress(context, {});
+  await context.print(await createPageAddress(context, {}));
 }
 
 /** @param current the setting `capture`. Undefined if the user has not chosen yet */

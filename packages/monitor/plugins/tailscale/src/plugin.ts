@@ -85,6 +85,6 @@ async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerato
   yield {
     level: 'warning',
     text: `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
-    remedy: 'Run: aep console --phone',
+    remedy: 'Run: aep access pair --phone',
   };
 }

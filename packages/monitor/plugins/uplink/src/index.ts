@@ -67,7 +67,7 @@ export const uplinkPlugin = definePlugin({
       yield {
         level: 'problem',
         text: `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
-        remedy: 'Ask its owner to run: aep token move OLD NEW. The uplink then sends them again.',
+        remedy: 'Ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
       };
     }
     const left = `${formatCount(uplink.waiting, 'Event')} to send`;

@@ -201,7 +201,7 @@ export class UplinkSender {
     if (this.#leftOut === 0) {
       this.#parts.log.warn(
         { uplink: this.#parts.settings.url },
-        'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep token move',
+        'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep access move',
       );
     }
     await this.#saveLeftOut(this.#leftOut + events);

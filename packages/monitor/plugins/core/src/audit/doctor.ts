@@ -39,7 +39,7 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
     yield {
       level: 'warning',
       text: `${file} has the token ${name} in plain text. An agent that reads it can answer itself`,
-      remedy: `Run: aep token revoke ${name}. Then create a new one, of which only the hash is stored.`,
+      remedy: `Run: aep access revoke token ${name}. Then create a new one, of which only the hash is stored.`,
     };
   }
 

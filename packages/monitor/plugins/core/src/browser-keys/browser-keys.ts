@@ -87,7 +87,7 @@ export class BrowserKeys {
     if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
     throw new EndpointError(
       'data-unusable',
-      `${file} is damaged. Delete it, and let your browsers in again with: aep console`,
+      `${file} is damaged. Delete it, and let your browsers in again with: aep access pair`,
     );
   }
 

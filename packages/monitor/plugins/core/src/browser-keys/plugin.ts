@@ -87,7 +87,7 @@ export const browserKeysPlugin = definePlugin({
         if (removed === 0) return;
         log.warn(
           { browsers: removed },
-          'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console',
+          'another program has used the address of the page while this collector was not running, so browsers need a new address: aep access pair',
         );
       },
     };
@@ -195,7 +195,7 @@ function findGrantingToken(caller: Principal): string | null {
   throw new RouteError(
     403,
     'key-needed',
-    'at this address a browser needs a token. Create one with: aep token create',
+    'at this address a browser needs a token. Create one with: aep access create-token',
   );
 }
 
@@ -214,7 +214,7 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
     throw new RouteError(
       403,
       'invalid-code',
-      'this address was used before or has expired. Get a new one with: aep console',
+      'this address was used before or has expired. Get a new one with: aep access pair',
     );
   });
 
@@ -238,7 +238,7 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
     throw new RouteError(
       403,
       'unknown-key',
-      'the collector does not know this key. Get a new address with: aep console',
+      'the collector does not know this key. Get a new address with: aep access pair',
     );
   });
 }
@@ -251,7 +251,11 @@ function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
   api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
     const removed = await browserKeys.remove([id]);
     if (removed > 0) return {};
-    throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
+    throw new RouteError(
+      404,
+      'unknown-key',
+      'no browser has this key. aep access list browsers lists them',
+    );
   });
 }
 

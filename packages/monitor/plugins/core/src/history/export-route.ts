@@ -1,4 +1,4 @@
-// Exports Events as NDJSON, for `aep export`.
+// Exports Events as NDJSON, for `aep history export`.
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
 import type { History, StoredEvent } from '@aepkit/history';

@@ -1,4 +1,4 @@
-// Imports Events as NDJSON, for `aep import FILE` and uplinks. For the
+// Imports Events as NDJSON, for `aep history import FILE` and uplinks. For the
 // past sessions of agents, see `@aepkit/plugin-live`. An uplink sends the history of another
 // collector to this one. We store the offset that it has reached in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';

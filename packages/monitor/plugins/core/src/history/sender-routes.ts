@@ -42,7 +42,7 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
       throw new RouteError(
         404,
         'unknown-sender',
-        'no token has the new name. Create it first with: aep token create',
+        'no token has the new name. Create it first with: aep access create-token',
       );
     }
     if (from === to) {
@@ -56,7 +56,7 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
     throw new RouteError(
       404,
       'unknown-session',
-      'the old sender has no such sessions. List senders with: aep token senders',
+      'the old sender has no such sessions. List senders with: aep access list senders',
     );
   });
 }

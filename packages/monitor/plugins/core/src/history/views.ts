@@ -29,7 +29,7 @@ export function requireContentRight(caller: Principal): void {
   throw new RouteError(
     403,
     'key-needed',
-    'words and folders need a key. Send a token, or open the page with: aep console',
+    'words and folders need a key. Send a token, or open the page with: aep open',
   );
 }
 

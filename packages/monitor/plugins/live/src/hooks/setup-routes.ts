@@ -88,7 +88,7 @@ function requireProgram({ program }: SetupParts): NonNullable<SetupParts['progra
   throw new RouteError(
     409,
     'no-hook-command',
-    'this collector has no hook command to install. Run: aep hooks install',
+    'this collector has no hook command to install. Run: aep agents connect',
   );
 }
 

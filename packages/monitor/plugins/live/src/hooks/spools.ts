@@ -153,7 +153,8 @@ export class HookSpools {
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
     const taken = rejected.filter(({ error }) => error.code === 'session-taken').length;
-    if (taken > 0) onLost(taken, 'its session belongs to another sender: see aep token senders');
+    if (taken > 0)
+      onLost(taken, 'its session belongs to another sender: see aep access list senders');
     if (rejected.length > taken) {
       onLost(rejected.length - taken, 'a call that waited for the collector was unreadable');
     }

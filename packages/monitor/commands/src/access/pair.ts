@@ -7,26 +7,31 @@ import { Command } from '@commander-js/extra-typings';
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep console`. */
-export function consoleCommand(context: MonitorContext) {
-  return new Command('console')
-    .description('Print the address of the page. One browser can use it, within an hour.')
+/** `aep access pair`. */
+export function pairCommand(context: MonitorContext) {
+  return new Command('pair')
+    .description('Print an address that signs one browser in. It expires after an hour.')
     .option(
       '--phone',
       'Print a QR code for your phone. Without a public-url, Tailscale serves the page in your tailnet',
     )
     .option(...URL_FLAG)
-    .action((flags) => printConsoleAddress(context, flags));
+    .addHelpText('after', '\nExample: aep access pair --phone')
+    .action(async (flags) => {
+      const address = await createPageAddress(context, flags);
+      if (flags.phone === true) await printQrCode(context, address);
+      await context.print(address);
+    });
 }
 
 /**
- * Prints the address of the page. The address contains a code that lets one browser read text and
+ * Returns the address of the page. It contains a code that lets one browser read text and
  * answer agents.
  */
-export async function printConsoleAddress(
+export async function createPageAddress(
   context: MonitorContext,
   { phone, ...flags }: EndpointFlags & { readonly phone?: boolean },
-): Promise<void> {
+): Promise<string> {
   const { url, token } = await findEndpoint(context, flags);
   const api = connect(context, { url, token }, { missing: 'has no page' });
   if (token === undefined) {
@@ -38,16 +43,12 @@ export async function printConsoleAddress(
     context.say(
       'without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector',
     );
-    return context.print(url);
+    return url;
   }
 
-  if (phone !== true) {
-    const { path } = await api.call('POST /api/browser-keys/codes');
-    return context.print(resolveBelow(url, path));
-  }
-  const address = await createPhoneAddress(context, api);
-  await printQrCode(context, address);
-  await context.print(address);
+  if (phone === true) return await createPhoneAddress(context, api);
+  const { path } = await api.call('POST /api/browser-keys/codes');
+  return resolveBelow(url, path);
 }
 
 async function createPhoneAddress(

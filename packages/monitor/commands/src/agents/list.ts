@@ -18,7 +18,7 @@ type ScopeStatus = AgentStatus & { readonly scope: 'user' | 'project' };
 const HEALTH_TIMEOUT_MS = 1000;
 
 /**
- * `aep hooks status`. Fails if no hooks are installed, if an agent has a problem in every file with
+ * `aep agents list`. Fails if no hooks are installed, if an agent has a problem in every file with
  * hooks, or if hook calls go to a relay. A stopped collector is not a failure, because hook calls
  * wait for it in the spool.
  */
@@ -142,7 +142,9 @@ function collectorLines(
 
   if (mayBeSandboxed(context)) return [`${start} does not answer here. ${SANDBOX_ADVICE}`];
 
-  const lines = [`${start} does not answer. Hook calls are saved until it does (aep spool)`];
+  const lines = [
+    `${start} does not answer. Hook calls are saved until it does (aep collector status)`,
+  ];
   if (existsSync(collectorLog())) {
     lines.push(`  log of the last collector that a hook has started: ${collectorLog()}`);
   }

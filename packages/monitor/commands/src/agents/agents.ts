@@ -17,7 +17,7 @@ import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { addAddOn } from './add-ons.js';
 import { describeHooks, findAgents, paintedDiff, readStatuses } from './agent-hooks.js';
-import { showStatus } from './hooks-status.js';
+import { showStatus } from './list.js';
 
 const agentArgument = () =>
   new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
@@ -37,8 +37,8 @@ const changeCommand = (name: string) =>
     )
     .option('--dry-run', 'Show the change without making it');
 
-const installCommand = () =>
-  changeCommand('install')
+const connectCommand = () =>
+  changeCommand('connect')
     .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
     .option(
       '--hold <seconds>',
@@ -46,14 +46,26 @@ const installCommand = () =>
       positive,
     )
     .option('--events <name...>', 'Install only these hooks')
-    .addHelpText('after', `\nExample: aep hooks install ${EXAMPLE_AGENT.name} --dry-run`);
+    .addHelpText('after', `\nExample: aep agents connect ${EXAMPLE_AGENT.name} --dry-run`);
 
-/** `aep hooks`. */
-export function hooksCommand(context: MonitorContext) {
-  const command = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
+/** `aep agents`. */
+export function agentsCommand(context: MonitorContext) {
+  const command = new Command('agents').description(
+    'List your agents, and connect or disconnect them.',
+  );
+
+  command
+    .command('list')
+    .description(
+      "Show which agents are connected, and whether their hooks work. Exits with 1 if they don't.",
+    )
+    .addArgument(agentArgument())
+    .option('--json', 'Print one JSON object')
+    .addHelpText('after', `\nExample: aep agents list ${EXAMPLE_AGENT.name}`)
+    .action((name, flags) => showStatus(context, name, flags));
 
   command.addCommand(
-    installCommand().action((name, flags) =>
+    connectCommand().action((name, flags) =>
       forAgents(
         context,
         name,
@@ -66,11 +78,11 @@ export function hooksCommand(context: MonitorContext) {
   );
 
   command.addCommand(
-    changeCommand('uninstall')
+    changeCommand('disconnect')
       .description(
         'Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.',
       )
-      .addHelpText('after', `\nExample: aep hooks uninstall ${EXAMPLE_AGENT.name}`)
+      .addHelpText('after', `\nExample: aep agents disconnect ${EXAMPLE_AGENT.name}`)
       .action((name, flags) =>
         forAgents(
           context,
@@ -82,21 +94,11 @@ export function hooksCommand(context: MonitorContext) {
         ),
       ),
   );
-
-  command
-    .command('status')
-    .description(
-      'Show which hooks are installed, and whether they work. If they do not, the exit code is 1.',
-    )
-    .addArgument(agentArgument())
-    .option('--json', 'Print one JSON object')
-    .addHelpText('after', `\nExample: aep hooks status ${EXAMPLE_AGENT.name}`)
-    .action((name, flags) => showStatus(context, name, flags));
   return command;
 }
 
-/** Flags of `aep hooks install`. Those of `uninstall` are a part of them. */
-type HookFlags = FlagsOf<typeof installCommand>;
+/** Flags of `aep agents connect`. Those of `disconnect` are a part of them. */
+type HookFlags = FlagsOf<typeof connectCommand>;
 
 /**
  * Runs a command for the named agent, or with `--all` for every agent that is found on this
@@ -127,7 +129,7 @@ async function forAgents(
   }
 }
 
-/** `aep hooks install`. */
+/** `aep agents connect`. */
 async function install(
   context: MonitorContext,
   agent: string,
@@ -156,13 +158,15 @@ async function install(
   warnOfDoubleHooks(
     context,
     statuses,
-    `aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`,
+    `aep agents disconnect ${agent}${project === true ? '' : ' --project'}`,
   );
   await adviseOnUrl(context, title);
   if (hold === undefined) await adviseOnHold(context, agent, title);
   if (project !== true) await adviseOnAddOns(context, agent);
   if (isChanged)
-    context.sayOnce('hooks report new sessions. To add past ones, run: aep import --from all');
+    context.sayOnce(
+      'hooks report new sessions. To add past ones, run: aep history import --from all',
+    );
 }
 
 function warnOfDoubleHooks(
@@ -189,12 +193,12 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
   const { adapter } = await loadAgent(agent);
   if (adapter.questions.PermissionRequest === 'afterwards') {
     context.say(
-      `${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
+      `${title} asks for permission in its terminal. To answer in aepkit first, run: aep agents connect ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
     );
   }
 }
 
-/** `aep hooks uninstall`. */
+/** `aep agents disconnect`. */
 async function uninstall(
   context: MonitorContext,
   agent: string,
@@ -210,7 +214,7 @@ async function uninstall(
   } else context.say(`removed the hooks of aep from ${change.file}`);
 }
 
-/** `aep hooks install --add-on`. */
+/** `aep agents connect --add-on`. */
 function installOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
     const change = await addAddOn(context, agent, addOn, dryRun === true);
@@ -221,7 +225,7 @@ function installOnly(context: MonitorContext, addOn: AddOnName) {
   };
 }
 
-/** `aep hooks uninstall --add-on`. */
+/** `aep agents disconnect --add-on`. */
 function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
     const change = await uninstallAddOn(agent, addOn, { dryRun });
@@ -237,7 +241,7 @@ async function adviseOnAddOns(context: MonitorContext, agent: string): Promise<v
   const addOns = await findAddOns(agent);
   if (addOns.some(({ name, installed }) => name === 'status-line' && !installed)) {
     context.say(
-      `to see its usage limits too, run: aep hooks install ${agent} --add-on status-line`,
+      `to see its usage limits too, run: aep agents connect ${agent} --add-on status-line`,
     );
   }
 }

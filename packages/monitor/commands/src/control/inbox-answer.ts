@@ -18,25 +18,45 @@ import type { MonitorContext } from '../context.js';
 import { controlCommand, type IsAwaited, sendCommand } from './send-command.js';
 import { closesRequest, ENDED_OTHERWISE } from './sent-answers.js';
 
-/** `aep respond`. */
-export function respondCommand(context: MonitorContext) {
-  const command = controlCommand('respond')
-    .description('Answer a question of an agent, from a script.')
-    .argument('<request...>', 'Id of the question, or id of its session and id of the question')
+const requestCommand = (name: string) =>
+  controlCommand(name)
+    .argument('<request...>', 'Id of the request, or the ids of its session and of the request')
+    .addHelpText('after', '\nWith --wait, it succeeds only if the agent confirms your answer.');
+
+/** `aep inbox allow`. */
+export function allowCommand(context: MonitorContext) {
+  return requestCommand('allow')
+    .description('Allow a request.')
+    .addHelpText('after', '\nExample: aep inbox allow 01JC8Z5W3V0000000000000000 --wait 10')
+    .action((targets, flags) => respond(context, targets, { ...flags, option: 'allow' }));
+}
+
+/** `aep inbox deny`. */
+export function denyCommand(context: MonitorContext) {
+  return requestCommand('deny')
+    .description('Deny a request.')
+    .option('--text <text>', 'Reason that the agent gets')
+    .addHelpText('after', '\nExample: aep inbox deny 01JC8Z5W3V0000000000000000 --text "Not today"')
+    .action((targets, flags) => respond(context, targets, { ...flags, option: 'deny' }));
+}
+
+/** `aep inbox answer`. */
+export function answerCommand(context: MonitorContext) {
+  const command = requestCommand('answer')
+    .description('Answer a request with an option, text, or the values of a form.')
     .option('--option <id>', 'Id of the option to choose')
     .option('--text <text>', 'Answer in words, or reason for the option')
     .option('--values <json>', 'Answers to a form, a JSON object')
     .addHelpText(
       'after',
-      '\nWith --wait, it succeeds only if the agent confirms your answer.\n\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
+      '\nExample: aep inbox answer 01JC8Z5W3V0000000000000000 --text "Use npm"',
     );
   command.action((targets, flags) => respond(context, targets, flags));
   return command;
 }
 
-type RespondFlags = FlagsOf<typeof respondCommand>;
+type RespondFlags = FlagsOf<typeof answerCommand>;
 
-/** Answers a question of an agent. */
 async function respond(
   context: MonitorContext,
   targets: readonly string[],
@@ -62,7 +82,7 @@ async function respond(
   const session = question?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
-      `found no question ${request}. aep inbox lists them. If you know its session, run: aep respond <session> ${request}`,
+      `found no question ${request}. aep inbox lists them. If you know its session, run: aep inbox answer <session> ${request}`,
     );
   }
   if (question !== undefined) rejectInvalidAnswer(question, answer);

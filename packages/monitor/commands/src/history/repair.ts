@@ -3,10 +3,10 @@ import { formatCount } from '@aepkit/utils';
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
 
-/** `aep rescue`. */
-export function rescueCommand(context: MonitorContext) {
-  return dataCommand('rescue')
-    .description('Save the readable part of a damaged history. Run aep stop first.')
+/** `aep history repair`. */
+export function repairCommand(context: MonitorContext) {
+  return dataCommand('repair')
+    .description('Save the readable part of a damaged history. Run aep collector stop first.')
     .action(async ({ data = ownData(context), json }) => {
       const { rescueData } = await loadHistory();
       const { events, lost, damaged } = rescueData(data);

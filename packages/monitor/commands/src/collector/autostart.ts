@@ -1,4 +1,4 @@
-import { escapeText, EXIT } from '@aepkit/commands';
+import { addSubcommands, escapeText, EXIT } from '@aepkit/commands';
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import type { ServiceStatus } from '@aepkit/installation/service';
@@ -12,21 +12,33 @@ import {
   uninstallService,
 } from './collector-service.js';
 
-/** `aep service`. */
-export function serviceCommand(context: MonitorContext) {
-  const command = new Command('service')
-    .description('Start aepkit when you log in.')
-    .addHelpText('after', '\nExample: aep service install');
+/** `aep collector autostart`. */
+export function autostartCommand(context: MonitorContext) {
+  const command = new Command('autostart')
+    .description('Show whether the collector starts when you log in, or turn that on or off.')
+    .option('--json', 'Print one JSON object')
+    .addHelpText(
+      'after',
+      "\nWithout on or off, the exit code is 1 if the service isn't running.\n\nExample: aep collector autostart on",
+    )
+    .action(async ({ json }) => {
+      const status = await serviceStatus();
+      await (json === true ? context.print(JSON.stringify(status)) : show(context, status));
+      if (!status.running) context.exitCode = EXIT.failure;
+    });
+  addSubcommands(command, [onCommand(context), offCommand(context)]);
+  return command;
+}
 
-  command
-    .command('install')
+function onCommand(context: MonitorContext) {
+  return new Command('on')
     .description(
-      'Run the collector in the background: now, at each login, and again after a crash. If it runs already, it restarts.',
+      'Install a service that runs the collector now, at each login, and after a crash. A running collector is restarted.',
     )
     .action(async () => {
       await installService(context, context.settings().data);
       await show(context, await serviceStatus());
-      context.say('To open the page, run: aep console');
+      context.say('To open the page, run: aep open');
       const passed = await serviceEnvironment();
       const ignored = Object.entries(collectSettings((await context.servers()).collector))
         .map(([key, setting]) => variableName(key, setting))
@@ -37,9 +49,10 @@ export function serviceCommand(context: MonitorContext) {
         );
       }
     });
+}
 
-  command
-    .command('uninstall')
+function offCommand(context: MonitorContext) {
+  return new Command('off')
     .description('Stop the service and remove it. Hooks and history stay.')
     .action(async () => {
       const wasInstalled = await uninstallService(context.settings().data);
@@ -49,19 +62,6 @@ export function serviceCommand(context: MonitorContext) {
           : 'nothing to do: the service is not installed',
       );
     });
-
-  command
-    .command('status')
-    .description(
-      'Show whether the service runs, and where its log is. If it does not run, the exit code is 1.',
-    )
-    .option('--json', 'Print one JSON object')
-    .action(async ({ json }) => {
-      const status = await serviceStatus();
-      await (json === true ? context.print(JSON.stringify(status)) : show(context, status));
-      if (!status.running) context.exitCode = EXIT.failure;
-    });
-  return command;
 }
 
 async function show(
@@ -70,19 +70,19 @@ async function show(
 ): Promise<void> {
   if (!installed) {
     return context.print(
-      'The service is not installed. To start aepkit when you log in, run: aep service install',
+      'The service is not installed. To start aepkit when you log in, run: aep collector autostart on',
     );
   }
   await context.print(
     running
       ? 'The service runs, and starts when you log in.'
-      : 'The service is installed, but does not run. To start it, run: aep service install',
+      : 'The service is installed, but does not run. To start it, run: aep collector autostart on',
   );
   await context.print(escapeText(`  file  ${file}`));
   await context.print(escapeText(`  log   ${log}`));
   if (!current) {
     await context.print(
-      'It belongs to another copy of aepkit. To use this one, run: aep service install',
+      'It belongs to another copy of aepkit. To use this one, run: aep collector autostart on',
     );
   }
 }

@@ -33,7 +33,6 @@ import { Command, Option } from '@commander-js/extra-typings';
 
 import { request } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
-import { moveCommand, sendersCommand } from './token-senders.js';
 
 /** Longest wait for the collector, in milliseconds. */
 const WAIT_MS = 10_000;
@@ -51,7 +50,7 @@ function fileCommand(name: string) {
 }
 
 const createCommand = () =>
-  fileCommand('create')
+  fileCommand('create-token')
     .description('Create a token and print it. Only its hash is stored.')
     .argument('<name>', 'Name for lists and logs, such as build-server')
     .addOption(
@@ -87,30 +86,29 @@ const createCommand = () =>
     )
     .addHelpText(
       'after',
-      '\nExamples: aep token create build-server --scope emit --expires 90d\n          aep token create kim-phone --scope observe control --person kim --own-sessions',
+      '\nExamples: aep access create-token build-server --scope emit --expires 90d\n          aep access create-token kim-phone --scope observe control --person kim --own-sessions',
     );
 
-/** `aep token`. */
-export function tokenCommand(context: MonitorContext) {
-  return new Command('token')
-    .description('Create, list or revoke the tokens that let other programs and machines in.')
-    .addCommand(createCommand().action((name, flags) => create(context, name, flags)))
-    .addCommand(
-      fileCommand('list')
-        .description('List the tokens with their rights.')
-        .option('--json', 'Print each token as a JSON object')
-        .action((flags) => list(context, flags)),
-      { isDefault: true },
-    )
-    .addCommand(
-      fileCommand('revoke')
-        .description('Revoke a token. Its open streams end, too.')
-        .argument('<name>', 'Name of the token')
-        .addHelpText('after', '\nExample: aep token revoke build-server')
-        .action((name, flags) => revoke(context, name, flags)),
-    )
-    .addCommand(sendersCommand(context))
-    .addCommand(moveCommand(context));
+/** `aep access create-token`. */
+export function createTokenCommand(context: MonitorContext) {
+  return createCommand().action((name, flags) => create(context, name, flags));
+}
+
+/** `aep access list tokens`. */
+export function listTokensCommand(context: MonitorContext) {
+  return fileCommand('tokens')
+    .description('List the tokens with their rights.')
+    .option('--json', 'Print each token as a JSON object')
+    .action((flags) => printTokens(context, flags));
+}
+
+/** `aep access revoke token`. */
+export function revokeTokenCommand(context: MonitorContext) {
+  return fileCommand('token')
+    .description('Revoke a token. Its open streams end, too.')
+    .argument('<name>', 'Name of the token')
+    .addHelpText('after', '\nExample: aep access revoke token build-server')
+    .action((name, flags) => revoke(context, name, flags));
 }
 
 type FileFlags = FlagsOf<typeof fileCommand>;
@@ -148,7 +146,9 @@ async function create(
   const { file, count } = await changeTokens(context, flags, (path) => addToken(path, entry)).catch(
     (error: unknown) => {
       if (!(error instanceof TokenStoreError) || error.code !== 'name-taken') throw error;
-      throw new CliError(`${error.message}. Choose another name, or run: aep token revoke ${name}`);
+      throw new CliError(
+        `${error.message}. Choose another name, or run: aep access revoke token ${name}`,
+      );
     },
   );
   if (peer === undefined) {
@@ -199,14 +199,17 @@ async function revoke(context: MonitorContext, name: string, flags: FileFlags): 
   }
 }
 
-async function list(
+/** Prints the tokens with their rights. */
+export async function printTokens(
   context: MonitorContext,
   { json, ...flags }: FileFlags & { readonly json?: true },
 ): Promise<void> {
   const { file } = findFiles(context, flags);
   const entries = await listTokens(file);
   if (entries.length === 0 && json !== true) {
-    context.say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
+    context.say(
+      `${file} has no tokens. Create one with: aep access create-token NAME --scope emit`,
+    );
   }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {

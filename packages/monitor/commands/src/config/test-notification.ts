@@ -12,17 +12,13 @@ Discord or Telegram. Or add any of these lines to your settings file:
   notify-ntfy = "https://ntfy.sh/YOUR-SECRET-TOPIC"
   notify-command = ["/path/to/program", "argument"]
 
-For webhooks, quiet hours and buttons that answer, see: aep config reference`;
+For webhooks, quiet hours and buttons that answer, see: aep config list`;
 
-/** `aep notify`. */
-export function notifyCommand(context: MonitorContext) {
-  const command = new Command('notify')
-    .description('Try the notifications that you get when an agent needs you.')
-    .addHelpText('afterAll', AFTER_HELP);
-
-  command
-    .command('test')
-    .description('Send a notification in each way that you have turned on, also in quiet hours.')
+/** `aep config test-notification`. */
+export function testNotificationCommand(context: MonitorContext) {
+  return new Command('test-notification')
+    .description('Send a test notification through every enabled channel, even in quiet hours.')
+    .addHelpText('after', AFTER_HELP)
     .option(...URL_FLAG)
     .action(async (flags) => {
       // The collector sends the notifications, since it may have another environment than this
@@ -33,7 +29,7 @@ export function notifyCommand(context: MonitorContext) {
       const { results } = await api.call('POST /api/notifications/test');
       if (results.length === 0) {
         throw new CliError(
-          `notifications are off. Add the line "notify-desktop = true" to ${context.settingsFile}. For other ways, see: aep notify --help`,
+          `notifications are off. Add the line "notify-desktop = true" to ${context.settingsFile}. For other ways, see: aep config test-notification --help`,
         );
       }
       for (const { channel, device, error } of results) {
@@ -42,5 +38,4 @@ export function notifyCommand(context: MonitorContext) {
       }
       if (results.some(({ error }) => error !== null)) context.exitCode = EXIT.failure;
     });
-  return command;
 }

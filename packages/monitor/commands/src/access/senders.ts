@@ -6,8 +6,8 @@ import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep token senders`. */
-export function sendersCommand(context: MonitorContext) {
+/** `aep access list senders`. */
+export function listSendersCommand(context: MonitorContext) {
   return clientCommand('senders')
     .description('List who has sent sessions: you, tokens, and programs without a key.')
     .action(async (flags) => {
@@ -18,7 +18,7 @@ export function sendersCommand(context: MonitorContext) {
         return;
       }
       if (found.length === 0)
-        context.say('found no sessions. To add past ones, run: aep import --from all');
+        context.say('found no sessions. To add past ones, run: aep history import --from all');
       const width = Math.max(...found.map((each) => describeSender(each).length));
       await context.print(
         found.map((each) => `${column(describeSender(each), width)}  ${describeShare(each)}`),
@@ -26,14 +26,14 @@ export function sendersCommand(context: MonitorContext) {
     });
 }
 
-/** `aep token move`. */
+/** `aep access move`. */
 export function moveCommand(context: MonitorContext) {
   return clientCommand('move')
     .description('Give sessions to another token. From then on, only that token can add to them.')
-    .argument('<from>', 'Their sender now, as aep token senders lists it')
+    .argument('<from>', 'Their sender now, as aep access list senders lists it')
     .argument('<to>', 'Name of a token, or owner')
     .option('--session <session...>', 'Only these sessions (full ids)')
-    .addHelpText('after', '\nExample: aep token move kim-old-laptop kim-laptop')
+    .addHelpText('after', '\nExample: aep access move kim-old-laptop kim-laptop')
     .action(async (from, to, flags) => {
       const api = connect(context, await findEndpoint(context, flags));
       const body = {

@@ -1,0 +1,50 @@
+import { addSubcommands } from '@aepkit/commands';
+import { Command } from '@commander-js/extra-typings';
+
+import type { MonitorContext } from '../context.js';
+import { listBrowsersCommand, printBrowsers, revokeBrowserCommand } from './browsers.js';
+import { pairCommand } from './pair.js';
+import { listSendersCommand, moveCommand } from './senders.js';
+import {
+  createTokenCommand,
+  listTokensCommand,
+  printTokens,
+  revokeTokenCommand,
+} from './tokens.js';
+
+/** `aep access`. */
+export function accessCommand(context: MonitorContext) {
+  return new Command('access')
+    .description('Control which browsers, programs and machines can use the collector.')
+    .addCommand(listCommand(context))
+    .addCommand(pairCommand(context))
+    .addCommand(createTokenCommand(context))
+    .addCommand(moveCommand(context))
+    .addCommand(revokeCommand(context));
+}
+
+function listCommand(context: MonitorContext) {
+  const command = new Command('list')
+    .description('List the tokens and browsers that have access, or the senders of your sessions.')
+    .option('--json', 'Print each token and browser key as a JSON object')
+    .addHelpText('after', '\nExample: aep access list tokens')
+    .action(async (flags) => {
+      if (flags.json !== true) context.say('Tokens:');
+      await printTokens(context, flags);
+      if (flags.json !== true) context.say('Browsers:');
+      await printBrowsers(context, flags);
+    });
+  addSubcommands(command, [
+    listTokensCommand(context),
+    listBrowsersCommand(context),
+    listSendersCommand(context),
+  ]);
+  return command;
+}
+
+function revokeCommand(context: MonitorContext) {
+  return new Command('revoke')
+    .description('Revoke a token, or sign out a browser.')
+    .addCommand(revokeTokenCommand(context))
+    .addCommand(revokeBrowserCommand(context));
+}

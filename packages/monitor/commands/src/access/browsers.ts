@@ -1,0 +1,78 @@
+import type { BrowserKeyInfo } from '@aepkit/api';
+import {
+  CliError,
+  column,
+  type EndpointFlags,
+  escapeText,
+  EXIT,
+  findEndpoint,
+  formatTime,
+  URL_FLAG,
+} from '@aepkit/commands';
+import { Command } from '@commander-js/extra-typings';
+
+import { connect } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
+
+/** `aep access list browsers`. */
+export function listBrowsersCommand(context: MonitorContext) {
+  return new Command('browsers')
+    .description('List the browsers that can read text and answer agents.')
+    .option(...URL_FLAG)
+    .option('--json', 'Print each browser key as a JSON object')
+    .action((flags) => printBrowsers(context, flags));
+}
+
+/** `aep access revoke browser`. */
+export function revokeBrowserCommand(context: MonitorContext) {
+  return new Command('browser')
+    .description('Sign browsers out, so that they can no longer read text or answer agents.')
+    .argument('[id...]', 'Ids from aep access list browsers')
+    .option('--all', 'Sign out all browsers')
+    .option(...URL_FLAG)
+    .addHelpText('after', '\nExample: aep access revoke browser --all')
+    .action(async (ids, { all = false, ...flags }) => {
+      const hasIds = ids.length > 0;
+      if (hasIds === all) {
+        throw new CliError(
+          'name the browsers to sign out, or use --all. To see their ids, run: aep access list browsers',
+          EXIT.usage,
+        );
+      }
+      const api = connect(context, await findEndpoint(context, flags));
+      const removed = all ? (await loadBrowserKeys(context, flags)).map(({ id }) => id) : ids;
+      for (const id of removed) {
+        await api.call('DELETE /api/browser-keys/{id}', { id });
+        context.say(`removed ${id}`);
+      }
+    });
+}
+
+/** Prints the browsers that have a key. */
+export async function printBrowsers(
+  context: MonitorContext,
+  { json, ...flags }: EndpointFlags & { readonly json?: true },
+): Promise<void> {
+  const keys = await loadBrowserKeys(context, flags);
+  if (keys.length === 0 && json !== true) {
+    context.say('no browser is signed in. To open the page, run: aep open');
+  }
+  for (const key of keys) {
+    await context.print(
+      json === true
+        ? JSON.stringify(key)
+        : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt)}`,
+    );
+  }
+}
+
+async function loadBrowserKeys(
+  context: MonitorContext,
+  flags: EndpointFlags,
+): Promise<readonly BrowserKeyInfo[]> {
+  const api = connect(context, await findEndpoint(context, flags), {
+    missing: 'has no keys of browsers',
+  });
+  const { browserKeys } = await api.call('GET /api/browser-keys');
+  return browserKeys;
+}

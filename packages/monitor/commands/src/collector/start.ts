@@ -1,0 +1,35 @@
+import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
+import { CliError } from '@aepkit/commands';
+import { collectorLog, launchCollector } from '@aepkit/hook-client';
+import { lastingPaths } from '@aepkit/installation';
+import { findCollector, waitForCollector } from '@aepkit/storage/running-collector';
+import { Command } from '@commander-js/extra-typings';
+
+import type { MonitorContext } from '../context.js';
+
+/** `aep collector start`. */
+export function startCommand(context: MonitorContext) {
+  return new Command('start')
+    .description('Start the collector in the background.')
+    .action(async () => {
+      const { data } = context.settings();
+      if ((await findCollector(data)) !== undefined) {
+        context.say('nothing to do: the collector is already running');
+        return;
+      }
+      await startInBackground(context, data);
+      context.say('Started the collector. To open the page, run: aep open');
+    });
+}
+
+/** Starts the installed copy of the collector, and waits until it's up. Throws CliError. */
+export async function startInBackground(context: MonitorContext, data: string): Promise<void> {
+  // Editors set these variables for people, too. Without a terminal, they would mark an agent.
+  const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
+  await context.installation.keep();
+  const { node, main } = lastingPaths();
+  await launchCollector([node, main, 'collector'], Object.fromEntries(env));
+  if (!(await waitForCollector(data))) {
+    throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
+  }
+}
