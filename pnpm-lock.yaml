@@ -2078,6 +2078,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../envelope
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -2163,6 +2166,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
       ajv:
         specifier: 8.20.0
         version: 8.20.0

@@ -1,6 +1,7 @@
 import { connect, createIdentity, type Identity } from '@aepkit/client-weida';
 import { startCollector } from '@aepkit/collector';
-import { describeQuic } from '@aepkit/testkit/quic';
+import { reservePort } from '@aepkit/testkit';
+import { describeQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { expect, it } from 'vitest';
 
 import { checkBinding } from '../src/binding.js';
@@ -16,11 +17,13 @@ function findKey(token: string | undefined): Identity {
 
 describeQuic('weida over QUIC', () => {
   it('the weida binding passes every check of the kit', async () => {
+    // Some checks restart the collector on the same addresses.
+    const port = await reservePort();
+    const weida = [`weida://127.0.0.1:${await reserveUdpPort()}`];
     const results = await Array.fromAsync(
       checkBinding({
         name: 'weida',
-        start: (given, port) =>
-          startCollector({ ...given, spool: 'off', weida: [`weida://127.0.0.1:${port}`] }),
+        start: (given) => startCollector({ ...given, port, spool: 'off', weida }),
         identify: (token) => `key:${findKey(token).fingerprint}`,
         connect: (address, { token, ...options }) =>
           connect(address, { ...options, identity: findKey(token) }),

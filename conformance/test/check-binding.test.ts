@@ -8,11 +8,14 @@ import {
 } from '@aepkit/client/resume';
 import { startCollector } from '@aepkit/collector';
 import { isWireEvent, type WireEvent } from '@aepkit/envelope';
+import { reservePort } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { type Binding, type Caller, checkBinding } from '../src/binding.js';
 
-const start: Binding['start'] = (settings) => startCollector({ ...settings });
+/** Some checks restart the collector on the same address. */
+const start: Binding['start'] = async (settings) =>
+  startCollector({ ...settings, port: settings.port || (await reservePort()) });
 
 it.each([
   ['WebSocket', connectSocket],

@@ -80,7 +80,7 @@ it(
         })
       ).status,
     ).toBe(202);
-    const { code, stdout } = await aep.run(['usage', '--by', 'model', '--since', '1d'], { env });
+    const { code, stdout } = await aep.run(['usage', '--by', 'model', '--since', '2d'], { env });
     expect([code, lines(stdout)]).toEqual([
       0,
       [

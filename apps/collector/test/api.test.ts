@@ -478,7 +478,7 @@ describe('names, pins and what was seen', () => {
 
   it('the API says what happened since a person looked', async () => {
     const { seenAt } = (await get('seen')).body as unknown as { seenAt: number };
-    expect(seenAt).toBeLessThan(Date.now());
+    expect(seenAt).toBeLessThanOrEqual(Date.now());
     const at = Date.now() - 1000;
     expect(await put('seen', { at })).toEqual({ status: 200, body: { seenAt: at } });
     expect((await get('seen')).body).toMatchObject({

@@ -44,7 +44,7 @@ async function flood(url: string, from: number, to: number): Promise<void> {
   }
 }
 
-describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
+describe('collector with a chain of two relays', () => {
   it('relays deliver every Event in order while the consumer and the middle relay are killed [E-002, B-165, B-166]', async () => {
     await using dir = await tempDir();
     const collector = await launchCollector({ data: dir.file('data') });

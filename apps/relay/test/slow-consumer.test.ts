@@ -46,7 +46,7 @@ async function peer(
   return { socket, messages, ended, until };
 }
 
-describe('relay with a consumer that does not read', { timeout: 60_000 }, () => {
+describe('relay with a consumer that does not read', () => {
   it('relay closes a slow consumer with its positions, in limited memory, and the consumer resumes exactly there [B-061, B-181]', async () => {
     const relay = await startRelay({ port: 0, 'queue-bytes': 65_536 });
     const slow = await peer(relay.url, []);

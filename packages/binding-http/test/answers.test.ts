@@ -82,7 +82,6 @@ const REJECTED = {
     'Content-Encoding: gzip',
   ),
   'too many lines': batch('{}\n'.repeat(6)),
-  'a body that stops in the middle': single('{"aep"', 'Content-Length: 100'),
   'another Host': post(['Host: evil.example']),
   'another Origin': post(['Origin: http://evil.example']),
   'a proxy without a token': post(['X-Forwarded-For: 10.0.0.1']),
@@ -127,20 +126,21 @@ const AUTHORIZED = {
 // To record the answers again after an intended change: npx vitest run --project binding-http
 // answers -u
 it('HTTP binding answers as recorded in answers.txt, byte for byte', async () => {
+  // The server lingers for three seconds after it has rejected an unfinished body.
   using _timers = vi
     .spyOn(systemTimers, 'setTimeout')
-    .mockImplementation((run, ms) => setTimeout(run, Math.min(ms, 100)));
+    .mockImplementation((run, ms) => setTimeout(run, ms === 3_000 ? 100 : ms));
   const state = { failing: false };
   await using open = await endpoint({
     binding: {
       maxEventBytes: 1000,
       maxBodyBytes: 4000,
       maxLines: 5,
-      bodyTimeoutMs: 100,
       endpoints: { stream: '/stream', socket: '/socket' },
     },
     log: (log: EventLog) => failing(log, state),
   });
+  await using impatient = await endpoint({ binding: { bodyTimeoutMs: 100 } });
   const { access } = WITH_TOKEN;
   await using closed = await endpoint({
     access: {
@@ -155,6 +155,9 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
   const records = [
     await recordResponses(open.port, { ...ACCEPTED, ...REJECTED, ...DISCOVERY }),
     await recordResponses(closed.port, AUTHORIZED),
+    await recordResponses(impatient.port, {
+      'a body that stops in the middle': single('{"aep"', 'Content-Length: 100'),
+    }),
   ];
   state.failing = true;
   records.push(await recordResponses(open.port, { 'a log that fails': single(event('e10', 10)) }));

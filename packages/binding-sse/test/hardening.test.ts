@@ -209,98 +209,86 @@ describe('a reader that stops reading', () => {
       }),
     );
 
-  it(
-    'a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]',
-    { timeout: 60_000 },
-    async () => {
-      using _grace = shortenGrace();
-      const { url, get, emit, hub } = await endpoint({
-        buffer: { perSession: 50_000 },
-        hub: { maxQueueBytes: 256 * 1024 },
-      });
-      const client = await get('/stream');
-      await client.until(/: stream\n\n/);
-      client.stall();
-      let most = 0;
-      for (let first = 0; first < 6_000; first += 100) {
-        await emit(...batchAt(first));
-        most = Math.max(most, hub.stats().queuedBytes);
-        await tick();
+  it('a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]', async () => {
+    using _grace = shortenGrace();
+    const { url, get, emit, hub } = await endpoint({
+      buffer: { perSession: 50_000 },
+      hub: { maxQueueBytes: 256 * 1024 },
+    });
+    const client = await get('/stream');
+    await client.until(/: stream\n\n/);
+    client.stall();
+    let most = 0;
+    for (let first = 0; first < 6_000; first += 100) {
+      await emit(...batchAt(first));
+      most = Math.max(most, hub.stats().queuedBytes);
+      await tick();
+    }
+    expect(most).toBeLessThan(2 * 256 * 1024);
+    client.resume();
+    await client.closed();
+    const got = datas(body(client.received())).flatMap((data) => {
+      try {
+        return (JSON.parse(data) as { seq: number }).seq;
+      } catch {
+        return [];
       }
-      expect(most).toBeLessThan(2 * 256 * 1024);
-      client.resume();
-      await client.closed();
-      const got = datas(body(client.received())).flatMap((data) => {
-        try {
-          return (JSON.parse(data) as { seq: number }).seq;
-        } catch {
-          return [];
-        }
-      });
-      const last = Math.max(...got);
-      expect(last).toBeLessThan(5_999);
-      // Up to here, only Events are missing that may be dropped.
-      expect(got.filter((seq) => seq % 10 === 0)).toEqual(
-        Array.from({ length: Math.floor(last / 10) + 1 }, (_, index) => index * 10),
-      );
-      const rest = await collect(
-        {
-          url,
-          filter: { session: ['s1'] },
-          from: [{ session: 's1', epoch: 0, seq: last }],
-          live: false,
-        },
-        () => false,
-      );
-      expect(eventsOf(rest).map(({ event }) => event.seq)).toEqual(
-        Array.from({ length: 5_999 - last }, (_, index) => last + 1 + index),
-      );
-      expect(hub.stats().connections).toBe(0);
-    },
-  );
+    });
+    const last = Math.max(...got);
+    expect(last).toBeLessThan(5_999);
+    // Up to here, only Events are missing that may be dropped.
+    expect(got.filter((seq) => seq % 10 === 0)).toEqual(
+      Array.from({ length: Math.floor(last / 10) + 1 }, (_, index) => index * 10),
+    );
+    const rest = await collect(
+      {
+        url,
+        filter: { session: ['s1'] },
+        from: [{ session: 's1', epoch: 0, seq: last }],
+        live: false,
+      },
+      () => false,
+    );
+    expect(eventsOf(rest).map(({ event }) => event.seq)).toEqual(
+      Array.from({ length: 5_999 - last }, (_, index) => last + 1 + index),
+    );
+    expect(hub.stats().connections).toBe(0);
+  });
 
-  it(
-    'a client that stops reading during a replay needs bounded memory, and can continue [B-226]',
-    { timeout: 60_000 },
-    async () => {
-      const { get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 } });
-      for (let first = 0; first < 6_000; first += 100) await emit(...batchAt(first));
-      const client = await get('/stream?from=all&live=0');
-      await client.until(/: stream\n\n/);
-      client.stall();
-      for (let ticks = 0; ticks < 200; ticks += 1) await tick();
-      expect(client.socket.bytesRead).toBeLessThan(10_000_000);
-      expect(hub.stats().connections).toBe(1);
-      client.resume();
-      await client.closed();
-      expect(datas(body(client.received()))).toHaveLength(6_000);
-    },
-  );
+  it('a client that stops reading during a replay needs bounded memory, and can continue [B-226]', async () => {
+    const { get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 } });
+    for (let first = 0; first < 6_000; first += 100) await emit(...batchAt(first));
+    const client = await get('/stream?from=all&live=0');
+    await client.until(/: stream\n\n/);
+    client.stall();
+    for (let ticks = 0; ticks < 200; ticks += 1) await tick();
+    expect(client.socket.bytesRead).toBeLessThan(10_000_000);
+    expect(hub.stats().connections).toBe(1);
+    client.resume();
+    await client.closed();
+    expect(datas(body(client.received()))).toHaveLength(6_000);
+  });
 
-  it(
-    'the server closes a stream whose next Event was evicted, and the resume gets a gap marker [B-218]',
-    { timeout: 60_000 },
-    async () => {
-      const { url, get, emit } = await endpoint({ buffer: { perSession: 3_000 } });
-      for (let first = 0; first < 3_000; first += 100) await emit(...batchAt(first));
-      const client = await get('/stream?from=all&live=0');
-      await client.until(/: stream\n\n/);
-      client.stall();
-      for (let first = 3_000; first < 6_000; first += 100) await emit(...batchAt(first));
-      client.resume();
-      await client.closed();
-      const text = body(client.received());
-      expect(messages(text).at(-1)).toBe(': replay-evicted');
-      const last = datas(text).length - 1;
-      expect((JSON.parse(datas(text)[last]!) as { seq: number }).seq).toBe(last);
-      expect(last).toBeLessThan(2_999);
-      const items = await collect(
-        { url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }] },
-        (all) => eventsOf(all).length === 1,
-      );
-      expect(items[1]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 3_000 });
-    },
-  );
+  it('the server closes a stream whose next Event was evicted, and the resume gets a gap marker [B-218]', async () => {
+    const { url, get, emit } = await endpoint({ buffer: { perSession: 3_000 } });
+    for (let first = 0; first < 3_000; first += 100) await emit(...batchAt(first));
+    const client = await get('/stream?from=all&live=0');
+    await client.until(/: stream\n\n/);
+    client.stall();
+    for (let first = 3_000; first < 6_000; first += 100) await emit(...batchAt(first));
+    client.resume();
+    await client.closed();
+    const text = body(client.received());
+    expect(messages(text).at(-1)).toBe(': replay-evicted');
+    const last = datas(text).length - 1;
+    expect((JSON.parse(datas(text)[last]!) as { seq: number }).seq).toBe(last);
+    expect(last).toBeLessThan(2_999);
+    const items = await collect(
+      { url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }] },
+      (all) => eventsOf(all).length === 1,
+    );
+    expect(items[1]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 3_000 });
+  });
 
   it('the server releases a client that disconnects', async () => {
     const { get, emit, hub } = await endpoint();

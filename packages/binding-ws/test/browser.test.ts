@@ -54,7 +54,6 @@ describe('client entry', () => {
 
   it.skipIf(!hasChromium)(
     'client in a browser page resumes after the server was killed and restarted',
-    { timeout: 60_000 },
     async () => {
       await using folder = await tempDir();
       await using browser = await launchBrowser();

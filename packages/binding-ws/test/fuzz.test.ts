@@ -192,7 +192,6 @@ describe('random and mutated bytes', () => {
         ws: {
           onIncident: (incident) => incidents.push(incident),
           closeGraceMs: 10,
-          helloTimeoutMs: 200,
         },
       });
       const witness = await server.client({ hello: CONSUMER });

@@ -108,16 +108,16 @@ describe('peer that does not read', () => {
 
 describe('peer that has disappeared', () => {
   it('server detects a silent peer although its socket is open [B-064]', async () => {
-    const server = await endpoint({
-      ws: { pingIntervalMs: 20, idleTimeoutMs: 60, closeGraceMs: 20 },
-      hub: { commands: createRouter() },
-    });
+    const clock = fakeClock();
+    const server = await endpoint({ hub: { commands: createRouter() } });
     const raw = await server.raw();
     raw.write(hello);
     raw.write(clientFrame(buildWire({ seq: 0 }).json));
     await raw.until(/"hello"/);
     raw.stall();
-    await until(() => server.hub.stats().connections === 1);
+    await until(() => server.hub.stats().admitted === 1);
+    expect(server.binding.connections).toBe(1);
+    await clock.advance(120_000);
     await until(() => server.binding.connections === 0);
     const peer = await server.client({ hello: CONSUMER });
     peer.say({ type: 'roster', id: 'r' });
@@ -253,6 +253,7 @@ describe('a message in parts', () => {
   });
 
   it('server closes a connection if a message takes too long', async () => {
+    const clock = fakeClock();
     const server = await endpoint({
       ws: { messageTimeoutMs: 100, pingIntervalMs: 10, idleTimeoutMs: 5_000, closeGraceMs: 20 },
     });
@@ -260,11 +261,11 @@ describe('a message in parts', () => {
     raw.write(hello);
     await raw.until(/"hello"/);
     const frame = clientFrame('x'.repeat(100_000));
-    let at = 0;
-    const timer = setInterval(() => raw.write(frame.subarray(at, ++at)), 5);
-    const said = await raw.closed();
-    clearInterval(timer);
-    expect(said).toMatch(/"closing","reason":"message-timeout"/);
+    for (let at = 0; !raw.socket.closed; at++) {
+      raw.write(frame.subarray(at, at + 1));
+      await clock.advance(5);
+    }
+    expect(raw.received()).toMatch(/"closing","reason":"message-timeout"/);
   });
 
   it('server closes the connection with the largest incomplete message if the total is too large', async () => {

@@ -92,49 +92,43 @@ describe.each([
   ['ws, token in the header', connect],
   ['the WebSocket of the platform, token in the query', connectAsPage],
 ])('with %s', (_, open) => {
-  it(
-    'client receives each Event once and in order while server and consumers are killed',
-    { timeout: 60_000 },
-    async () => {
-      needs('signals');
-      const folder = await tempDir();
-      const port = await reservePort();
-      let { server } = await start(folder.path, port);
-      const url = `ws://127.0.0.1:${String(port)}/socket`;
-      const emitter = open(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
-      const consumer = open(url, fast);
-      const sessions = ['s1', 's2', 's3'];
-      const all = reader(consumer, { from: 'all' });
-      const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
-      const flooding = flood(emitter, sessions);
-      for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
-        const before = all.ids.length;
-        await all.until(() => all.ids.length >= before + 150);
-        await server.stop(signal);
-        ({ server } = await start(folder.path, port));
-      }
+  it('client receives each Event once and in order while server and consumers are killed', async () => {
+    needs('signals');
+    const folder = await tempDir();
+    const port = await reservePort();
+    let { server } = await start(folder.path, port);
+    const url = `ws://127.0.0.1:${String(port)}/socket`;
+    const emitter = open(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
+    const consumer = open(url, fast);
+    const sessions = ['s1', 's2', 's3'];
+    const all = reader(consumer, { from: 'all' });
+    const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
+    const flooding = flood(emitter, sessions);
+    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       const before = all.ids.length;
       await all.until(() => all.ids.length >= before + 150);
-      const count = await flooding.stop();
-      await all.until(() => all.ids.length >= count * 3);
-      await two.until(() => two.ids.length >= count);
-      for (const session of sessions) {
-        expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(
-          expected(session, count),
-        );
-      }
-      expect(two.ids).toEqual(expected('s2', count));
-      expect(
-        all.others.filter(
-          ({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected',
-        ),
-      ).toEqual([]);
-      expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
-      await Promise.all([emitter.close(), consumer.close()]);
-      await server.stop('SIGKILL');
-      await folder.remove();
-    },
-  );
+      await server.stop(signal);
+      ({ server } = await start(folder.path, port));
+    }
+    const before = all.ids.length;
+    await all.until(() => all.ids.length >= before + 150);
+    const count = await flooding.stop();
+    await all.until(() => all.ids.length >= count * 3);
+    await two.until(() => two.ids.length >= count);
+    for (const session of sessions) {
+      expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(
+        expected(session, count),
+      );
+    }
+    expect(two.ids).toEqual(expected('s2', count));
+    expect(
+      all.others.filter(({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected'),
+    ).toEqual([]);
+    expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
+    await Promise.all([emitter.close(), consumer.close()]);
+    await server.stop('SIGKILL');
+    await folder.remove();
+  });
 });
 
 describe('connection that is cut repeatedly', () => {
@@ -189,48 +183,44 @@ describe('connection that is cut repeatedly', () => {
     await emitter.close();
   });
 
-  it(
-    'slow reader costs limited memory, and misses nothing later',
-    { timeout: 30_000 },
-    async () => {
-      const url = `ws://127.0.0.1:${String(port)}/socket`;
-      const emitter = connect(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
-      const consumer = connect(url, { ...fast, maxReceivedBytes: 50_000 });
-      const native = connectAsPage(url, { ...fast, maxReceivedBytes: 50_000 });
-      const asleep = [
-        consumer.subscribe({ filter: { session: ['q'] } }),
-        native.subscribe({ filter: { session: ['q'] } }),
-      ];
-      await Promise.all(asleep.map(({ opened }) => opened));
-      const text = 'x'.repeat(2_000);
-      for (let first = 0; first < 1_000; first += 100) {
-        await emitter.send(
-          Array.from({ length: 100 }, (_, index) =>
-            buildWire({
-              session: 'q',
-              source: 'x:q',
-              id: `q-${String(first + index)}`,
-              seq: first + index,
-              severity: 'notice',
-              data: { text },
-            }),
-          ),
-        );
+  it('slow reader costs limited memory, and misses nothing later', async () => {
+    const url = `ws://127.0.0.1:${String(port)}/socket`;
+    const emitter = connect(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
+    const consumer = connect(url, { ...fast, maxReceivedBytes: 50_000 });
+    const native = connectAsPage(url, { ...fast, maxReceivedBytes: 50_000 });
+    const asleep = [
+      consumer.subscribe({ filter: { session: ['q'] } }),
+      native.subscribe({ filter: { session: ['q'] } }),
+    ];
+    await Promise.all(asleep.map(({ opened }) => opened));
+    const text = 'x'.repeat(2_000);
+    for (let first = 0; first < 1_000; first += 100) {
+      await emitter.send(
+        Array.from({ length: 100 }, (_, index) =>
+          buildWire({
+            session: 'q',
+            source: 'x:q',
+            id: `q-${String(first + index)}`,
+            seq: first + index,
+            severity: 'notice',
+            data: { text },
+          }),
+        ),
+      );
+    }
+    await tick();
+    for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
+    for (const subscription of asleep) {
+      const ids: string[] = [];
+      for await (const item of subscription.items()) {
+        if (item.type === 'event') ids.push(item.event.event.id);
+        if (item.type === 'gap') expect(item).toBeUndefined();
+        if (ids.length === 1_000) break;
       }
-      await tick();
-      for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
-      for (const subscription of asleep) {
-        const ids: string[] = [];
-        for await (const item of subscription.items()) {
-          if (item.type === 'event') ids.push(item.event.event.id);
-          if (item.type === 'gap') expect(item).toBeUndefined();
-          if (ids.length === 1_000) break;
-        }
-        expect(ids).toEqual(expected('q', 1_000));
-      }
-      await Promise.all([emitter.close(), consumer.close(), native.close()]);
-    },
-  );
+      expect(ids).toEqual(expected('q', 1_000));
+    }
+    await Promise.all([emitter.close(), consumer.close(), native.close()]);
+  });
 
   it('client sends and resumes correctly over a proxy that cuts connections', async () => {
     const proxy = await cuttingProxy(port, '"seq":', 17);

@@ -4,6 +4,7 @@ import { PassThrough } from 'node:stream';
 
 import type { PeerConnection } from '@aepkit/hub';
 import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
@@ -412,6 +413,7 @@ describe('a connection', () => {
   });
 
   it('a probe closes a connection that does not answer, and no other', async () => {
+    const clock = fakeClock();
     const { client, hub, server } = await endpoint({ ws: { probeTimeoutMs: 50 } });
     const peers: (PeerConnection | undefined)[] = [];
     const connect = hub.connect.bind(hub);
@@ -421,7 +423,13 @@ describe('a connection', () => {
     };
     const alive = await client({ hello: EMITTER });
     const dead = await client({ hello: EMITTER, autoPong: false });
+    const pinged = once(alive.ws, 'ping');
     for (const peer of peers) peer?.probe?.();
+    await pinged;
+    // The pong was sent first, so the server has read it once this round trip is complete.
+    alive.say({ type: 'ping', t: 1 });
+    await alive.until(({ type }) => type === 'pong');
+    await clock.advance(100);
     expect(await dead.closed).toMatchObject({ code: 1008, reason: 'idle-timeout' });
     expect(alive.ws.readyState).toBe(WebSocket.OPEN);
     expect(peers).toHaveLength(2);

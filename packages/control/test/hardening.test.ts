@@ -1,5 +1,6 @@
 import { checkAnswer, createInbox, createSender } from '@aepkit/client/control';
-import { buildEvent, buildWire } from '@aepkit/testkit';
+import type { WireEvent } from '@aepkit/envelope';
+import { buildEvent, buildWire, withoutHanging } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
@@ -8,14 +9,6 @@ import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
 import { commandOf, CORE, peer, requestOf } from './support.js';
 
 const desk = () => peer({ role: 'consumer' });
-
-/** Returns the processor time of a function, in milliseconds. */
-function cost(run: () => void): number {
-  const before = process.cpuUsage();
-  run();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1000;
-}
 
 describe('hostile names', () => {
   const names = [
@@ -181,50 +174,39 @@ describe('a polluted prototype', () => {
   });
 });
 
-describe('time', () => {
-  it('router takes the same time for few and many connections and sessions', () => {
-    const build = (count: number) => {
-      const router = createRouter();
-      for (let i = 0; i < count; i++) {
+describe('large inputs', () => {
+  it('router finds the owner of a session without searching all connections', () => {
+    const router = createRouter();
+    const sessions = Array.from({ length: 150_000 }, (_, i) => `s${String(i)}`);
+    const [event, command, from] = [buildWire(), commandOf(), desk()];
+    const within = (wire: WireEvent, session: string): WireEvent => ({
+      ...wire,
+      event: { ...wire.event, id: session, session },
+    });
+    const handed = withoutHanging(() => {
+      for (const session of sessions) {
         const target = peer();
         router.hello(target);
-        for (let j = 0; j < 5; j++) {
-          router.seen(target, buildWire({ session: `s${String(i)}-${String(j)}` }));
-        }
+        router.seen(target, within(event, session));
       }
-      const commands = Array.from({ length: 4_000 }, (_, i) =>
-        commandOf({ session: `s${String(i % 100)}-0` }),
+      return sessions.filter(
+        (session) => router.route(within(command, session), from).type === 'handed',
       );
-      const from = desk();
-      return () => {
-        for (const each of commands) router.route(each, from);
-      };
-    };
-    const [few, many] = [build(100), build(1_600)];
-    few();
-    many();
-    const [a, b] = [Math.min(cost(few), cost(few)), Math.min(cost(many), cost(many))];
-    expect(b).toBeLessThan(8 * a + 20);
+    });
+    expect(handed.length).toBe(sessions.length);
   });
 
   it('checkAnswer takes linear time for a long answer', () => {
-    const form = (count: number) => {
-      const fields = Array.from({ length: count }, (_, i) => ({
-        id: `f${String(i)}`,
-        type: 'select',
-        multi: true,
-        label: 'F',
-        choices: [{ id: 'a', label: 'A' }],
-      }));
-      const values = Object.fromEntries(fields.map(({ id }) => [id, ['a', 'a']]));
-      const request = requestOf({ kind: 'form', fields }).event;
-      return () => checkAnswer(request, { values });
-    };
-    const [few, many] = [form(250), form(4_000)];
-    expect(many()).toMatchObject({ type: 'valid' });
-    few();
-    const [a, b] = [Math.min(cost(few), cost(few)), Math.min(cost(many), cost(many))];
-    expect(b).toBeLessThan(80 * a + 40);
+    const fields = Array.from({ length: 200_000 }, (_, i) => ({
+      id: `f${String(i)}`,
+      type: 'select',
+      multi: true,
+      label: 'F',
+      choices: [{ id: 'a', label: 'A' }],
+    }));
+    const values = Object.fromEntries(fields.map(({ id }) => [id, ['a', 'a']]));
+    const request = { ...requestOf({}).event, data: { kind: 'form', prompt: 'p', fields } };
+    expect(withoutHanging(() => checkAnswer(request, { values })).type).toBe('valid');
   });
 });
 

@@ -41,26 +41,22 @@ describe('fileEpochs', () => {
     ).toBe(1_900_000_000_001);
   });
 
-  it(
-    'fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]',
-    { timeout: 60_000 },
-    async () => {
-      await using dir = await tempDir();
-      const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
-      const processes = Array.from({ length: 4 }, () =>
-        launchNode(program, { args: [dir.file('store'), '40'] }),
-      );
-      const drawn = (await Promise.all(processes.map(({ exit }) => exit))).map(
-        ({ stdout, stderr, code }) => {
-          expect([code, stderr]).toEqual([0, '']);
-          return stdout.trim().split('\n').map(Number);
-        },
-      );
-      expect(drawn.map(({ length }) => length)).toEqual([40, 40, 40, 40]);
-      expect(new Set(drawn.flat()).size).toBe(160);
-      for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
-    },
-  );
+  it('fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]', async () => {
+    await using dir = await tempDir();
+    const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
+    const processes = Array.from({ length: 4 }, () =>
+      launchNode(program, { args: [dir.file('store'), '40'] }),
+    );
+    const drawn = (await Promise.all(processes.map(({ exit }) => exit))).map(
+      ({ stdout, stderr, code }) => {
+        expect([code, stderr]).toEqual([0, '']);
+        return stdout.trim().split('\n').map(Number);
+      },
+    );
+    expect(drawn.map(({ length }) => length)).toEqual([40, 40, 40, 40]);
+    expect(new Set(drawn.flat()).size).toBe(160);
+    for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
+  });
 
   it('fileEpochs remembers source, ends and open requests of a session [E-132, T-234]', async () => {
     await using dir = await tempDir();
@@ -158,17 +154,13 @@ describe('fileEpochs', () => {
     }
   });
 
-  it(
-    'fileEpochs ignores a counter file with another number format',
-    { timeout: 5000 },
-    async () => {
-      await using dir = await tempDir();
-      const store = fileEpochs({ path: dir.path });
-      const { epoch } = await store.open('s', SOURCE);
-      await writeFile(dir.file('counter', `epoch.00${epoch + 5}`), '');
-      expect((await store.open('s', SOURCE)).epoch).toBe(epoch + 1);
-    },
-  );
+  it('fileEpochs ignores a counter file with another number format', async () => {
+    await using dir = await tempDir();
+    const store = fileEpochs({ path: dir.path });
+    const { epoch } = await store.open('s', SOURCE);
+    await writeFile(dir.file('counter', `epoch.00${epoch + 5}`), '');
+    expect((await store.open('s', SOURCE)).epoch).toBe(epoch + 1);
+  });
 
   it('fileEpochs fails immediately if its folder cannot be created', async () => {
     needs('/proc');

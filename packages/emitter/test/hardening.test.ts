@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm';
 
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
+import { withoutHanging } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { createEmitter, type EmitterOptions, memoryTransport } from '../src/index.js';
@@ -211,18 +212,12 @@ describe('a payload', () => {
     ).rejects.toMatchObject({ code: 'too-large' });
   });
 
-  it('a payload costs in proportion to its size', async () => {
-    const { emitter } = collect({ ceiling: 'metadata' });
+  it('emit takes linear time for a payload with many members', async () => {
+    const { emitter } = collect({ ceiling: 'metadata', maxEventBytes: 2 ** 23 });
     const session = await emitter.session();
-    const cost = (members: number): number => {
-      const data = Object.fromEntries(Array.from({ length: members }, (_, at) => [`k${at}`, 'v']));
-      const from = process.cpuUsage();
-      for (let round = 0; round < 10; round += 1) session.emit(type, { data });
-      const { user } = process.cpuUsage(from);
-      return user;
-    };
-    cost(500);
-    expect(cost(8000)).toBeLessThan(Math.max(20_000, cost(1000)) * 40);
+    const data = Object.fromEntries(Array.from({ length: 300_000 }, (_, at) => [`k${at}`, 'v']));
+    withoutHanging(() => session.emit(type, { data }));
+    expect(await emitter.close()).toMatchObject({ done: true, lost: 0 });
   });
 });
 

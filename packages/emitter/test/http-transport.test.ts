@@ -117,8 +117,8 @@ describe('over HTTP', () => {
       body: { error: 'secret-token-of-some-length' },
     }));
     emit('a');
-    await emitter.close({ timeoutMs: 300 });
-    expect(failures.length).toBeGreaterThan(0);
+    await expect.poll(() => failures.length).toBeGreaterThan(0);
+    await emitter.close({ timeoutMs: 0 });
     for (const { error } of failures) expect(String(error)).not.toContain('secret-token');
   });
 

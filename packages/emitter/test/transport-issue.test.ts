@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
 import { type Transport, TransportError } from '../src/index.js';
@@ -57,10 +57,12 @@ describe('the error of a flush', () => {
         token: 'secret-token-of-some-length',
         fetch: () => Promise.resolve(new Response('', { status: fine ? 202 : status })),
       });
-      const { emitter } = collect({ transport, minBackoffMs: 1, maxBackoffMs: 1 });
+      const onError = vi.fn();
+      const { emitter } = collect({ transport, onError, minBackoffMs: 1, maxBackoffMs: 1 });
       const session = await emitter.session();
       session.emit('progress.status');
-      const outcome = await emitter.flush({ timeoutMs: 50 });
+      await expect.poll(() => onError).toHaveBeenCalled();
+      const outcome = await emitter.flush({ timeoutMs: 0 });
       expect(outcome).toMatchObject({
         done: false,
         left: 1,

@@ -82,7 +82,12 @@ function emitting(
     ...emitterOptions,
   });
   open.add(() => emitter.close({ timeoutMs: 100 }));
-  return { emitter, losses, failures };
+  /** Waits until an attempt to send has failed, and returns what a flush then reports. */
+  const afterFailure = async () => {
+    await expect.poll(() => failures.length).toBeGreaterThan(0);
+    return emitter.flush({ timeoutMs: 0 });
+  };
+  return { emitter, losses, failures, afterFailure };
 }
 
 /** Follows everything; gives what has come when the condition holds. */
@@ -145,7 +150,7 @@ describe('webSocketTransport', () => {
   it('queued Events are sent once and in order when the endpoint becomes available', async () => {
     const held = buffer();
     const first = await start(0, held);
-    const { emitter, failures, losses } = emitting(first.url);
+    const { emitter, failures, losses, afterFailure } = emitting(first.url);
     const session = await emitter.session();
     const emit = (...names: string[]): void => {
       for (const phase of names) session.emit('progress.status', { data: { phase } });
@@ -154,7 +159,7 @@ describe('webSocketTransport', () => {
     await emitter.flush();
     await first.stop();
     emit('c', 'd');
-    const outcome = await emitter.flush({ timeoutMs: 60 });
+    const outcome = await afterFailure();
     expect(outcome).toMatchObject({ done: false, left: 2, issue: { code: 'network' } });
     await start(first.port, held);
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
@@ -199,10 +204,10 @@ describe('webSocketTransport', () => {
   it('a wrong token loses no Events, is reported, and is never quoted', async () => {
     const { url } = await start();
     const wrong = 'some-other-token-0123456789';
-    const { emitter, failures, losses } = emitting(url, { token: wrong });
+    const { emitter, failures, losses, afterFailure } = emitting(url, { token: wrong });
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    const outcome = await emitter.flush({ timeoutMs: 100 });
+    const outcome = await afterFailure();
     expect(outcome).toMatchObject({
       done: false,
       left: 1,
@@ -218,10 +223,10 @@ describe('webSocketTransport', () => {
 
   it('a token without the right to emit loses nothing', async () => {
     const { url } = await start(0, buffer(), {}, ['observe']);
-    const { emitter } = emitting(url);
+    const { emitter, afterFailure } = emitting(url);
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({
+    expect(await afterFailure()).toMatchObject({
       done: false,
       left: 1,
       lost: 0,
@@ -233,14 +238,13 @@ describe('webSocketTransport', () => {
     const { url, hub } = await start();
     const ingest = hub.ingest.bind(hub);
     hub.ingest = () => new Promise(() => undefined);
-    const { emitter, failures } = emitting(url, { confirmTimeoutMs: 20 });
+    const { emitter, afterFailure } = emitting(url, { confirmTimeoutMs: 20 });
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({
+    expect(await afterFailure()).toMatchObject({
       done: false,
       issue: { code: 'timeout' },
     });
-    expect(failures.length).toBeGreaterThan(0);
     hub.ingest = ingest;
   });
 
@@ -345,9 +349,7 @@ describe('commands over WebSocket', () => {
     const { client } = following(first.url);
     await first.stop();
     await start(first.port, held);
-    await expect
-      .poll(async () => client.command(pause(session.name)), { timeout: 4_000 })
-      .toEqual({ type: 'sent' });
+    await expect.poll(async () => client.command(pause(session.name))).toEqual({ type: 'sent' });
     await expect.poll(() => decided).toEqual(['c1']);
   });
 

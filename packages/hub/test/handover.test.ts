@@ -206,7 +206,7 @@ describe('the change from replay to live', () => {
       ),
       { numRuns: 200 },
     );
-  }, 120_000);
+  });
 
   it('hub sends several subscriptions of one connection their replays, and one live copy [B-162, B-163, B-164, B-215, B-224]', async () => {
     await fc.assert(
@@ -297,7 +297,7 @@ describe('the change from replay to live', () => {
       ),
       { numRuns: 200 },
     );
-  }, 120_000);
+  });
 
   it('hub reports each gap of a log that evicts with a marker that names the next position [B-100, B-215, B-218]', async () => {
     await fc.assert(
@@ -381,5 +381,5 @@ describe('the change from replay to live', () => {
       ),
       { numRuns: 200 },
     );
-  }, 120_000);
+  });
 });

@@ -1,88 +1,15 @@
+import { withoutHanging } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { createRedactor } from '../src/index.js';
-import { RULES } from '../src/redactor.js';
-import { example } from './examples.js';
+import { hostileText, PIECES, redactor } from './hostile.js';
 
-const redactor = createRedactor({ secretValues: ['aaaa', 'abab'] });
-
-const EXAMPLES = RULES.flatMap(({ rules }) => rules.map(({ secret }) => example(secret[0]!).text));
-/**
- * The beginnings of secrets, which make a rule read on, and other strings that are costly when they
- * are repeated.
- */
-const PIECES = [
-  ...EXAMPLES.map((text) => text.slice(0, Math.ceil(text.length * 0.6))),
-  ...[
-    'a',
-    'ab',
-    '1-',
-    '1 1 ',
-    'a@',
-    'a.a@',
-    'eyJ',
-    'eyJa.',
-    '\\',
-    '\\"',
-    '"',
-    '{',
-    '[',
-    '{"a":',
-    '["-a",',
-    '{"a":"{',
-    '-----BEGIN A-----',
-    '-----END A-----',
-    'password',
-    'password="',
-    "password='",
-    'password=(',
-    'pass=',
-    'token:"a" + ',
-    'secret: |\n x\n',
-    '--token ',
-    'mysql -p',
-    '://a:',
-    '://a:@/',
-    'password,',
-    'a,password\n',
-    'password|a\n',
-    'passwords:\n',
-    'passwords={',
-    'passwords=["\\',
-    'insert into a(',
-    "insert into a(b)values('",
-    '-----END PRIVATE KEY-----',
-    'passphrase=a ',
-    'secretKey=a.',
-    '\0',
-    '%22',
-    '&quot;',
-    '+ ',
-    '\u001b[1m',
-    '[REDACTED:secret]',
-    '\ud800',
-  ],
-];
-
-it('costs at most 80 times as much as prose of the same length, whatever a string repeats', () => {
-  const cost = (piece: string, rounds: number): number => {
-    // With the examples, no rule is skipped.
-    const text = `${piece.repeat(Math.ceil(32_000 / piece.length))}\n${EXAMPLES.join('\n')}`;
-    const before = process.threadCpuUsage();
-    for (let round = 0; round < rounds; round += 1) redactor.text(text);
-    const { user, system } = process.threadCpuUsage(before);
-    return (user + system) / rounds;
-  };
-  // Linear rules cost up to 15 times as much as prose. Quadratic ones cost hundreds of times as
-  // much.
-  const prose = cost(
-    'The collector keeps each Event, and lowers it to the level that a consumer may see.\n',
-    30,
-  );
+// slow/growth.test.ts uses strings that are long enough to rule out quadratic time too.
+it('never backtracks catastrophically, whatever a string repeats', () => {
   for (const piece of PIECES) {
-    expect(cost(piece, 1) / prose, JSON.stringify(piece)).toBeLessThan(80);
+    const redacted = withoutHanging(() => redactor.text(hostileText(piece, 32_000)));
+    expect(redacted.includes('[REDACTED:'), JSON.stringify(piece)).toBe(true);
   }
-}, 60_000);
+});
 
 it('redacts hostile and cut strings without an error', () => {
   for (const piece of PIECES) {
@@ -106,7 +33,7 @@ it('redacts a line of a megabyte', () => {
 
 it('redacts a string with 140,000 e-mail addresses', () => {
   expect(redactor.text('a@b.io '.repeat(140_000)) === '[REDACTED:pii] '.repeat(140_000)).toBe(true);
-}, 60_000);
+});
 
 it('hides a string whose JSON is nested too deeply across several strings', () => {
   const nest = (text: string, times: number): string =>

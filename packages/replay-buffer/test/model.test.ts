@@ -227,7 +227,7 @@ describe('a replay buffer', () => {
       }),
       { numRuns: 300, seed: 5 },
     );
-  }, 60_000);
+  });
 
   it('replay in the order of arrival never skips an Event of the wanted sessions [B-218]', () => {
     fc.assert(
@@ -296,7 +296,7 @@ describe('a replay buffer', () => {
       ),
       { numRuns: 300, seed: 6 },
     );
-  }, 60_000);
+  });
 });
 
 function expectedWords(model: Model, from: Exclude<ReplayFrom, { type: 'offset' }>): string {

@@ -314,18 +314,14 @@ function expectPromisesKept(
 }
 
 describe('any course of events', () => {
-  it(
-    'all delivery modes keep their promises for random sequences of actions [S-079, S-080, S-081, S-097, S-139]',
-    { timeout: 120_000 },
-    async () => {
-      await fc.assert(
-        fc.asyncProperty(
-          fc.array(step, { minLength: 10, maxLength: 120 }),
-          fc.constantFrom(1, 2, 5, 256),
-          (steps, window) => play(steps, window),
-        ),
-        { numRuns: Number(process.env.MODEL_RUNS ?? 150) },
-      );
-    },
-  );
+  it('all delivery modes keep their promises for random sequences of actions [S-079, S-080, S-081, S-097, S-139]', async () => {
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(step, { minLength: 10, maxLength: 120 }),
+        fc.constantFrom(1, 2, 5, 256),
+        (steps, window) => play(steps, window),
+      ),
+      { numRuns: Number(process.env.MODEL_RUNS ?? 150) },
+    );
+  });
 });

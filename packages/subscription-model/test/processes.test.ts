@@ -43,7 +43,7 @@ beforeAll(async () => {
     program('producer-program', built.path),
     program('consumer-program', built.path),
   ]);
-}, 60_000);
+});
 afterAll(() => built[Symbol.asyncDispose]());
 
 async function stage(

@@ -1,4 +1,5 @@
-import { type JsonObject, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { type JsonObject, parseEvent } from '@aepkit/envelope';
+import { withoutHanging } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import {
@@ -10,29 +11,6 @@ import {
   validatePayload,
 } from '../src/index.js';
 import { event, wire, wireText } from './events.js';
-
-const TIMES = 8;
-/** Between linear growth, which is 8, and quadratic growth, which is 64. */
-const MOST = 32;
-
-/**
- * Returns how much more processor time 8 times as much input needs, best of several runs. Waiting
- * does not count.
- */
-function growth(run: (size: number) => unknown, size: number): number {
-  const best = (n: number): number => {
-    let least = Infinity;
-    for (let round = 0; round < 5; round++) {
-      const from = process.cpuUsage();
-      run(n);
-      const { user, system } = process.cpuUsage(from);
-      least = Math.min(least, user + system);
-    }
-    return least;
-  };
-  run(size);
-  return best(size * TIMES) / Math.max(best(size), 500);
-}
 
 const unlimited = { maxBytes: Infinity, maxDepth: Infinity };
 
@@ -164,98 +142,59 @@ describe('hostile texts', () => {
   });
 });
 
-describe('time', () => {
-  const lower = (members: (size: number) => string, type = 'run.started') => {
-    const made = new Map<number, WireEvent>();
-    return (size: number): unknown => {
-      const known =
-        made.get(size) ??
-        parseEvent(
-          wireText(type, ',"capture":"full"').json.replace(/\}$/, `,"data":${members(size)}}`),
-          unlimited,
-        );
-      made.set(size, known);
-      return gate(known, 'metadata').json.length;
-    };
-  };
+describe('large inputs', () => {
+  const SIZE = 300_000;
+  const list = (item: (index: number) => string): string =>
+    Array.from({ length: SIZE }, (_, index) => item(index)).join(',');
 
   it.each([
     [
       'backslashes',
-      lower((n) => `{"prompt":"${'\\\\'.repeat(n * 20)}","x":"${'\\"'.repeat(n * 10)}"}`),
+      'run.started',
+      () => `{"prompt":"SECRET${'\\\\'.repeat(SIZE * 4)}","x":"${'\\"'.repeat(SIZE * 2)}"}`,
     ],
-    [
-      'escaped names',
-      lower(
-        (n) => `{${Array.from({ length: n }, (_, i) => `"\\u0061${i}":1`).join(',')},"prompt":"S"}`,
-      ),
-    ],
+    ['escaped names', 'run.started', () => `{${list((i) => `"\\u0061${i}":1`)},"prompt":"SECRET"}`],
     [
       'elements with members to cut',
-      lower(
-        (n) =>
-          `{"documents":[${Array.from({ length: n }, () => '{"content":"c","id":"i","content_redacted":"r"}').join(',')}]}`,
-        'resource.retrieval.returned',
-      ),
+      'resource.retrieval.returned',
+      () => `{"documents":[${list(() => '{"content":"SECRET","id":"i","content_redacted":"r"}')}]}`,
     ],
     [
       'elements to cut',
-      lower(
-        (n) => `{"documents":[${Array.from({ length: n }, () => '"text",{}').join(',')}]}`,
-        'resource.retrieval.returned',
-      ),
+      'resource.retrieval.returned',
+      () => `{"documents":[${list(() => '"SECRET",{}')}]}`,
     ],
     [
       'labels to replace',
-      lower(
-        (n) =>
-          `{"kind":"form","prompt":"p","options":[${Array.from({ length: n }, () => '{"id":"i","label":"l"}').join(',')}]}`,
-        'attention.requested',
-      ),
+      'attention.requested',
+      () => `{"kind":"form","prompt":"p","options":[${list(() => '{"id":"i","label":"SECRET"}')}]}`,
     ],
-  ])('gate needs linear time for %s', (_what, run) => {
-    expect(growth(run, 3_000)).toBeLessThan(MOST);
+  ])('gate needs linear time for %s', (_what, type, data) => {
+    const head = wireText(type, ',"capture":"full"').json.slice(0, -1);
+    const original = parseEvent(`${head},"data":${data()}}`, unlimited);
+    expect(withoutHanging(() => gate(original, 'metadata')).json.includes('SECRET')).toBe(false);
   });
 
   it('validatePayload needs linear time for a payload full of problems', () => {
-    const faulty = (n: number): unknown =>
-      validatePayload(
-        event('resource.retrieval.returned', {
-          data: { documents: Array.from({ length: n }, () => ({ id: 5, score: 'x' })) },
-        }),
-      );
-    expect(growth(faulty, 3_000)).toBeLessThan(MOST);
-    expect(faulty(50_000)).toHaveLength(101);
+    const documents = Array.from({ length: SIZE }, () => ({ id: 5, score: 'x' }));
+    const faulty = event('resource.retrieval.returned', { data: { documents } });
+    expect(withoutHanging(() => validatePayload(faulty))).toHaveLength(101);
   });
 
-  it('StreamValidator needs linear time for answers and choices', () => {
-    const ids = (n: number): string[] => Array.from({ length: n }, (_, i) => `c${i}`);
-    const field = (n: number): FieldSpec => ({
-      id: 'f',
-      type: 'select',
-      multi: true,
-      label: 'l',
-      choices: ids(n).map((id) => ({ id, label: id })),
-    });
-    const answer = (n: number): JsonObject => ({ answer: { values: { f: ids(n) } } });
-    expect(
-      growth(
-        (n) =>
-          gateData('attention.answered', answer(n), 'metadata', { agent: 'a', fields: [field(n)] }),
-        1_500,
-      ),
-    ).toBeLessThan(MOST);
-    const stream = (n: number): unknown => {
-      const validator = new StreamValidator();
+  it('gateData and StreamValidator need linear time for answers and choices', () => {
+    const ids = Array.from({ length: SIZE }, (_, i) => `c${i}`);
+    const choices = ids.map((id) => ({ id, label: id }));
+    const fields: FieldSpec[] = [{ id: 'f', type: 'select', multi: true, label: 'l', choices }];
+    const data = { answer: { values: { f: ids } } };
+    const validator = new StreamValidator();
+    const findings = withoutHanging(() => {
+      gateData('attention.answered', data, 'metadata', { agent: 'a', fields });
       validator.push(
-        event('attention.requested', {
-          id: 'q',
-          data: { kind: 'form', prompt: 'p', fields: [field(n)] },
-        }),
+        event('attention.requested', { id: 'q', data: { kind: 'form', prompt: 'p', fields } }),
       );
-      return validator.push(event('attention.answered', { subject: 'q', data: answer(n) }));
-    };
-    expect(growth(stream, 1_500)).toBeLessThan(MOST);
+      return validator.push(event('attention.answered', { subject: 'q', cause: 'q', data }));
+    });
+    expect(findings).toEqual([]);
   });
 });
 

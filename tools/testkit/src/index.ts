@@ -1,5 +1,6 @@
 export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
+export { withoutHanging } from './growth.js';
 export { describeHookEvents } from './hook-events.js';
 export { reservePort } from './ports.js';
 export { launch, launchNode, tempDir } from './process.js';

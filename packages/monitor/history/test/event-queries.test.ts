@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { EventQuery, History } from '../src/index.js';
-import { at, command, query, tested, type TestStore, testStore } from './support.js';
+import { at, command, countTurns, query, tested, type TestStore, testStore } from './support.js';
 
 async function filled(): Promise<TestStore> {
   const store = await testStore({ buffer: 2 });
@@ -118,11 +118,9 @@ describe('events', () => {
         seen += 1;
         if (seen === 300) break;
       }
-      let turns = 0;
-      const count = setInterval(() => (turns += 1), 0);
-      expect(await query(store.history, { types: ['none.such'] })).toEqual([]);
-      clearInterval(count);
-      expect(turns).toBeGreaterThan(0);
+      const [found, turns] = await countTurns(() => query(store.history, { types: ['none.such'] }));
+      expect(found).toEqual([]);
+      expect(turns).toBeGreaterThan(1);
     });
   }
 });

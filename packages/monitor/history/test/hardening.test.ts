@@ -23,6 +23,7 @@ import {
   ALL,
   at,
   command,
+  countTurns,
   from,
   large,
   position,
@@ -281,10 +282,7 @@ it('the history serves a name that thousands of sources share, in small steps', 
     );
   for (const seq of [5, 6, 7]) await store.history.append(events(seq));
   await store.history.append([command()]);
-  let turns = 0;
-  const count = setInterval(() => (turns += 1), 0);
-  const steps = await told(store.history, from(position(4)));
-  clearInterval(count);
+  const [steps, turns] = await countTurns(() => told(store.history, from(position(4))));
   expect(turns).toBeGreaterThan(10);
   expect(steps.slice(0, 2)).toEqual(['!s1 0:6', 's1 0:6']);
   expect(steps).toHaveLength(1 + 2 * SOURCES + 2);

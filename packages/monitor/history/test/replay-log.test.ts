@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { at, command, replay, tested, testStore, told } from './support.js';
+import { at, command, countTurns, replay, tested, testStore, told } from './support.js';
 
 const OTHER = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
 
@@ -46,13 +46,11 @@ if (tested.isFile) {
     }
     await store.history.append([at(0, OTHER)]);
     const hint = { sessions: new Set(['s2']) };
-    let turns = 0;
-    const count = setInterval(() => (turns += 1), 0);
-    expect(await told(store.history, { type: 'offset', offset: 0 }, undefined, hint)).toEqual([
-      's2 0:0',
-    ]);
-    clearInterval(count);
-    expect(turns).toBeGreaterThan(0);
+    const [steps, turns] = await countTurns(() =>
+      told(store.history, { type: 'offset', offset: 0 }, undefined, hint),
+    );
+    expect(steps).toEqual(['s2 0:0']);
+    expect(turns).toBeGreaterThan(1);
     expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
   });
 }

@@ -238,7 +238,7 @@ describe('search', () => {
       expect(hits).toEqual([]);
       expect(next).toBeGreaterThan(0);
       expect(await found(store.history, { text: 'да' })).toHaveLength(1);
-    }, 60_000);
+    });
   }
 
   if (tested.isFile) {

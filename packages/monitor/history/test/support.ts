@@ -133,3 +133,22 @@ export async function query(history: History, wanted?: EventQuery): Promise<Stor
   for await (const event of history.events(wanted)) events.push(event);
   return events;
 }
+
+/**
+ * Returns the result of a read, and how many turns of the event loop it took. Each look at the
+ * clock counts as a millisecond, so the answer doesn't depend on the speed of the machine.
+ */
+export async function countTurns<T>(read: () => Promise<T>): Promise<[result: T, turns: number]> {
+  let now = performance.now();
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 1));
+  let turns = 0;
+  let next = setImmediate(function count() {
+    turns += 1;
+    next = setImmediate(count);
+  });
+  try {
+    return [await read(), turns];
+  } finally {
+    clearImmediate(next);
+  }
+}

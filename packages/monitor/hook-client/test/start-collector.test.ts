@@ -35,4 +35,4 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
   );
   expect(env).toMatchObject({ ...kept, ...saved });
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
-}, 30_000);
+});

@@ -30,7 +30,7 @@ describe('hook calls that wait', () => {
     expect(hasLines(path)).toBe(false);
     const spool = await openSpool({ path });
     await spool.append([{ text: '1' }, { text: '2' }]);
-    await expect.poll(() => got, { timeout: 4000 }).toHaveLength(2);
+    await expect.poll(() => got).toHaveLength(2);
     await early.close();
     await spool.append([{ text: '3' }]);
     const late = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });

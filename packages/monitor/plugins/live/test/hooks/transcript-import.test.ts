@@ -46,7 +46,7 @@ describe.for([CLAUDE, CODEX, GEMINI])('$adapter.agent', (agent) => {
       prompts = await readPrompts(history);
       return said(await events());
     }, agent);
-  }, 60_000);
+  });
 
   it.for(CAPTURES)('an import stores valid Events at the capture level %s', async (ceiling) => {
     await withMachine(
@@ -482,7 +482,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     const afterStop = new Imports(data, parts);
     const isWanted = vi.fn(() => true);
     void afterStop.watch(isWanted);
-    await vi.waitFor(() => expect(isWanted).toHaveBeenCalled());
+    await expect.poll(() => isWanted).toHaveBeenCalled();
     await afterStop.close();
     expect([afterStop.progress(), await listArrivals(history)]).toEqual([undefined, ['a', 'b']]);
   });

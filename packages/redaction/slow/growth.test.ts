@@ -1,0 +1,9 @@
+import { withoutHanging } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { hostileText, PIECES, redactor } from '../test/hostile.js';
+
+it.each(PIECES)('redaction takes linear time for 2 MB of %j', (piece) => {
+  const redacted = withoutHanging(() => redactor.text(hostileText(piece, 2_000_000)));
+  expect(redacted.includes('[REDACTED:')).toBe(true);
+});
