@@ -1,0 +1,200 @@
+import type { HookAdapter } from '@aepkit/adapter-kit';
+import { AGENTS } from '@aepkit/agents';
+import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
+import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
+import { apiPlugin } from '@aepkit/plugin-core';
+import { HISTORY } from '@aepkit/storage';
+import { buildEvent, tick, watchLog } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { serial } from '@aepkit/utils';
+import { onTestFinished, vi } from 'vitest';
+
+import {
+  AGENT_PLUGINS,
+  type CommandHandler,
+  HOOK_CONTROL,
+  type HookControl,
+  LIVE_SESSIONS,
+} from '../../src/hooks/index.js';
+import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
+import { PAUSES, type PauseQuestion, steeringPlugin } from '../../src/steering/index.js';
+import { FIND_TERMINAL, type FindTerminal } from '../../src/terminal/index.js';
+import { fakeAgentPlugins, fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
+
+export const HALF_HOUR_MS = 1_800_000;
+/** The part of a hook's wait that the collector keeps for stopping the turn. */
+export const STOP_MARGIN_MS = 15_000;
+
+const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+
+export type Stage = ReturnType<typeof createStage>;
+export type Session = ReturnType<Stage['open']>;
+
+/**
+ * The steering plugin with real adapters, and fakes for everything else. Of the agents, Claude Code
+ * stops at a pause point, OpenCode through its plugin, and Qwen Code can only be paused.
+ */
+export function createStage() {
+  const clock = fakeClock();
+  const adapters = new Map(
+    agents.map(({ adapter }) => [adapter.agent, adapter.create({ host: 'box' })]),
+  );
+  const adapterOf = (agent: string): HookAdapter => adapters.get(agent)!;
+  const events: AepEvent[] = [];
+  const store = (wires: readonly WireEvent[]) => events.push(...wires.map(({ event }) => event));
+  const world = { isArmed: false, isDiskFull: false, summaries: [] as FakeSummary[] };
+  const live = fakeLiveSessions();
+  const plugins = fakeAgentPlugins();
+  const findTerminal = vi.fn<FindTerminal>(() => Promise.resolve(undefined));
+  const { log, messages } = watchLog();
+
+  let handler: CommandHandler;
+  let controller = NEVER_PAUSE;
+  const inOrder = serial();
+  const control: HookControl = {
+    addCommandHandler: (added) => void (handler = added),
+    setPauseController: (given) => void (controller = given),
+    markArmed: (isArmed) => void (world.isArmed = isArmed),
+    addEvents: ({ agent }, create) =>
+      inOrder(async () => {
+        if (world.isDiskFull) throw new Error('disk full');
+        store(await create(adapterOf(agent)));
+      }),
+  };
+
+  const startEndpoint = () =>
+    startPlugins(
+      [
+        apiPlugin,
+        fakeService(HISTORY, { sessions: fakeSessions(() => world.summaries) }),
+        fakeService(HOOK_CONTROL, control),
+        fakeService(LIVE_SESSIONS, live),
+        fakeService(AGENT_PLUGINS, plugins),
+        fakeService(FIND_TERMINAL, findTerminal),
+        steeringPlugin,
+      ],
+      { log },
+    );
+  let endpoint: Awaited<ReturnType<typeof startEndpoint>>;
+
+  /** Opens a session, and its first turn. */
+  function open(agent = 'claude-code', session: string = createId()) {
+    const adapter = adapterOf(agent);
+    const name = { agent, session };
+    const ofSession = () => events.filter((each) => each.session === session);
+    const hook = (hookName: string, members: object = {}) => {
+      const wires = adapter.handle({ session_id: session, hook_event_name: hookName, ...members });
+      store(wires);
+      return wires.map(({ event }) => event);
+    };
+    const pausePoint = agent === 'opencode' ? '' : 'PreToolUse';
+
+    const self = {
+      name,
+      adapter,
+      hook,
+      run: '',
+      events: ofSession,
+      types: () => ofSession().map(({ type }) => type),
+      /** Returns the phases that were reported, in order. */
+      phases: () =>
+        ofSession().flatMap(({ type, data }) => (type === 'progress.status' ? [data?.phase] : [])),
+      request: () => ofSession().findLast(({ type }) => type === 'attention.requested'),
+      startTurn() {
+        hook('UserPromptSubmit', { prompt: 'Go', turn_id: createId() });
+        self.run = adapter.openRun(session) ?? '';
+      },
+      /** Ends the turn, and lets the plugin hear of it. */
+      async endTurn(type = 'run.finished', run?: string) {
+        if (run === undefined) hook('Stop', { turn_id: self.run });
+        await endpoint.emit([buildEvent({ ...name, type, run: run ?? self.run, data: {} })]);
+        await tick();
+      },
+      decide(type: string, members: object = {}) {
+        const defaults = { type, session, agent: 'desk', run: self.run, data: {} };
+        const command = buildEvent({ ...defaults, ...members });
+        const sender = { name: 'desk', scopes: new Set(['control'] as const), authenticated: true };
+        return { command, verdict: handler.decide({ command, sender, adapter }) };
+      },
+      /** Sends a command. Returns `accepted`, the reason for rejecting it, or `passed-on`. */
+      async send(type: string, members: object = {}) {
+        const verdict = await self.decide(type, members).verdict;
+        if (verdict === undefined) return 'passed-on';
+        store(verdict.events);
+        verdict.onStored?.();
+        await tick();
+        return verdict.events[0].event.data?.reason ?? 'accepted';
+      },
+      stop: (members?: object) =>
+        self.send('control.cancel', { data: { scope: 'run' }, ...members }),
+      pause: (members?: object) => self.send('control.pause', members),
+      resume: (members?: object) => self.send('control.resume', members),
+      answer: (answer: object, subject = self.request()?.id) =>
+        self.send('control.attention.respond', { subject, data: { answer } }),
+      isArmed: (at = pausePoint) => controller.isArmed({ ...name, hook: at }),
+      /** Brings a call to a pause point. Its `response` is undefined while it waits. */
+      async arrive({ waitMs = HALF_HOUR_MS, at = pausePoint } = {}) {
+        const hookProcess = new AbortController();
+        const call = {
+          response: undefined as { verdict: string; output?: object | undefined } | undefined,
+          async abort() {
+            hookProcess.abort();
+            await tick();
+          },
+        };
+        void controller
+          .arrive({ ...name, hook: at, waitMs, signal: hookProcess.signal })
+          .then((response) => (call.response = response));
+        await tick();
+        return call;
+      },
+      canAsk: () => endpoint.service(PAUSES)?.canAsk(name),
+      /** Asks "Go on, or stop?", as a guardrail does. Returns the spy for "Go on". */
+      async ask(changes: Partial<PauseQuestion> = {}) {
+        const onGoOn = vi.fn();
+        const question = { subject: 'brake', prompt: 'Go on?', data: { n: 1 }, waitMs: 600_000 };
+        endpoint.service(PAUSES)?.ask(name, self.run, { ...question, onGoOn, ...changes });
+        await tick();
+        return onGoOn;
+      },
+    };
+    live.set(name);
+    hook('SessionStart');
+    self.startTurn();
+    return self;
+  }
+
+  return {
+    clock,
+    world,
+    live,
+    plugins,
+    findTerminal,
+    messages,
+    open,
+    accepts: (agent: string) => handler.accepts(agent),
+    async start() {
+      const started = await startEndpoint();
+      onTestFinished(() => started.close());
+      return (endpoint = started);
+    },
+    /** Makes the next search for a terminal hang. Returns the function that lets it end. */
+    delayTerminalSearch() {
+      const { promise, resolve } = Promise.withResolvers<undefined>();
+      findTerminal.mockReturnValueOnce(promise);
+      return async () => {
+        resolve(undefined);
+        await tick();
+      };
+    },
+  };
+}
+
+/** Starts the plugin, with one working session. */
+export async function startStage(agent?: string) {
+  const stage = createStage();
+  const endpoint = await stage.start();
+  const session = stage.open(agent);
+  if (agent === 'opencode') stage.plugins.listening.add(session.name.session);
+  return { ...stage, endpoint, session };
+}
