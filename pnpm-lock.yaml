@@ -1619,9 +1619,6 @@ importers:
       '@aepkit/plugin-core':
         specifier: workspace:^
         version: link:../core
-      '@aepkit/plugin-notify':
-        specifier: workspace:^
-        version: link:../notify
       '@aepkit/plugin-redact':
         specifier: workspace:^
         version: link:../../../plugins/redact

@@ -26,18 +26,7 @@ import {
 } from '@aepkit/plugin-core';
 import { followPlugin } from '@aepkit/plugin-follow';
 import { identityPlugin } from '@aepkit/plugin-identity';
-import {
-  guardrailsPlugin,
-  hooksPlugin,
-  limitsPlugin,
-  localAgentsPlugin,
-  loginServicePlugin,
-  PROGRAM,
-  repliesPlugin,
-  rulesPlugin,
-  steeringPlugin,
-  terminalPlugin,
-} from '@aepkit/plugin-live';
+import { LIVE_PLUGINS, PROGRAM } from '@aepkit/plugin-live';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
 import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
@@ -69,20 +58,12 @@ export const COLLECTOR = {
     uplinkPlugin,
     otlpExportPlugin,
     redactPlugin,
-    hooksPlugin,
     identityPlugin,
-    localAgentsPlugin,
-    otlpIngestPlugin,
     notifyPlugin,
     webPushPlugin,
+    ...LIVE_PLUGINS,
+    otlpIngestPlugin,
     tailscalePlugin,
-    loginServicePlugin,
-    limitsPlugin,
-    terminalPlugin,
-    repliesPlugin,
-    steeringPlugin,
-    guardrailsPlugin,
-    rulesPlugin,
     upstreamPlugin,
     followPlugin,
   ],

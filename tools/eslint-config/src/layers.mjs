@@ -54,6 +54,7 @@ export const MONITOR = [
   {
     packages: [
       'plugin-follow',
+      'plugin-live',
       'plugin-notify',
       'plugin-otlp-export',
       'plugin-subscriptions',
@@ -61,8 +62,7 @@ export const MONITOR = [
       'plugin-uplink',
     ],
   },
-  { packages: ['plugin-live', 'plugin-web-push'] },
-  { packages: ['plugin-otlp-ingest'] },
+  { packages: ['plugin-otlp-ingest', 'plugin-web-push'] },
   { packages: ['monitor-commands'] },
 ];
 

@@ -1,4 +1,29 @@
-export { guardrailsPlugin } from './guardrails/index.js';
+import { guardrailsPlugin } from './guardrails/index.js';
+import { hooksPlugin } from './hooks/index.js';
+import { limitsPlugin } from './limits/index.js';
+import { localAgentsPlugin } from './local-agents/index.js';
+import { loginServicePlugin } from './login-service/index.js';
+import { repliesPlugin } from './replies/index.js';
+import { rulesPlugin } from './rules/index.js';
+import { steeringPlugin } from './steering/index.js';
+import { terminalPlugin } from './terminal/index.js';
+
+/**
+ * The plugins of this package, each after those whose services it needs. Plugins stop in reverse
+ * order, so paused agents are released while `hooks` can still store that.
+ */
+export const LIVE_PLUGINS = [
+  hooksPlugin,
+  localAgentsPlugin,
+  loginServicePlugin,
+  limitsPlugin,
+  terminalPlugin,
+  repliesPlugin,
+  steeringPlugin,
+  guardrailsPlugin,
+  rulesPlugin,
+] as const;
+
 export {
   HOOK_SOCKET,
   hookFolders,
@@ -7,13 +32,8 @@ export {
   PROGRAM,
   TRACE_STEPS,
 } from './hooks/index.js';
-export { limitsPlugin } from './limits/index.js';
-export { localAgentsPlugin } from './local-agents/index.js';
-export { loginServicePlugin } from './login-service/index.js';
-export { repliesPlugin } from './replies/index.js';
-export { rulesPlugin } from './rules/index.js';
-export { PAUSES, steeringPlugin } from './steering/index.js';
-export { FIND_TERMINAL, terminalPlugin } from './terminal/index.js';
+export { PAUSES } from './steering/index.js';
+export { FIND_TERMINAL } from './terminal/index.js';
 
 export type {
   AgentPlugins,

@@ -1,22 +1,18 @@
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
 import { definePlugin, defineService, type Host, RouteError } from '@aepkit/plugin';
-import { API, DECISIONS } from '@aepkit/plugin-core';
+import { API, DECISIONS, NOTIFY } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import type { Channel } from './channel.js';
 import { checkTopicReaders } from './check-topic.js';
-import type { Notice } from './message.js';
 import { Notifier } from './notifier.js';
 import { SentLog } from './sent-log.js';
 import { checkNotifySettings, settings } from './settings.js';
 
 export { type Channel, post, type PostOptions, SendError } from './channel.js';
 export { createMessage } from './message.js';
-export type { Message, Notice } from './message.js';
-
-/** Sends a notification on all channels, unless the settings forbid that now. It never throws. */
-export const NOTIFY = defineService<(notice: Notice) => void>('@aepkit/plugin-notify');
+export type { Message } from './message.js';
 
 /** Lets a plugin add its own ways to reach a person. */
 export interface Channels {

@@ -43,9 +43,6 @@ export interface Message {
   }[];
 }
 
-/** A notification that is not about a session. Its text must not contain content. */
-export type Notice = Pick<Message, 'reason' | 'title' | 'text' | 'agent'>;
-
 /** A phone shows about this much of a notification. */
 const MAX_CHARS = 300;
 const MAX_LINES = 5;

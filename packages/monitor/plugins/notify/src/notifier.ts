@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
-import type { Decide } from '@aepkit/plugin-core';
+import type { Decide, Notice } from '@aepkit/plugin-core';
 import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
@@ -13,7 +13,7 @@ import { checkConfirmation, describeFailure, sendDecision } from './button-decis
 import { Buttons } from './buttons.js';
 import { type Channel, SendError } from './channel.js';
 import { createChannels } from './channels.js';
-import { composeMessage, createMessage, type Message, type Notice } from './message.js';
+import { composeMessage, createMessage, type Message } from './message.js';
 import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
 import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';

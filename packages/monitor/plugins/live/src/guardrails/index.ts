@@ -7,6 +7,7 @@ import { HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
 
 import { LIVE_SESSIONS, type SessionName, toSessionKey } from '../hooks/index.js';
+import { checkSharedStore } from '../shared-store.js';
 import { PAUSES } from '../steering/index.js';
 import { Guardrails } from './guardrails.js';
 import { guardrailSettings, type GuardrailValues, isOn } from './settings.js';
@@ -32,7 +33,10 @@ export const guardrailsPlugin = definePlugin({
   name: 'guardrails',
   settings: guardrailSettings,
   needs: { history: HISTORY, live: LIVE_SESSIONS, pauses: PAUSES, prices: optional(PRICES) },
+  check: (values) => checkSharedStore(guardrailSettings, values),
   setup({ hub, log }, values, { history, live, pauses, prices = createPrices() }) {
+    if (pauses === undefined) return undefined;
+
     const guardrails = new Guardrails({ history, live, pauses, prices }, values);
     /** The sessions with news. Only live ones get here, which limits their number. */
     const due = new Map<string, SessionName>();

@@ -7,6 +7,7 @@ import { API } from '@aepkit/plugin-core';
 import { REDACTION } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
+import { checkSharedStore } from '../shared-store.js';
 import { PluginListeners } from './agent-plugins.js';
 import { agentsRoute } from './agents-route.js';
 import { commandRoutes } from './command-routes.js';
@@ -45,12 +46,13 @@ export const hooksPlugin = definePlugin({
   },
   provides: [TRACE_STEPS, LIVE_SESSIONS, HOOK_SOCKET, HOOK_CONTROL, AGENT_PLUGINS],
   check(values) {
+    checkSharedStore(hookSettings, values);
     parseCeilings(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
   },
   async setup(host, values, { api, history, data, redaction, program }) {
-    // One process has to number all hook calls of a session, so collectors that share a database
-    // accept no hook calls.
+    host.mapErrors(mapHookError);
+    // Collectors that share a database take no hook calls, so they have no live sessions.
     if (values.store !== undefined) {
       agentsRoute(api);
       previewRoute(api);
@@ -60,7 +62,7 @@ export const hooksPlugin = definePlugin({
         list: () => [],
         onGauges: () => undefined,
       });
-      host.provide(HOOK_SOCKET, () => undefined);
+      host.provide(HOOK_SOCKET, undefined);
       host.provide(HOOK_CONTROL, undefined);
       host.provide(AGENT_PLUGINS, new PluginListeners());
       return undefined;
@@ -84,7 +86,6 @@ export const hooksPlugin = definePlugin({
     previewRoute(api, server.previews);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
-    host.mapErrors(mapHookError);
     host.provide(TRACE_STEPS, server.traces);
     host.provide(LIVE_SESSIONS, server.liveSessions);
     host.provide(HOOK_CONTROL, server.control);

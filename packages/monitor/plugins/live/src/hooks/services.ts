@@ -38,11 +38,11 @@ export const LIVE_SESSIONS = defineService<LiveSessions>('@aepkit/plugin-live/li
 
 /**
  * Adds a POST route to the socket in the hook folder, which only the owner can open. Call it in
- * `setup`. Windows has no such socket.
+ * `setup`. Windows has no such socket. Undefined if collectors share a database.
  */
-export const HOOK_SOCKET = defineService<(path: string, handle: RouteHandler) => void>(
-  '@aepkit/plugin-live/socket',
-);
+export const HOOK_SOCKET = defineService<
+  ((path: string, handle: RouteHandler) => void) | undefined
+>('@aepkit/plugin-live/socket');
 
 /** The plugins that run inside the agents of the owner. */
 export interface AgentPlugins {

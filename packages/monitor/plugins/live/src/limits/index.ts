@@ -2,9 +2,8 @@ import { mayAccessSender, OWNER } from '@aepkit/access';
 import type { Gauges } from '@aepkit/adapter-kit';
 import { ROUTES } from '@aepkit/api';
 import { definePlugin, optional } from '@aepkit/plugin';
-import { API, createPrices, PRICES } from '@aepkit/plugin-core';
+import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
 import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
-import { NOTIFY } from '@aepkit/plugin-notify';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
 
@@ -53,7 +52,7 @@ export const limitsPlugin = definePlugin({
     const addIfAllowed = (name: SessionName, gauges: Gauges): void => {
       if (live.find(name)?.allowsNumbers === true) add(name, gauges);
     };
-    addToSocket('/status-line/:agent', statusLineRoute(history, addIfAllowed));
+    addToSocket?.('/status-line/:agent', statusLineRoute(history, addIfAllowed));
 
     api(
       ROUTES['GET /api/limits'],

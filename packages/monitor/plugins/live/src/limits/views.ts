@@ -3,8 +3,7 @@ import { formatReset, formatWindow, roundPercent } from '@aepkit/activity';
 import type { PromptCache, UsageLimit } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
 import type { AgentLimits, Limits, SessionGauges } from '@aepkit/api';
-import type { Prices } from '@aepkit/plugin-core';
-import type { Notice } from '@aepkit/plugin-notify';
+import type { Notice, Prices } from '@aepkit/plugin-core';
 
 import type { AgentEntry, GaugeState, SessionEntry } from './gauge-store.js';
 

@@ -7,11 +7,21 @@ import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { defined } from '@aepkit/utils';
 
 import { AGENT_PLUGINS, LIVE_SESSIONS } from '../hooks/index.js';
+import { checkSharedStore } from '../shared-store.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findChannel } from './channels.js';
 import { type Entry, ReplyQueue } from './queue.js';
 import { loadEntries, saveEntries } from './reply-file.js';
 import { readSession } from './sessions.js';
+
+const settings = {
+  replies: boolean({
+    default: false,
+    live: true,
+    editable: true,
+    help: 'Whether the page, `aep reply` and tokens with the scope `control` can give your agents their next prompt. A prompt can make an agent run any command.',
+  }),
+};
 
 /**
  * Passes the next prompt to agents on this machine, and adds the routes under
@@ -20,14 +30,7 @@ import { readSession } from './sessions.js';
  */
 export const repliesPlugin = definePlugin({
   name: 'replies',
-  settings: {
-    replies: boolean({
-      default: false,
-      live: true,
-      editable: true,
-      help: 'Whether the page, `aep reply` and tokens with the scope `control` can give your agents their next prompt. A prompt can make an agent run any command.',
-    }),
-  },
+  settings,
   needs: {
     api: API,
     history: HISTORY,
@@ -36,6 +39,7 @@ export const repliesPlugin = definePlugin({
     plugins: AGENT_PLUGINS,
     findTerminal: FIND_TERMINAL,
   },
+  check: (values) => checkSharedStore(settings, values),
   async setup({ access, log }, values, { api, history, data, ...services }) {
     const { live } = services;
     let isOn = values.replies;

@@ -28,8 +28,8 @@ export interface Pauses {
   ask(name: SessionName, run: string, question: PauseQuestion): void;
 }
 
-/** See {@link Pauses}. */
-export const PAUSES = defineService<Pauses>('@aepkit/plugin-live/pauses');
+/** See {@link Pauses}. Undefined if collectors share a database. */
+export const PAUSES = defineService<Pauses | undefined>('@aepkit/plugin-live/pauses');
 
 const PRINCIPAL: Principal = {
   name: 'steering',
@@ -59,7 +59,7 @@ export const steeringPlugin = definePlugin({
     const channels = new Channels({ agents, live, plugins, findTerminal });
     commandRoutes(api, { history, hub, instance, channels });
     if (control === undefined) {
-      host.provide(PAUSES, { canAsk: () => false, ask: () => undefined });
+      host.provide(PAUSES, undefined);
       return undefined;
     }
 
