@@ -24,7 +24,7 @@ function findSteps(page) {
   });
 }
 
-/** In the output shown, `…` stands for the rest of a path or line, and a clock time for any time. */
+/** In the output shown, `…` stands for any text, and a clock time for any time. */
 function toPattern(output) {
   return output
     .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')

@@ -7,7 +7,7 @@ import { pickRedactionValues, settings } from './settings.js';
 
 /** The user's redaction settings, for a plugin that redacts the Events it creates. */
 export interface Redaction {
-  /** The values in force. `redactorOptions` in `@aepkit/config/redaction` turns them into options. */
+  /** The values in force. `redactorOptions` in `@aepkit/config/redaction` takes them. */
   values(): RedactionValues;
   /** Calls `apply` before new values take effect. If it rejects, the old ones stay in force. */
   onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
