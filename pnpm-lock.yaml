@@ -121,15 +121,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@aepkit/activity':
-        specifier: workspace:*
-        version: link:../../packages/monitor/activity
       '@aepkit/adapters':
         specifier: workspace:*
         version: link:../../packages/monitor/adapters
-      '@aepkit/api':
-        specifier: workspace:*
-        version: link:../../packages/monitor/api
       '@aepkit/binding-jsonl':
         specifier: workspace:*
         version: link:../../packages/binding-jsonl
@@ -139,9 +133,6 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
-      '@aepkit/otlp':
-        specifier: workspace:*
-        version: link:../../packages/monitor/otlp
       '@aepkit/plugin':
         specifier: workspace:*
         version: link:../../packages/plugin
@@ -160,12 +151,6 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
-      string-width:
-        specifier: 9.0.0
-        version: 9.0.0
-      uqr:
-        specifier: 0.1.3
-        version: 0.1.3
 
   apps/collector:
     dependencies:
@@ -867,6 +852,13 @@ importers:
       string-width:
         specifier: 9.0.0
         version: 9.0.0
+    devDependencies:
+      '@aepkit/relay':
+        specifier: workspace:*
+        version: link:../../apps/relay
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
 
   packages/config:
     dependencies:
@@ -1319,6 +1311,25 @@ importers:
       uqr:
         specifier: 0.1.3
         version: 0.1.3
+    devDependencies:
+      '@aepkit/adapters':
+        specifier: workspace:*
+        version: link:../adapters
+      '@aepkit/collector':
+        specifier: workspace:*
+        version: link:../../../apps/collector
+      '@aepkit/console':
+        specifier: workspace:*
+        version: link:../../../apps/console
+      '@aepkit/relay':
+        specifier: workspace:*
+        version: link:../../../apps/relay
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+      string-width:
+        specifier: 9.0.0
+        version: 9.0.0
 
   packages/monitor/history:
     dependencies:

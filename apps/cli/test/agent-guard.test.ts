@@ -4,11 +4,11 @@ import { readFile, stat } from 'node:fs/promises';
 
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
+import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';
 
-import { aepIn, bin, cleanEnv, DATA, SETTINGS, startCollector } from './support.js';
-import { writeFiles } from './user.js';
+import { aepIn, bin, DATA, SETTINGS, startCollector } from './support.js';
 
 needs('sh');
 

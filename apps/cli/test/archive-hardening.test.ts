@@ -1,8 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   createWriteStream,
-  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -12,12 +10,12 @@ import {
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { buildSession, buildWire, launch, type Launched, tempDir } from '@aepkit/testkit';
+import { buildSession, launch, type Launched, tempDir } from '@aepkit/testkit';
+import { cleanEnv, lines, treeOf } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { treeOf } from './corpus.js';
-import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
+import { aepIn, bin, startCollector } from './support.js';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => void;
 
@@ -54,7 +52,6 @@ const page =
     }
     response.writeHead(status).end(body);
   };
-const first = page({ 'aep-next': '3' });
 /** Sends half of a page, and never ends it. */
 const half: Answer = (response) => {
   response.writeHead(200, { ...HEADERS, 'content-length': String(text.length) });
@@ -62,73 +59,6 @@ const half: Answer = (response) => {
 };
 
 describe('an incomplete export', () => {
-  it.each<[string, readonly Answer[]]>([
-    [
-      'breaks off in the first page',
-      [
-        (response) => {
-          half(response, undefined as never);
-          response.socket?.end();
-        },
-      ],
-    ],
-    [
-      'breaks off in a later page',
-      [
-        first,
-        (response) => {
-          half(response, undefined as never);
-          response.socket?.end();
-        },
-      ],
-    ],
-    ['was cut by a proxy that corrects lengths', [page({ 'aep-count': '4' })]],
-    ['ends in the middle of a line', [page({}, text.slice(0, -1))]],
-    ['has no Events', [page({}, '{}\n[]\n1\n')]],
-    ['has lines of another version', [page({}, text.replace('"aep":"0.1"', '"aep":"1.0"'))]],
-    ['is another kind of answer', [page({ 'content-type': 'text/html' })]],
-    ['has another status', [page({}, text, 206)]],
-    ['does not name its end', [page({ 'aep-through': undefined })]],
-    ['changes its end', [first, page({ 'aep-through': '10' })]],
-    ['does not advance', [page({ 'aep-next': '0' })]],
-    ['repeats a page', [first, first]],
-    ['continues after its end', [page({ 'aep-next': '10' })]],
-    ['has an invalid offset', [page({ 'aep-next': '1e9' })]],
-    ['is an error', [page({}, '{"error":"unavailable"}', 503)]],
-    ['is a redirect', [page({ location: 'http://127.0.0.1:9/' }, '', 302)]],
-    [
-      'does not end',
-      [
-        (response) => {
-          response.writeHead(200, HEADERS);
-          const more = (): void => {
-            if (response.destroyed) return;
-            if (response.write('x'.repeat(1_048_576))) setImmediate(more);
-            else response.once('drain', more);
-          };
-          more();
-        },
-      ],
-    ],
-  ])('export fails and leaves no files if the answer %s', async (_, answers) => {
-    await using home = await tempDir();
-    await using fake = await fakeCollector(...answers);
-    const { code, stdout, stderr } = await aepIn(home.path).run([
-      'history',
-      'export',
-      home.file('out'),
-      '--url',
-      fake.url,
-    ]);
-    expect([code, stdout, stderr]).toEqual([
-      1,
-      '',
-      expect.stringMatching(/^aep: [^\n]*127\.0\.0\.1[^\n]*\n$/),
-    ]);
-    expect(readdirSync(home.path).filter((name) => name.startsWith('out'))).toEqual([]);
-    expect(fake.requests()).toBe(answers.length);
-  });
-
   it(
     'a killed export leaves only a partial folder, which the next one reports, and an interrupted one leaves nothing',
     { timeout: 60_000 },
@@ -179,55 +109,6 @@ describe('an incomplete export', () => {
     },
   );
 
-  it('a failed export with --force keeps the old one', async () => {
-    await using home = await tempDir();
-    await using fake = await fakeCollector(page(), first, page({ 'aep-count': '4' }));
-    const aep = aepIn(home.path);
-    expect((await aep.run(['history', 'export', home.file('out'), '--url', fake.url])).code).toBe(
-      0,
-    );
-    const tree = await treeOf(home.file('out'));
-    expect(
-      (await aep.run(['history', 'export', home.file('out'), '--force', '--url', fake.url])).code,
-    ).toBe(1);
-    expect(await treeOf(home.file('out'))).toEqual(tree);
-  });
-
-  it('export fails on a full disk, and removes what it has written', async (context) => {
-    await using home = await tempDir();
-    const disk = home.file('disk');
-    mkdirSync(disk);
-    try {
-      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', disk], { stdio: 'ignore' });
-    } catch {
-      context.skip('needs the right to mount a small tmpfs');
-    }
-    try {
-      const events = buildSession(600, { data: { text: 'x'.repeat(500) } });
-      await using fake = await fakeCollector(
-        page({ 'aep-count': '600' }, events.map(({ json }) => `${json}\n`).join('')),
-      );
-      const { code, stderr } = await aepIn(home.path).run([
-        'history',
-        'export',
-        `${disk}/out`,
-        '--url',
-        fake.url,
-      ]);
-      expect([code, stderr]).toEqual([
-        1,
-        expect.stringMatching(/^aep: cannot write the export: .*ENOSPC/),
-      ]);
-      expect(readdirSync(disk)).toEqual([]);
-      // A mounted disk cannot be replaced by a rename.
-      const mount = await aepIn(home.path).run(['history', 'export', disk, '--url', fake.url]);
-      expect([mount.code, existsSync(disk)]).toEqual([1, true]);
-    } finally {
-      execFileSync('umount', ['-l', disk]);
-      rmdirSync(disk);
-    }
-  });
-
   it('export ends without an error when its reader closes the pipe', async () => {
     await using home = await tempDir();
     const events = buildSession(20, { data: { text: 'x'.repeat(50_000) } });
@@ -263,7 +144,14 @@ describe('an incomplete import', () => {
       await run.stop('SIGKILL');
       const before = await kept();
       expect(before).toBeLessThan(2500);
-      const again = await aep.run(['history', 'import', home.file('logs'), '--json', '--url', url]);
+      const again = await aep.call([
+        'history',
+        'import',
+        home.file('logs'),
+        '--json',
+        '--url',
+        url,
+      ]);
       const receipt = JSON.parse(again.stdout) as {
         accepted: number;
         new: number;
@@ -271,40 +159,11 @@ describe('an incomplete import', () => {
       };
       expect([again.code, receipt.accepted]).toEqual([0, 2500]);
       expect(receipt.duplicates).toBeGreaterThan(0);
-      expect((await aep.run(['history', 'export', home.file('out'), '--url', url])).code).toBe(0);
+      expect((await aep.call(['history', 'export', home.file('out'), '--url', url])).code).toBe(0);
       expect(readFileSync(home.file('out', 'a1', 's.jsonl'), 'utf8') === events).toBe(true);
       await process.stop();
     },
   );
-
-  it('import explains if the other side is not a collector', async () => {
-    await using home = await tempDir();
-    const input = `${buildWire().json}\n`;
-    for (const [status, reason] of [
-      [404, 'does not accept imports'],
-      [200, 'unexpected-response'],
-      [401, 'unauthorized'],
-    ] as const) {
-      await using fake = await fakeCollector((response) => response.writeHead(status).end('{}'));
-      const { code, stderr } = await aepIn(home.path).run(
-        ['history', 'import', '-', '--url', fake.url],
-        {
-          input,
-        },
-      );
-      expect([code, stderr]).toEqual([1, expect.stringContaining(reason)]);
-    }
-    await using odd = await fakeCollector((response) =>
-      response.writeHead(202, { 'aep-duplicates': '-5e999' }).end('not JSON'),
-    );
-    const { code, stderr } = await aepIn(home.path).run(
-      ['history', 'import', '-', '--url', odd.url],
-      {
-        input,
-      },
-    );
-    expect([code, stderr]).toEqual([0, '1 Event accepted: 1 new, 0 already stored\n']);
-  });
 });
 
 const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 3000);

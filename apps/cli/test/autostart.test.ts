@@ -3,11 +3,11 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
+import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, DATA, SETTINGS } from './support.js';
-import { writeFiles } from './user.js';
+import { aepIn, DATA, SETTINGS } from './support.js';
 
 const CALL = JSON.stringify({
   session_id: 's',

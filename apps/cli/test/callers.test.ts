@@ -2,11 +2,12 @@
 import { readdir, readFile } from 'node:fs/promises';
 
 import { launch, tempDir } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { storedEvents, storyOf } from './hook-support.js';
-import { aepIn, cleanEnv, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 const EMAIL = 'dev@example.com';
 
@@ -17,8 +18,8 @@ it(
     needs('sh');
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    await aep.run(['agents', 'connect', 'claude-code', '--events', 'Stop', 'PermissionRequest']);
-    await aep.run(['agents', 'connect', 'cursor']);
+    await aep.call(['agents', 'connect', 'claude-code', '--events', 'Stop', 'PermissionRequest']);
+    await aep.call(['agents', 'connect', 'cursor']);
     const readHooks = async (file: string) =>
       JSON.parse(await readFile(home.file(file), 'utf8')).hooks;
     const claude = await readHooks('.claude/settings.json');

@@ -1,6 +1,3 @@
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-
 import { buildEvent, type EventOverrides } from '@aepkit/testkit';
 
 /** Names that file systems reject or change. */
@@ -108,18 +105,4 @@ export function mixedCorpus(): string[] {
     );
   }
   return texts;
-}
-
-/** Returns the content of all files below a folder, by path. */
-export async function treeOf(root: string): Promise<Map<string, string>> {
-  const tree = new Map<string, string>();
-  for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {
-    if (entry.isFile()) {
-      tree.set(
-        join(entry.parentPath, entry.name).slice(root.length + 1),
-        (await readFile(join(entry.parentPath, entry.name))).toString('latin1'),
-      );
-    }
-  }
-  return new Map([...tree].sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -4,22 +4,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 
 import type { Finding } from '@aepkit/plugin';
-import { launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
+import { launch, type Launched, tempDir, type TempDir } from '@aepkit/testkit';
+import { cleanEnv, lines, silentServer, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import {
-  type Aep,
-  aepIn,
-  bin,
-  cleanEnv,
-  DATA,
-  lines,
-  SETTINGS,
-  silentServer,
-  startCollector,
-} from './support.js';
-import { startSession, writeFiles } from './user.js';
+import { type Aep, aepIn, bin, DATA, SETTINGS, startCollector } from './support.js';
+import { startSession } from './user.js';
 
 needs('sh');
 
@@ -55,7 +46,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
     [`${DATA}/history.sqlite.v1.bak`]: 'old',
     'bin/claude': '#!/bin/sh\necho 2.1.70',
   });
-  await aepIn(home.path).run(['agents', 'connect', 'claude-code', '--events', 'StopFailure']);
+  await aepIn(home.path).call(['agents', 'connect', 'claude-code', '--events', 'StopFailure']);
   await startSession(home, 's');
   const { code, found } = await doctor(home, {
     HTTPS_PROXY: 'http://me:hunter2@127.0.0.1:9',
@@ -107,7 +98,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
   beforeAll(async () => {
     home = await tempDir();
     aep = aepIn(home.path);
-    await aep.run(['agents', 'connect', 'claude-code']);
+    await aep.call(['agents', 'connect', 'claude-code']);
     const started = await startCollector(aep);
     collector = started.process;
     await writeFiles(home, { [SETTINGS]: `port = ${started.port}\n` });
@@ -130,12 +121,12 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
   });
 
   it('doctor makes a real hook call for each agent, and stores nothing for it', async () => {
-    await aep.run(['agents', 'connect', 'opencode']);
+    await aep.call(['agents', 'connect', 'opencode']);
     const { stdout } = await aep.run(['doctor']);
     expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last call came \d/);
     expect(stdout).toMatch(/warning .* OpenCode has not made a hook call yet/);
-    expect(lines((await aep.run(['sessions'])).stdout)).toHaveLength(2);
-    await aep.run(['agents', 'disconnect', 'opencode']);
+    expect(lines((await aep.call(['sessions'])).stdout)).toHaveLength(2);
+    await aep.call(['agents', 'disconnect', 'opencode']);
   });
 
   it('doctor reports hooks that are installed, but whose calls do not arrive', async () => {

@@ -1,23 +1,18 @@
 import { globSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
-import { helpWords } from '../src/commands/help.js';
-import { runProgram } from '../src/program.js';
+import { app } from '../src/app.js';
+import { aepIn } from './support.js';
 
-afterEach(() => {
-  vi.restoreAllMocks();
-});
+const aep = aepIn(homedir());
 
 /** Returns what a successful command prints. */
 async function output(...args: string[]): Promise<string> {
-  let text = '';
-  vi.spyOn(process.stdout, 'write').mockImplementation((chunk) => {
-    text += String(chunk);
-    return true;
-  });
-  expect(await runProgram(['node', 'aep', ...args])).toBe(0);
-  return text;
+  const { code, stdout } = await aep.call(args);
+  expect(code).toBe(0);
+  return stdout;
 }
 
 const listedCommands = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
@@ -63,9 +58,8 @@ describe('help', () => {
   });
 
   it('aep help suggests similar words for one that it does not know', async () => {
-    const out = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    expect(await runProgram(['node', 'aep', 'help', 'docter'])).toBe(2);
-    expect(String(out.mock.calls)).toMatch(/Did you mean.* doctor/);
+    const { code, stderr } = await aep.call(['help', 'docter']);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/Did you mean.* doctor/)]);
   });
 
   it('aep help explains the code of every error response', () => {
@@ -73,9 +67,10 @@ describe('help', () => {
       `${import.meta.dirname}/../../../{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins}/*/src/**/*.ts`,
     ).map((file) => readFileSync(file, 'utf8'));
     const codes = new Set(sources.join('').match(/(?<=new RouteError\(\s*\w+,\s+')[a-z-]+/g));
+    const explained = app.errorCodes().map(({ word }) => word);
     expect(codes.size).toBeGreaterThan(20);
     expect(
-      [...codes].filter((code) => !helpWords().includes(code)),
+      [...codes].filter((code) => !explained.includes(code)),
       'add them to the errors in apps/collector/docs/api.md',
     ).toEqual([]);
   });

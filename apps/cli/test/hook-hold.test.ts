@@ -11,14 +11,15 @@ import {
   type Launched,
   launchNode,
   reservePort,
-  type TempDir,
   tempDir,
+  type TempDir,
 } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { storedEvents } from './hook-support.js';
-import { type Aep, aepIn, cleanEnv, fakeCollector, startCollector } from './support.js';
+import { type Aep, aepIn, fakeCollector, startCollector } from './support.js';
 
 const CALL = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'rm -rf build' } };
 const asks = (session_id: string): object => ({

@@ -2,12 +2,13 @@ import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 
 import { openSpool } from '@aepkit/spool';
 import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { APPROVED_STORY, SILENT, spoolFor, storyOf } from './hook-support.js';
 import { recordedSessions } from './recorded.js';
-import { type Aep, aepIn, type FakeCollector, fakeCollector, lines, SPOOL } from './support.js';
+import { type Aep, aepIn, type FakeCollector, fakeCollector, SPOOL } from './support.js';
 
 async function collectorAt(
   aep: Aep,

@@ -2,11 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-import { type Launched, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
+import { type Launched, reservePort, tempDir, type TempDir } from '@aepkit/testkit';
+import { cleanEnv, lines } from '@aepkit/testkit/commands';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { SILENT, spoolFor, storedEvents, waitingIn } from './hook-support.js';
-import { aepIn, cleanEnv, fakeCollector, lines, startCollector } from './support.js';
+import { aepIn, fakeCollector, startCollector } from './support.js';
 
 const payload = JSON.stringify({
   session_id: 's',

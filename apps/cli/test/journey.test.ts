@@ -1,8 +1,9 @@
 import { buildSession, reservePort, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { aepIn, lines, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 const parsed = (text: string): { type: string; id: string; session: string }[] =>
   lines(text).map((line) => JSON.parse(line) as never);
@@ -52,14 +53,14 @@ describe('a person with an agent', () => {
 
       const all = await aep.run(['tail', '--no-resume', '--no-follow', '--json'], { env: at() });
       expect(parsed(all.stdout)).toHaveLength(14);
-      const valid = await aep.run(['validate', '-'], { input: all.stdout });
+      const valid = await aep.call(['validate', '-'], { input: all.stdout });
       expect([valid.code, valid.stdout, valid.stderr]).toEqual([
         0,
         '',
         '14 Events, 0 errors, 0 warnings\n',
       ]);
 
-      const sessions = await aep.run(['sessions'], { env: at() });
+      const sessions = await aep.call(['sessions'], { env: at() });
       expect(lines(sessions.stdout)).toHaveLength(2);
       expect(sessions.stdout).toMatch(/Ended .* claude-code .* 1 turn, 1 call$/m);
       await collector.process.stop();
@@ -77,7 +78,7 @@ describe('a person with an agent', () => {
       const first = await startCollector(aep, [...data, '--port', String(await reservePort())]);
       const tail = aep.start(['tail', '--json', '--url', first.url]);
       const send = (from: number): Promise<unknown> =>
-        aep.run(['emit', '-', '--url', first.url], {
+        aep.call(['emit', '-', '--url', first.url], {
           input: buildSession(3, { session: 'live', first: from })
             .map(({ json }) => json)
             .join('\n'),
@@ -105,53 +106,10 @@ describe('tail', async () => {
   afterAll(() => collector.process.stop().then(home.remove));
 
   it(
-    'tail escapes control characters, shortens long lines, and stops after --count',
-    { timeout: 60_000 },
-    async () => {
-      const events = buildSession(5, {
-        session: 's\u001b[2J',
-        subject: 'x\u001b]52;c;aGk=\u0007\rfake',
-        data: { tool: { name: 'n\u202e'.repeat(500) } },
-      });
-      await aep.run(['emit', '-'], {
-        env: { AEP_URL: collector.url },
-        input: events.map(({ json }) => json).join('\n'),
-      });
-      const shown = await aep.run(['tail', '--count', '2', '--no-resume', '--url', collector.url]);
-      expect(shown.code).toBe(0);
-      expect(lines(shown.stdout)).toHaveLength(2);
-      expect(shown.stdout).toContain('\\x1b]52;c;aGk=\\x07\\x0dfake');
-
-      expect(shown.stdout).not.toMatch(/[\u001b\u0007\r\u202e]/);
-      const raw = await aep.run([
-        'tail',
-        '--json',
-        '--count',
-        '2',
-        '--no-resume',
-        '--url',
-        collector.url,
-      ]);
-      expect(lines(raw.stdout)).toEqual(events.slice(0, 2).map(({ json }) => json));
-    },
-  );
-
-  it('tail reports an invalid filter, and fails', async () => {
-    const { code, stdout, stderr } = await aep.run([
-      'tail',
-      '--filter',
-      '{"seq":1}',
-      '--url',
-      collector.url,
-    ]);
-    expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining('invalid-filter')]);
-  });
-
-  it(
     'tail ends without an error when its reader closes the pipe',
     { timeout: 60_000 },
     async () => {
-      await aep.run(['emit', '-'], {
+      await aep.call(['emit', '-'], {
         env: { AEP_URL: collector.url },
         input: buildSession(20, { session: 'long', data: { text: 'x'.repeat(50_000) } })
           .map(({ json }) => json)

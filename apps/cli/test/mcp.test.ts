@@ -106,10 +106,10 @@ it('only a person can widen the scope, and that counts immediately', async () =>
 
 it('aep resume prints the resume command, and both commands work without a collector', async () => {
   const expected = { code: 0, stdout: 'cd ~/shop2 && claude --resume in-shop2\n' };
-  expect(await aep.run(['resume', 'in-shop2'])).toMatchObject(expected);
+  expect(await aep.call(['resume', 'in-shop2'])).toMatchObject(expected);
   await collector.process.stop();
   // No collector of this machine may answer on the default port.
   const env = { AEP_PORT: collector.port };
-  expect(await aep.run(['resume', 'in-shop2'], { env })).toMatchObject(expected);
+  expect(await aep.call(['resume', 'in-shop2'], { env })).toMatchObject(expected);
   expect(await search()).toEqual(['in-shop']);
 });

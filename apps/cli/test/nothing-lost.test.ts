@@ -5,7 +5,6 @@ import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { findSyncProgram } from '../src/doctor/synced-folder.js';
 import { SILENT, storedEvents } from './hook-support.js';
 import { type Aep, aepIn } from './support.js';
 
@@ -83,7 +82,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     await truncate(`${disk}/data/hook/spool/reserve`);
     await fillDisk('second');
     await hook(aep, 'lost', env);
-    const status = async () => (await aep.run(['status'], { env })).stdout;
+    const status = async () => (await aep.call(['status'], { env })).stdout;
     await expect.poll(status, { timeout: 30_000 }).toContain('1 hook call got lost');
 
     await rm(`${disk}/first`);
@@ -114,24 +113,9 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     await writeFile(home.file('data/hook/spool'), '');
     const env = { AEP_DATA: home.file('data') };
     await hook(aep, 'a', env);
-    const { stdout } = await aep.run(['agents', 'list', '--json'], { env });
+    const { stdout } = await aep.call(['agents', 'list', '--json'], { env });
     expect(JSON.parse(stdout)).toMatchObject({
       lost: { count: 1, reason: expect.stringContaining('is not a folder') as string },
     });
   });
-});
-
-it('doctor knows synced folders by their name or by a file in them', async () => {
-  await using home = await tempDir();
-  await mkdir(home.file('notes/.stfolder'), { recursive: true });
-  const programs = {
-    'OneDrive - Acme/aepkit': 'OneDrive',
-    'Library/Mobile Documents/com~apple~CloudDocs/aepkit': 'iCloud',
-    'Library/CloudStorage/GoogleDrive-kim/aepkit': 'Google Drive',
-    'notes/data/aepkit': 'Syncthing',
-    'DropboxClone/aepkit': undefined,
-  };
-  for (const [path, name] of Object.entries(programs)) {
-    expect(findSyncProgram(home.file(path)), path).toBe(name);
-  }
 });

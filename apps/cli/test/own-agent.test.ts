@@ -3,9 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { afterAll, expect, it, vi } from 'vitest';
 
-import { aepIn, cleanEnv, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 const PATIENT = { timeout: 60_000, interval: 200 };
 const hasPython = spawnSync('python3', ['--version']).status === 0;
@@ -43,7 +44,7 @@ function waitFor(type: string): Promise<{ id: string; session: string }> {
 it('the program that asks gets the answer of a person, without a token or an address', async () => {
   const program = run(asking);
   const { id } = await waitFor('attention.requested');
-  expect(await aep.run(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
+  expect(await aep.call(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
   expect(await program.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n', stderr: '' });
 });
 
@@ -58,6 +59,6 @@ it('the program that works ends its turn and its session after aep stop', async 
 
 it.skipIf(!hasPython)('the Python program prints valid Events (needs python3)', async () => {
   const { stdout: input } = await launch('python3', { args: ['-c', python] }).exit;
-  expect(await aep.run(['emit', '--strict', '-'], { input })).toMatchObject({ code: 0 });
+  expect(await aep.call(['emit', '--strict', '-'], { input })).toMatchObject({ code: 0 });
   expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });
 });

@@ -2,11 +2,12 @@
 import { appendFile, mkdir, readFile, rm, symlink } from 'node:fs/promises';
 
 import { buildWire, launch, tempDir } from '@aepkit/testkit';
+import { cleanEnv, lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { SILENT, storedEvents } from './hook-support.js';
-import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
+import { aepIn, bin, startCollector } from './support.js';
 
 needs('sh');
 
@@ -26,7 +27,7 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
   await mkdir(`${home}/cafe\u0301`, { recursive: true });
   await symlink(`${home}/cafe\u0301`, root.file('link'));
   const aep = aepIn(home);
-  await aep.run(['agents', 'connect', 'claude-code', '--events', 'SessionStart']);
+  await aep.call(['agents', 'connect', 'claude-code', '--events', 'SessionStart']);
   const { url, process: collector } = await startCollector(aep);
   try {
     const call = { session_id: 'here', cwd: `${home}/caf\u00e9` };
@@ -36,7 +37,7 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
     expect(await runHook(home, call, before)).toMatchObject(SILENT);
     expect(await storedEvents(url, 'here')).toHaveLength(1);
 
-    const found = await aep.run(['sessions', '--json', '--folder', root.file('link')]);
+    const found = await aep.call(['sessions', '--json', '--folder', root.file('link')]);
     expect(lines(found.stdout)).toHaveLength(1);
   } finally {
     await collector.stop();
@@ -55,8 +56,8 @@ it('a collector outlives its working folder and stops without a signal, and a co
     const [, url = ''] = await collector.output(/ready at (http:[^,]+)/);
     expect((await fetch(`${url}/stop`, { method: 'POST' })).ok).toBe(false);
     await rm(home.file('clone'), { recursive: true });
-    expect(await aep.run(['search', 'anything'])).toMatchObject({ code: 0 });
-    expect(await aep.run(['history', 'import', '--from', 'all'])).toMatchObject({ code: 0 });
+    expect(await aep.call(['search', 'anything'])).toMatchObject({ code: 0 });
+    expect(await aep.call(['history', 'import', '--from', 'all'])).toMatchObject({ code: 0 });
 
     const script = 'mkdir ~/gone; cd ~/gone; rmdir ~/gone; exec "$@"';
     const args = ['-c', script, 'sh', process.execPath, bin, 'doctor'];
@@ -82,6 +83,6 @@ it('aep tail keeps its position in a log behind a link that did not exist at its
   await first.stop();
 
   await appendFile(log, `${buildWire({ seq: 1 }).json}\n`);
-  const { stdout } = await aep.run(['tail', log, '--json', '--no-follow']);
+  const { stdout } = await aep.call(['tail', log, '--json', '--no-follow']);
   expect(lines(stdout)).toEqual([expect.stringContaining('"seq":1')]);
 });

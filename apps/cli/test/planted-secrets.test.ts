@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
 import { orMissing } from '@aepkit/utils/files';
 import { describe, expect, it } from 'vitest';
 
 import { MEMBER_SECRET, NAMED, PLANTED, SECRET_VARIABLE } from './planted-secrets.js';
-import { aepIn, lines } from './support.js';
+import { aepIn } from './support.js';
 
 /** Each secret is in another kind of content, so that a leak shows its source. */
 const WORDS = {

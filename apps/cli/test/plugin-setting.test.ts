@@ -3,10 +3,11 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, lines, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 const plugin = (properties: string): string =>
   `export default { name: 'mine', setup() {}, ${properties} };`;
@@ -27,7 +28,7 @@ it.each([
   await using home = await tempDir();
   const aep = aepIn(home.path);
   const env = { AEP_PORT: '0', AEP_DATA: home.file('data'), [name]: value };
-  const checked = await aep.run(['config', 'check'], { env });
+  const checked = await aep.call(['config', 'check'], { env });
   expect(checked.code).toBeGreaterThan(0);
   expect(lines(checked.stderr)).toHaveLength(1);
   expect(await aep.run(['collector'], { env })).toEqual(checked);
@@ -56,7 +57,7 @@ it('a relay rejects a plugin that needs the history', async () => {
   const file = home.file('mine.mjs');
   await writeFile(file, plugin(`needs: { history: { name: '@aepkit/storage/history' } }`));
   const check = (program: string) =>
-    aepIn(home.path).run(['config', 'check', program], { env: { AEP_PLUGINS: file } });
+    aepIn(home.path).call(['config', 'check', program], { env: { AEP_PLUGINS: file } });
   expect((await check('collector')).code).toBe(0);
   expect(await check('relay')).toMatchObject({
     code: 2,
@@ -71,7 +72,7 @@ it('aep doctor shows the findings of a plugin', async () => {
     file,
     plugin(`doctor: () => [{ level: 'warning', text: 'hm', remedy: 'Look.' }]`),
   );
-  const { stdout } = await aepIn(home.path).run(['doctor', '--json'], {
+  const { stdout } = await aepIn(home.path).call(['doctor', '--json'], {
     env: { AEP_PLUGINS: file },
   });
   expect(JSON.parse(stdout).findings).toContainEqual({
@@ -105,7 +106,7 @@ it('the owner cannot add a plugin through the API', async () => {
 it('aep config check knows the same plugins and services as the start', async () => {
   await using home = await tempDir();
   const file = home.file('mine.mjs');
-  const check = () => aepIn(home.path).run(['config', 'check'], { env: { AEP_PLUGINS: file } });
+  const check = () => aepIn(home.path).call(['config', 'check'], { env: { AEP_PLUGINS: file } });
   await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-live/program' } }`));
   expect((await check()).code).toBe(0);
   await writeFile(file, plugin(`name: 'hook-upgrade'`));

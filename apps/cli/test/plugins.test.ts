@@ -1,10 +1,11 @@
 import { copyFile, rm, writeFile } from 'node:fs/promises';
 
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { aepIn, cleanEnv, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 needs('signals');
 

@@ -27,15 +27,16 @@ describe('one history with several ways in and out', async () => {
     await home.remove();
   });
 
+  const { session = '' } = buildWire().event;
   const line = buildWire({
     type: 'progress.status',
     data: { phase: 'é', total: 1 },
   }).json.replace('"total":1', '"total":18014398509481985');
   const tail = async (...flags: string[]): Promise<string> =>
-    (await aep.run(['tail', '--json', '--no-follow', ...flags])).stdout;
+    (await aep.run(['tail', '--json', '--no-follow', '--session', session, ...flags])).stdout;
 
   it('one Event goes in by JSONL, and comes out unchanged by SSE, WebSocket, weida and the subscription model', async () => {
-    expect(await aep.run(['emit', '-'], { input: `${line}\n` })).toMatchObject({ code: 0 });
+    expect(await aep.call(['emit', '-'], { input: `${line}\n` })).toMatchObject({ code: 0 });
 
     const ways = [[], ['--url', socket], ['--delivery', 'replayable']];
     expect(await Promise.all(ways.map((flags) => tail(...flags)))).toEqual(
@@ -48,18 +49,17 @@ describe('one history with several ways in and out', async () => {
       expect(item).toMatchObject({ event: { json: line } });
       break;
     }
-  });
 
-  it('aep emit sends by weida, and each aep tail continues where it stopped', async () => {
+    // The next one goes in by weida, and each tail continues where it stopped.
     const next = buildWire().json;
-    const sent = await aep.run(['emit', '-', '--url', socket], { input: `${next}\n` });
+    const sent = await aep.call(['emit', '-', '--url', socket], { input: `${next}\n` });
     expect(sent).toMatchObject({ code: 0, stderr: expect.stringContaining('1 accepted') });
-    const ways = [
+    const resumed = [
       ['--url', socket],
       ['--delivery', 'at_least_once'],
     ];
-    expect(await Promise.all(ways.map((flags) => tail(...flags)))).toEqual(
-      ways.map(() => `${next}\n`),
+    expect(await Promise.all(resumed.map((flags) => tail(...flags)))).toEqual(
+      resumed.map(() => `${next}\n`),
     );
   });
 
@@ -70,13 +70,13 @@ describe('one history with several ways in and out', async () => {
         /weida:\/\/\S+:\d+/.exec(collector.process.stdout() + collector.process.stderr()) ?? [];
       await loadIdentity(home.file('key.pem'), { create: true });
       const emit = ['emit', '--type', 'progress.status', '--session', 'far'];
-      const send = () => aep.run([...emit, '--url', address, '--key', home.file('key.pem')]);
+      const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);
 
       const rejected = await send();
       const [, command = ''] = /aep (token create .* sha256:\w+)/.exec(rejected.stderr) ?? [];
-      expect(await aep.run(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
+      expect(await aep.call(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
       expect(await send()).toMatchObject({ code: 0 });
-      expect((await aep.run(['access', 'list', 'senders'])).stdout).toContain('NAME');
+      expect((await aep.call(['access', 'list', 'senders'])).stdout).toContain('NAME');
     },
   );
 
@@ -86,7 +86,7 @@ describe('one history with several ways in and out', async () => {
     ['access create-token x --scope emit --key sha256:12', /must be a fingerprint/],
     ['access create-token x --scope control --user 1001', /scopes emit and observe/],
   ])('aep %s is a usage error', async (command, message) => {
-    expect(await aep.run(command.split(' '))).toMatchObject({
+    expect(await aep.call(command.split(' '))).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(message),
     });

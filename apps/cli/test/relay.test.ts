@@ -1,7 +1,8 @@
 import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, lines, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 describe('aep relay', () => {
   it(
@@ -31,7 +32,7 @@ describe('aep relay', () => {
       for (const [session, each] of Object.entries({ s1: one, s2: two })) {
         expect(
           (
-            await aep.run([
+            await aep.call([
               'emit',
               '--type',
               'progress.status',
@@ -64,7 +65,7 @@ describe('aep relay', () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
       const send = (prompt: string, url: string) =>
-        aep.run(['emit', '-', '--url', url], {
+        aep.call(['emit', '-', '--url', url], {
           input: buildWire({
             type: 'run.started',
             session: prompt,
@@ -104,14 +105,14 @@ describe('aep relay', () => {
       const aep = aepIn(home.path);
       const relay = aep.start(['relay', '--port', '0']);
       const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
-      expect(await aep.run(['sessions', '--url', url])).toMatchObject({
+      expect(await aep.call(['sessions', '--url', url])).toMatchObject({
         code: 1,
         stderr: `aep: ${url}/ has no history: it is not a collector, is an older version, or has that plugin disabled. Check --url\n`,
       });
-      expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
+      expect((await aep.call(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
         `aep: ${url}/ does not accept hook calls: it is not a collector`,
       );
-      const { stdout } = await aep.run(['agents', 'list'], { env: { AEP_URL: url } });
+      const { stdout } = await aep.call(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
         `collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`,
       );
@@ -135,7 +136,7 @@ describe('aep relay', () => {
   it('relay ignores the settings of the collector', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { stdout, stderr } = await aep.run(['config', 'check', 'relay'], {
+    const { stdout, stderr } = await aep.call(['config', 'check', 'relay'], {
       env: {
         AEP_UPSTREAM: 'http://127.0.0.1:1',
         AEP_DATA: '/x',
@@ -147,6 +148,6 @@ describe('aep relay', () => {
       expect.stringMatching(/^upstream = \["http:\/\/127\.0\.0\.1:1"\] \(environment\)/m),
       '',
     ]);
-    expect((await aep.run(['config', 'check', 'elsewhere'])).code).toBe(2);
+    expect((await aep.call(['config', 'check', 'elsewhere'])).code).toBe(2);
   });
 });

@@ -2,11 +2,12 @@ import { readdir, readFile, utimes } from 'node:fs/promises';
 
 import { findCollector, stopCollector } from '@aepkit/storage/running-collector';
 import { reservePort, tempDir } from '@aepkit/testkit';
+import { lines, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, bin, lines } from './support.js';
-import { startSession, writeFiles } from './user.js';
+import { aepIn, bin } from './support.js';
+import { startSession } from './user.js';
 
 /**
  * Runs the unit as systemd would, with no other variables than its own. Tests must not touch the

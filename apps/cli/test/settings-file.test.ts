@@ -18,12 +18,12 @@ it('collector and commands share the settings file of the user', { timeout: 60_0
   );
   const collector = aep.start(['collector']);
   await collector.output(new RegExp(`ready at http://127.0.0.1:${port}`));
-  expect(await aep.run(['status'])).toMatchObject({ code: 0 });
+  expect(await aep.call(['status'])).toMatchObject({ code: 0 });
   // With the data folder it finds the owner token, too.
-  expect((await aep.run(['access', 'pair'])).stdout).toMatch(
+  expect((await aep.call(['access', 'pair'])).stdout).toMatch(
     new RegExp(`^http://127.0.0.1:${port}/\\S*#code=`),
   );
-  expect((await aep.run(['agents', 'connect', 'claude-code', '--dry-run'])).stdout).toContain(
+  expect((await aep.call(['agents', 'connect', 'claude-code', '--dry-run'])).stdout).toContain(
     home.file('history/hook/launch'),
   );
   await collector.stop();
@@ -59,7 +59,7 @@ it(
     const [advice, AEP_DATA = ''] = await collector.output(
       /with a key, run: AEP_DATA="(.+)" npx --no aep access pair\n/,
     );
-    expect((await aep.run(['access', 'pair'], { env: { AEP_DATA } })).stdout).toContain('#code=');
+    expect((await aep.call(['access', 'pair'], { env: { AEP_DATA } })).stdout).toContain('#code=');
     const second = await aep.run(args, { env: { npm_command: 'start' } });
     expect(second.stderr).toContain(advice);
     await collector.stop();

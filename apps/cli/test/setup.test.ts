@@ -4,10 +4,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, DATA, SETTINGS, startCollector } from './support.js';
+import { aepIn, DATA, SETTINGS, startCollector } from './support.js';
 
 it(
   'aep setup connects agents, saves the answers, and starts the collector in the background',
@@ -109,25 +110,6 @@ it(
     expect(hooks).toContain('codex --hold 45');
   },
 );
-
-it('aep setup stores everything only if the user chooses that, and then preselects it', async () => {
-  await using home = await tempDir();
-  const chosen = async (input: string): Promise<string> => {
-    await aepIn(home.path).run(['setup'], { input, env: { PATH: '' } });
-    return await readFile(home.file(SETTINGS), 'utf8');
-  };
-  expect(await chosen('3\n')).toBe('capture = "full"\n');
-  expect(await chosen('\n')).toBe('capture = "full"\n');
-  expect(await chosen('2\n')).toBe('capture = "default"\n');
-});
-
-it('aep setup says what is in force if the input ends early', async () => {
-  await using home = await tempDir();
-  expect(await aepIn(home.path).run(['setup'], { input: '' })).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('before the last question') as string,
-  });
-});
 
 it(
   'after a stopped import, aep setup ends with 0, and aep history import with 130',

@@ -5,9 +5,18 @@ import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { createOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
+import type { Host } from '@aepkit/commands';
+import {
+  type RunningCommand,
+  startInProcess,
+  type TestHostOptions,
+} from '@aepkit/commands/testing';
 import { dataFolder, settingsFile, spoolFolder } from '@aepkit/config/folders';
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
+import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
+
+import { createContext, runAep } from '../src/program.js';
 
 export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 
@@ -18,25 +27,15 @@ export const DATA = relative(ANY_USER.home, dataFolder(ANY_USER));
 export const SETTINGS = relative(ANY_USER.home, settingsFile(ANY_USER));
 export const SPOOL = relative(ANY_USER.home, spoolFolder(ANY_USER) ?? '');
 
-/** Environment without the settings of this machine. */
-export function cleanEnv(
-  home: string,
-  more: Readonly<Record<string, string>> = {},
-): Record<string, string | undefined> {
-  const cleared = Object.fromEntries(
-    Object.keys(process.env)
-      .filter((name) =>
-        /^(AEP|XDG|CLAUDE_CODE)_|^(CI|ZDOTDIR|npm_command)$|_(DIR|HOME)$/.test(name),
-      )
-      .map((name) => [name, undefined]),
-  );
-  return { ...cleared, HOME: home, USERPROFILE: home, NO_COLOR: '1', BROWSER: 'none', ...more };
-}
-
 export interface Aep {
+  /**
+   * Runs `aep` in this process, which is much cheaper than `run`. Use it unless the process is the
+   * subject, or the command runs a server or a hook.
+   */
+  call(args: readonly string[], options?: TestHostOptions): RunningCommand['exit'];
   /** Starts `aep`. */
   start(args: readonly string[], env?: Readonly<Record<string, string>>, cwd?: string): Launched;
-  /** Runs `aep` until it ends. */
+  /** Runs `aep` as a process until it ends. */
   run(
     args: readonly string[],
     options?: { input?: string | Uint8Array; env?: Readonly<Record<string, string>> },
@@ -46,6 +45,11 @@ export interface Aep {
 /** Returns functions that run `aep` with this home folder. */
 export function aepIn(home: string): Aep {
   return {
+    async call(args, options) {
+      using borrowed = borrowEnv(cleanEnv(home, options?.env));
+      const main = (host: Host) => runAep(createContext(host), args);
+      return await startInProcess(main, { input: '', ...options, env: borrowed.env }).exit;
+    },
     start: (args, env, cwd) =>
       launchNode(bin, { args, env: cleanEnv(home, env), ...(cwd === undefined ? {} : { cwd }) }),
     run: (args, { input = '', env } = {}) =>
@@ -62,24 +66,6 @@ export async function startCollector(
   const process = aep.start(['collector', '--port', '0', '--log-level', 'error', ...args], env);
   const match = await process.output(/ready at (http:\/\/127\.0\.0\.1:(\d+))/);
   return { url: match[1] ?? '', port: match[2] ?? '', process };
-}
-
-export function lines(text: string): string[] {
-  return text.split('\n').filter((line) => line !== '');
-}
-
-/** Starts a server that accepts connections and never answers. */
-export async function silentServer(): Promise<AsyncDisposable & { readonly url: string }> {
-  const sockets = new Set<Socket>();
-  const server = createServer((socket) => void sockets.add(socket.on('error', () => undefined)));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    async [Symbol.asyncDispose]() {
-      for (const socket of sockets) socket.destroy();
-      await new Promise((resolve) => server.close(resolve));
-    },
-  };
 }
 
 /** Server that hook commands accept as the collector of their user. */

@@ -1,20 +1,7 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readFile } from 'node:fs/promises';
 
 import { type Exit, launch, type TempDir } from '@aepkit/testkit';
-
-import { cleanEnv } from './support.js';
-
-/** Writes files into a home folder. Those in `bin` are programs. */
-export async function writeFiles(
-  home: TempDir,
-  files: Readonly<Record<string, string>>,
-): Promise<void> {
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(home.file(name)), { recursive: true });
-    await writeFile(home.file(name), text, { mode: name.startsWith('bin/') ? 0o755 : 0o600 });
-  }
-}
+import { cleanEnv } from '@aepkit/testkit/commands';
 
 /** Starts a session as Claude Code does, with the first command in its settings. */
 export async function startSession(home: TempDir, session: string): Promise<Exit> {

@@ -1,0 +1,62 @@
+import type { AepEvent } from '@aepkit/envelope';
+import { registry } from '@aepkit/taxonomy';
+import { buildEvent } from '@aepkit/testkit';
+import { describe, expect, it } from 'vitest';
+
+import { eventLine, issueText } from '../../src/events/event-text.js';
+
+const line = (overrides: Record<string, unknown>): string => eventLine(buildEvent(overrides));
+
+describe('eventLine', () => {
+  it('eventLine shows type, session, subject and payload of every mandatory type [T-002]', () => {
+    const mandatory = registry.filter(({ status }) => status === 'mandatory');
+    expect(mandatory).toHaveLength(14);
+    for (const { type } of mandatory) {
+      const text = line({
+        type,
+        session: 'session-1',
+        subject: 'Bash',
+        data: { reason: 'error', tool: { name: 'Bash' }, n: 3, list: [1] },
+      });
+      expect(text).toContain(` session-1 ${type} Bash reason=error tool.name=Bash n=3`);
+    }
+  });
+
+  it('eventLine shows unknown types, and Events without session or payload', () => {
+    expect(line({ type: 'x.acme.deploy.done', data: undefined })).toMatch(
+      / s1 x\.acme\.deploy\.done$/,
+    );
+    expect(
+      line({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+    ).toMatch(/ a1 agent\.idle$/);
+  });
+
+  it('eventLine shows an Event in one line, even if its strings have line breaks', () => {
+    const text = line({
+      subject: 'a\nb\u2028c',
+      session: '\u001b[31m',
+      data: { '\r': '\u0000'.repeat(1000) },
+    });
+
+    expect(text).not.toMatch(/[\u0000-\u001f\u2028]/);
+    expect(text.length).toBeLessThan(400);
+  });
+
+  it('eventLine shows an unreadable time unchanged', () => {
+    expect(
+      eventLine({ ...(buildEvent() as object), time: '2016-12-31T23:59:60Z' } as AepEvent),
+    ).toContain('2016-12-31T23:59:60Z');
+  });
+});
+
+describe('issueText', () => {
+  it('issueText has the path once, even if the message starts with it', () => {
+    expect(issueText({ code: 'c', path: '$.a', message: '$.a: is wrong' })).toBe(
+      'c at $.a: is wrong',
+    );
+    expect(issueText({ code: 'c', path: '$.a', message: 'is wrong' })).toBe('c at $.a: is wrong');
+    expect(issueText({ code: 'c', path: '$', message: '$.a: is wrong' })).toBe(
+      'c at $: $.a: is wrong',
+    );
+  });
+});

@@ -1,0 +1,70 @@
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
+
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it } from 'vitest';
+
+import { Context } from '../../src/context.js';
+import {
+  defaultPositionFile,
+  logPositions,
+  sessionPositions,
+} from '../../src/events/position-file.js';
+import { createTestHost } from '../../src/testing.js';
+
+const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
+
+it('a position file keeps the latest position of each session of each source across runs', async () => {
+  needs('file modes');
+  await using dir = await tempDir();
+  const path = dir.file('deep', 'positions.json');
+  const first = await sessionPositions({ path, isResumed: false });
+  await first.save([position, { ...position, source: 'other' }]);
+  await first.save([{ ...position, seq: 9 }]);
+  expect(await (await sessionPositions({ path, isResumed: true })).load()).toEqual([
+    { ...position, seq: 9 },
+    { ...position, source: 'other' },
+  ]);
+  expect((await stat(path)).mode & 0o777).toBe(0o600);
+  expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
+});
+
+it.each([
+  '',
+  '[]',
+  '{"version":1}',
+  '{"version":2,"positions":[],"logs":{}}',
+  '{"version":1,"positions":[{"seq":1}],"logs":[]}',
+  '{"version":1,"positions":[{"source":"a","session":"s","epoch":0,"seq":1.5}],"logs":{"a":{}}}',
+])('a position file is rejected if it contains %j', async (text) => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('p'), text);
+  const file = { path: dir.file('p'), isResumed: true };
+  await expect(sessionPositions(file)).rejects.toMatchObject({ exitCode: 2 });
+  await expect(logPositions(file).load()).rejects.toMatchObject({ exitCode: 2 });
+});
+
+it('a position file that cannot be written is an error, and leaves no draft', async () => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('p'));
+  for (const path of [
+    dir.file('p'),
+    ...(process.platform === 'linux' ? ['/proc/aepkit/positions.json'] : []),
+  ]) {
+    await expect(
+      (await sessionPositions({ path, isResumed: false })).save([position]),
+    ).rejects.toMatchObject({ exitCode: 1 });
+  }
+  expect(await readdir(dir.path)).toEqual(['p']);
+});
+
+it('each collector and each filter has its own position file', () => {
+  const context = new Context(createTestHost());
+  const names = ['http://a/', 'http://b/'].flatMap((url) =>
+    [undefined, '{}', '{"type":"run.*"}'].map((filter) =>
+      defaultPositionFile(context, url, filter),
+    ),
+  );
+  expect(new Set(names).size).toBe(6);
+  expect(names[0]).toMatch(/aepkit.tail-[0-9a-f]{16}\.json$/);
+});

@@ -1,0 +1,112 @@
+import { writeFileSync } from 'node:fs';
+
+import { buildSession, buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { lines, silentServer } from '@aepkit/testkit/commands';
+import { afterAll, describe, expect, it } from 'vitest';
+
+import { aepIn, startEndpoint } from '../support.js';
+
+describe('tail --no-follow without Events to show', () => {
+  /** Returns the messages of `tail`, by default in a terminal. */
+  async function told(home: TempDir, args: readonly string[], terminal = true): Promise<string> {
+    return (await aepIn(home.path).run(['tail', '--no-follow', ...args], { terminal })).stderr;
+  }
+  const NO_MATCH = ['--no-resume', '--session', 'nosuch'];
+
+  it('tail --no-follow says that an endpoint has no Events to show, but only in a terminal', async () => {
+    await using home = await tempDir();
+    await using endpoint = await startEndpoint();
+    const { url } = endpoint;
+    expect(await told(home, [url, '--no-resume'])).toBe('there are no Events\n');
+    expect(await told(home, [url, ...NO_MATCH])).toBe('no Event matches\n');
+    expect(await told(home, [url, ...NO_MATCH], false)).toBe('');
+    await aepIn(home.path).run([
+      'emit',
+      '--url',
+      url,
+      '--type',
+      'progress.status',
+      '--session',
+      's',
+    ]);
+    expect(await told(home, [url])).toBe('');
+    expect(await told(home, [url])).toMatch(/^continuing after .*\nno new Events\n$/);
+  });
+
+  it('tail --no-follow says that a log has no Events to show', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    writeFileSync(log, `${buildWire({ seq: 1 }).json}\n`);
+    expect(await told(home, [log, '--no-resume'])).toBe('');
+    expect(await told(home, [log, ...NO_MATCH])).toBe('no Event matches\n');
+    expect(await told(home, [log, ...NO_MATCH], false)).toBe('');
+    expect(await told(home, [log, '--no-resume', '--lines', '0'])).toBe('');
+    expect(await told(home, [log])).toBe('');
+    expect(await told(home, [log])).toMatch(/^continuing after .*\nno new Events\n$/);
+  });
+});
+
+describe('tail', async () => {
+  const home = await tempDir();
+  const aep = aepIn(home.path);
+  const endpoint = await startEndpoint();
+  afterAll(() => endpoint[Symbol.asyncDispose]().then(home.remove));
+
+  it('tail escapes control characters, shortens long lines, and stops after --count', async () => {
+    const events = buildSession(5, {
+      session: 's\u001b[2J',
+      subject: 'x\u001b]52;c;aGk=\u0007\rfake',
+      data: { tool: { name: 'n\u202e'.repeat(500) } },
+    });
+    await aep.run(['emit', '-'], {
+      env: { AEP_URL: endpoint.url },
+      input: events.map(({ json }) => json).join('\n'),
+    });
+    const shown = await aep.run(['tail', '--count', '2', '--no-resume', '--url', endpoint.url]);
+    expect(shown.code).toBe(0);
+    expect(lines(shown.stdout)).toHaveLength(2);
+    expect(shown.stdout).toContain('\\x1b]52;c;aGk=\\x07\\x0dfake');
+
+    expect(shown.stdout).not.toMatch(/[\u001b\u0007\r\u202e]/);
+    const raw = await aep.run([
+      'tail',
+      '--json',
+      '--count',
+      '2',
+      '--no-resume',
+      '--url',
+      endpoint.url,
+    ]);
+    expect(lines(raw.stdout)).toEqual(events.slice(0, 2).map(({ json }) => json));
+  });
+
+  it('tail reports an invalid filter, and fails', async () => {
+    const { code, stdout, stderr } = await aep.run([
+      'tail',
+      '--filter',
+      '{"seq":1}',
+      '--url',
+      endpoint.url,
+    ]);
+    expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining('invalid-filter')]);
+  });
+});
+
+describe('tail without an answer', () => {
+  it('tail says that it waits if a collector accepts the connection and does not answer', async () => {
+    await using home = await tempDir();
+    await using silent = await silentServer();
+    const tail = aepIn(home.path).start(['tail', '--url', silent.url]);
+    expect((await tail.output(/^waiting for (.*)$/m))[1]).toBe(`${silent.url}/`);
+    expect((await tail.stop('SIGINT')).stdout).toBe('');
+  });
+});
+
+it('tail asks for a URL if the program has no local collector', async () => {
+  await using home = await tempDir();
+  expect(await aepIn(home.path).run(['tail'])).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: 'aep: name an endpoint with --url or AEP_URL\n',
+  });
+});

@@ -1,0 +1,102 @@
+import { existsSync } from 'node:fs';
+
+import { tempDir } from '@aepkit/testkit';
+import { describeQuic, hasQuic } from '@aepkit/testkit/quic';
+import { needs } from '@aepkit/testkit/system';
+import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
+
+import type { RunningCommand } from '../../src/testing.js';
+import { aepIn } from '../support.js';
+
+needs('Unix sockets');
+
+const home = await tempDir();
+const aep = aepIn(home.path);
+const socket = home.file('app.sock');
+const SERVE = [
+  'weida',
+  'serve',
+  socket,
+  '--echo',
+  '/echo',
+  '--pull',
+  '/jobs',
+  '--publish',
+  '/prices',
+  '--queue',
+  '/orders',
+];
+let server: RunningCommand;
+const weida = (command: string, args: string[], input = '') =>
+  aep.run(['weida', command, socket, ...args], { input });
+
+beforeEach(async () => {
+  server = aep.start(SERVE);
+  await server.output(/listening at weida\+unix:/);
+});
+afterEach(() => server.stop());
+afterAll(() => home.remove());
+
+it('aep weida request streams standard input and prints the exact reply', async () => {
+  const input = 'é\u001b\n'.repeat(200_000);
+  expect(await weida('request', ['/echo', '-'], input)).toMatchObject({
+    code: 0,
+    stdout: input,
+    stderr: '',
+  });
+});
+
+it('aep weida push reaches the server, which escapes control characters, and fails for an unknown path', async () => {
+  expect((await weida('push', ['/jobs', 'a\u001bb'])).code).toBe(0);
+  await server.output(/^a\\x1bb$/m);
+  expect(await weida('push', ['/nothing'])).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('unknown-endpoint'),
+  });
+});
+
+it('aep weida sub prints the publications that match its filter', async () => {
+  const sub = aep.start(['weida', 'sub', socket, '/prices', 'px.*', '--count', '1']);
+  await sub.output(/subscribed/);
+  server.stdin.write('fx.usd 2\npx.eur 1 euro\n');
+  expect(await sub.exit).toMatchObject({ code: 0, stdout: 'px.eur 1 euro\n' });
+});
+
+it('aep weida sub --queue prints an accepted message', async () => {
+  expect((await weida('request', ['/orders', '7', '--topic', 'eu'])).stderr).toBe('accepted\n');
+  expect(
+    JSON.parse((await weida('sub', ['/orders', '--queue', '--count', '1', '--json'])).stdout),
+  ).toEqual({ path: '/orders', topic: 'eu', payload: '7' });
+});
+
+it('aep weida serve removes its socket at Ctrl-C, and a request then says what to do', async () => {
+  expect([(await server.stop('SIGINT')).code, existsSync(socket)]).toEqual([0, false]);
+  expect(await weida('request', ['/echo'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Start it'),
+  });
+});
+
+describeQuic('aep weida over QUIC', () => {
+  it('aep weida serve takes a push from the key that it pins, and from no other client', async () => {
+    const key = home.file('client.pem');
+    const fingerprint = (await aep.run(['weida', 'key', key])).stdout.trim();
+    const flags = ['--pull', '/jobs', '--json', '--clients', fingerprint];
+    const quic = aep.start(['weida', 'serve', 'weida://127.0.0.1:0', ...flags]);
+    const [, address = ''] = await quic.output(/listening at (\S+)\n/);
+    const push = (...args: string[]) => aep.run(['weida', 'push', address, '/jobs', ...args]);
+    expect(await Promise.all([push('a', '--key', key), push('b')])).toMatchObject([
+      { code: 0 },
+      { code: 3, stderr: expect.stringContaining('untrusted') },
+    ]);
+    const { code, stdout } = await quic.stop('SIGINT');
+    expect([code, JSON.parse(stdout)]).toMatchObject([0, { fingerprint, payload: 'a' }]);
+  });
+});
+
+if (!hasQuic) {
+  it('weida:// names the command that builds QUIC', async () => {
+    const { stderr } = await aep.run(['weida', 'serve', 'weida://127.0.0.1:0', '--echo', '/echo']);
+    expect(stderr).toContain('npm run build:quic');
+  });
+}

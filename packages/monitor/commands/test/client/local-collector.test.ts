@@ -1,0 +1,94 @@
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
+
+import { type EndpointFlags, findEndpoint } from '@aepkit/commands';
+import { createTestHost } from '@aepkit/commands/testing';
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { describe, expect, it } from 'vitest';
+
+import { createContext } from '../support.js';
+
+const OWNER = 'o'.repeat(43);
+const owner = (over: object = {}): string =>
+  JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
+
+function find(flags: EndpointFlags, env: Readonly<Record<string, string>>) {
+  return findEndpoint(createContext(createTestHost({ env })), flags);
+}
+
+describe('findEndpoint', () => {
+  it('findEndpoint warns once if a token would cross the network without TLS', async () => {
+    const host = createTestHost({ env: { AEP_TOKEN: 'secret' } });
+    const context = createContext(host);
+    for (const url of [
+      'http://plain.example',
+      'http://plain.example',
+      'https://safe.example',
+      'http://[::1]:1',
+    ]) {
+      await findEndpoint(context, { url });
+    }
+    expect(host.written.stderr).toMatch(/^.*plain\.example without encryption.*\n$/);
+  });
+
+  it.each([
+    ['a single token', ' secret-token-1\n', 'secret-token-1'],
+    ['the file of an owner', `${owner()}\n`, OWNER],
+    [
+      'the first line with the scope control',
+      '# mine\nweb observe first-token-12\nold all sha256:00\nme emit,control second-token-1\n',
+      'second-token-1',
+    ],
+    ['the scope all', 'me all the-token-0001', 'the-token-0001'],
+  ])('findEndpoint reads a token file: %s', async (_name, text, token) => {
+    await using home = await tempDir();
+    await writeFile(home.file('t'), text, { mode: 0o600 });
+    expect(await find({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({
+      url: 'http://127.0.0.1:8787/',
+      token,
+    });
+  });
+
+  it.each([
+    ['has no token', 'web observe first-token-12\n', 0o600],
+    ['other users can read', 'secret', 0o644],
+    ['is not a file', undefined, 0],
+    ['cannot read', null, 0],
+  ])(
+    'findEndpoint rejects an unusable token file without quoting it: %s',
+    async (reason, text, mode) => {
+      needs('file modes');
+      await using home = await tempDir();
+      if (text === undefined) await mkdir(home.file('t'));
+      if (typeof text === 'string') {
+        await writeFile(home.file('t'), text);
+        await chmod(home.file('t'), mode);
+      }
+      await expect(find({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({
+        exitCode: 2,
+        message: expect.stringContaining(reason) as string,
+      });
+    },
+  );
+
+  it("uses the owner's key for your own collector, and AEP_TOKEN for others", async () => {
+    await using home = await tempDir();
+    await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
+    const env = { AEP_DATA: home.path };
+    expect(await find({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await find({ url: 'http://localhost:8787' }, env)).toEqual({
+      url: 'http://127.0.0.1:8787/',
+      token: OWNER,
+    });
+    expect(await find({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
+    expect(
+      await find({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' }),
+    ).toMatchObject({ token: 'mine' });
+    expect(await find({ url: 'http://127.0.0.1:9000' }, env)).toMatchObject({ token: undefined });
+    expect(await find({ url: 'https://elsewhere.example' }, env)).toMatchObject({
+      token: undefined,
+    });
+    await writeFile(home.file('owner-token'), owner({ pid: 2 ** 22 + 1 }), { mode: 0o600 });
+    expect(await find({}, env)).toMatchObject({ token: undefined });
+  });
+});

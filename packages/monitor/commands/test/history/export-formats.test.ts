@@ -1,0 +1,81 @@
+import { writeFileSync } from 'node:fs';
+
+import { startCollector } from '@aepkit/collector';
+import { decodeTraces } from '@aepkit/otlp';
+import { buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
+
+import { aepIn } from '../support.js';
+
+const EVENTS = [
+  buildWire({
+    type: 'run.started',
+    run: 'r1',
+    seq: 0,
+    capture: 'redacted',
+    data: { prompt: 'kumquat' },
+  }),
+  buildWire({ type: 'run.finished', run: 'r1', seq: 2, data: {}, shopzone: 3 }),
+  // It is stored out of order.
+  buildWire({ type: 'x.a1.run.usage', run: 'r1', seq: 1, data: { models: [{ input: 5 }] } }),
+];
+
+let dir: TempDir;
+const aep = (...args: string[]) =>
+  aepIn(dir.path).run(args, { env: { AEP_DATA: dir.file('target') } });
+const exportAs = async (...flags: string[]) =>
+  (await aep('history', 'export', '--data', dir.file('source'), '--format', ...flags)).stdout;
+
+beforeAll(async () => {
+  dir = await tempDir();
+  const collector = await startCollector({ port: 0, data: dir.file('source'), spool: 'off' });
+  await fetch(`${collector.url}/events`, {
+    method: 'POST',
+    headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
+    body: EVENTS.map(({ json }) => json).join('\n'),
+  });
+  await collector.close();
+  return dir.remove;
+});
+
+it('[G-031] aep history export writes OTLP without text, unless a level is given', async () => {
+  const traces = await exportAs('otlp-traces');
+  const { spans } = decodeTraces(Buffer.from(traces), 'json');
+  expect(spans.map(({ name }) => name)).toEqual(['invoke_agent a1', 'chat']);
+  expect(traces).not.toContain('kumquat');
+  expect(await exportAs('otlp-logs', '--capture', 'redacted')).toMatch(
+    /dev\.aep\.run\.started.*kumquat/,
+  );
+});
+
+it('[G-017] aep history export lowers an Event before it becomes a CloudEvent', async () => {
+  const [first = ''] = (await exportAs('cloudevents', '--capture', 'metadata')).split('\n');
+  expect(JSON.parse(first)).toMatchObject({ aepcapture: 'metadata' });
+  expect(first).not.toContain('kumquat');
+});
+
+it('aep history import restores exported CloudEvents from lines and batches, and reports the rest', async () => {
+  const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
+  writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
+  writeFileSync(dir.file('batch'), JSON.stringify(JSON.parse(`[${others.join()}]`), null, 2));
+  const collector = await startCollector({ port: 0, data: dir.file('target'), spool: 'off' });
+  onTestFinished(() => collector.close());
+
+  const flags = ['--url', collector.url, '--format', 'cloudevents', '--keep-going'];
+  const { code, stderr } = await aep(
+    'history',
+    'import',
+    ...flags,
+    dir.file('lines'),
+    dir.file('batch'),
+  );
+  expect(stderr).toMatch(/lines:4: [^]*skipped 1 CloudEvent [^]*3 Events accepted/);
+  expect(code).toBe(1);
+
+  const { stdout } = await aep('history', 'export', '--data', dir.file('target'));
+  const restored = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect(restored).toEqual(EVENTS.map(({ event }) => event));
+});

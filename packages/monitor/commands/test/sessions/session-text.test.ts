@@ -1,0 +1,60 @@
+import { buildActivity, toOverview } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import { clip, column } from '@aepkit/commands';
+import { createTestHost } from '@aepkit/commands/testing';
+import { buildEvent } from '@aepkit/testkit';
+import stringWidth from 'string-width';
+import { expect, it } from 'vitest';
+
+import { sessionLines } from '../../src/sessions/session-text.js';
+import { createContext } from '../support.js';
+
+const context = createContext(createTestHost());
+const NOW = Date.UTC(2026, 0, 1, 12);
+
+function session(name: string): Session {
+  const event = buildEvent({
+    type: 'run.started',
+    data: { prompt: 'Add a test' },
+    capture: 'redacted',
+    time: new Date(NOW - 5000).toISOString(),
+  });
+  return {
+    ...toOverview(buildActivity(event.source, event.session ?? '', [event]), NOW),
+    sessionId: 1,
+    sender: 'owner',
+    pinned: false,
+    seenAt: 0,
+    name,
+  };
+}
+
+it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
+  const lines = sessionLines(
+    context,
+    ['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(
+      session,
+    ),
+    NOW,
+  );
+  const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Add a test'))));
+  expect(new Set(starts).size).toBe(1);
+  expect(lines[0]).toMatch(/^Working {4}5 s/);
+  expect(lines.join('')).not.toContain('\u001b');
+});
+
+it('the list of sessions does not treat localhost as another machine', () => {
+  const text = (...hosts: string[]) =>
+    sessionLines(
+      context,
+      hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })),
+      NOW,
+    ).join();
+  expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
+  expect(text('server', 'laptop')).toMatch(/server.*laptop/);
+});
+
+it('long text is cut between characters', () => {
+  expect(clip('代码审查', 5)).toBe('代码…');
+  expect(column('ab', 4)).toBe('ab  ');
+});

@@ -1,0 +1,139 @@
+import type { UsageReport } from '@aepkit/api';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
+import stringWidth from 'string-width';
+import { expect, it } from 'vitest';
+
+import { usageLines } from '../../src/sessions/usage.js';
+import { aepIn, startCollector } from '../support.js';
+
+const sums = {
+  inputTokens: 5_700_000,
+  outputTokens: 10_000,
+  cacheReadTokens: 5_300_000,
+  cacheWriteTokens: 0,
+  turns: 12,
+  turnsWithoutTokens: 0,
+  calls: 1410,
+  cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 },
+};
+
+it('usage keeps columns in line for Chinese names, emoji and combining accents', () => {
+  const folders = [
+    '~/shop',
+    '代码审查',
+    'レビュー担当のとても長い名前のフォルダーです',
+    'cafe\u0301 👩‍👩‍👧',
+    '\u001b[2J',
+    null,
+  ];
+  const usage: UsageReport = {
+    unpriced: [],
+    since: 0,
+    until: 1,
+    by: 'folder',
+    zone: 'UTC',
+    total: sums,
+    groups: folders.length,
+    rows: folders.map((key) => ({ ...sums, key, models: [] })),
+  };
+  const table = usageLines(usage).slice(1, folders.length + 2);
+  expect(
+    new Set(table.map((line) => stringWidth(line.slice(0, line.indexOf('5.71M'))))),
+  ).toHaveProperty('size', 1);
+  expect(table[0]).toMatch(/^~\/shop +5\.71M +93 % +12 +1,410 +\$8\.10$/);
+  expect(table.join('')).not.toContain('\u001b');
+});
+
+it('usage prints tokens and cost, and says what is an estimate and what is missing', async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const collector = await startCollector(aep, { data: home.file('data') });
+  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  expect((await aep.run(['usage'], { env })).stdout).toBe('No turns in this period.\n');
+  const models = [
+    { model: 'gpt-5', requests: 1, input: 100_000, output: 1000 },
+    { model: 'unheard-of', requests: 1, input: 5, output: 1 },
+  ];
+  const data = [{ cwd: '~/shop' }, {}, { models }];
+  const events = ['session.started', 'run.started', 'x.codex.run.usage'].map(
+    (type, seq) =>
+      buildWire({
+        seq,
+        session: 's1',
+        type,
+        run: 'r1',
+        data: data[seq],
+        capture: 'redacted',
+        time: new Date().toISOString(),
+      }).json,
+  );
+  const headers = { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' };
+  expect(
+    (
+      await fetch(`${collector.url}/events`, {
+        method: 'POST',
+        body: `${events.join('\n')}\n`,
+        headers,
+      })
+    ).status,
+  ).toBe(202);
+  const { code, stdout } = await aep.run(['usage', '--by', 'model', '--since', '2d'], { env });
+  expect([code, lines(stdout)]).toEqual([
+    0,
+    [
+      expect.stringMatching(/^Model +tokens +cached +turns +calls +cost$/),
+      expect.stringMatching(/^gpt-5 +101K +0 % +1 +0 +\$0\.14$/),
+      expect.stringMatching(/^unheard-of +6 +0 % +1 +0 +–$/),
+      expect.stringMatching(/^Total +101K +0 % +1 +0 +\$0\.14\+$/),
+      'A turn with several models counts in each of their lines, and once in the total.',
+      'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
+      'The price of 6 tokens is unknown. To see their models, add --explain.',
+    ],
+  ]);
+  // The shell replaces ~.
+  expect(
+    (await aep.run(['usage', '--by', 'folder', '--folder', home.file('shop')], { env })).stdout,
+  ).toMatch(/^~\/shop +101K/m);
+  expect((await aep.run(['usage', '--folder', home.path], { env })).stdout).toBe(
+    'No turns in this period.\n',
+  );
+  expect((await aep.run(['usage', '--explain'], { env })).stdout).toMatch(
+    /\$0\.00 stated by agents, \$0\.14 estimated[^]*^No price unheard-of: 6 tokens$/m,
+  );
+  expect(JSON.parse((await aep.run(['usage', '--json'], { env })).stdout)).toMatchObject({
+    by: 'day',
+    groups: 7,
+    total: { turns: 1 },
+  });
+  // The capture level `full` stores the whole path of the same folder.
+  const steps = [
+    { type: 'session.started', data: { cwd: home.file('shop') } },
+    { type: 'run.started' },
+    { type: 'x.codex.run.usage', data: { models, cost: { total: 2.5, currency: 'USD' } } },
+  ];
+  const body = steps
+    .map(
+      (step, seq) =>
+        buildWire({
+          ...step,
+          seq,
+          session: 's2',
+          run: 'r2',
+          capture: 'full',
+          time: new Date().toISOString(),
+        }).json,
+    )
+    .join('\n');
+  await fetch(`${collector.url}/events`, { method: 'POST', body, headers });
+  expect((await aep.run(['usage', '--folder', home.file('shop')], { env })).stdout).toMatch(
+    /^Total +202K/m,
+  );
+  const shown = await Promise.all(
+    ['s1', 's2'].map(
+      async (id) => /0 calls, (.*\$.*)/.exec((await aep.run(['show', id], { env })).stdout)?.[1],
+    ),
+  );
+  expect(shown).toEqual(['about $0.14', '$2.50']);
+  await collector.close();
+});

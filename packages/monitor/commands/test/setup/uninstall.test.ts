@@ -1,0 +1,52 @@
+import { readdir, symlink } from 'node:fs/promises';
+
+import { tempDir } from '@aepkit/testkit';
+import { writeFiles } from '@aepkit/testkit/commands';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it } from 'vitest';
+
+import { aepIn, DATA } from '../support.js';
+
+it('uninstall deletes a history that was moved to another disk with a link', async () => {
+  needs('symbolic links');
+  await using home = await tempDir();
+  await writeFiles(home, {
+    'disk/history.sqlite': '',
+    'disk/follow/0123456789abcdef.json': '',
+    'disk/hook/closed-gates': '',
+    'disk/weida-key.pem': '',
+    'disk/thesis.txt': 'mine',
+    [`${DATA}/../other`]: '',
+  });
+  await symlink(home.file('disk'), home.file(DATA));
+  expect(await aepIn(home.path).run(['uninstall', '--yes', '--delete-data'])).toMatchObject({
+    code: 0,
+  });
+  expect(await readdir(home.file('disk'))).toEqual(['thesis.txt']);
+});
+
+it('uninstall keeps the files of a person in folders named follow, hook and tokens', async () => {
+  await using home = await tempDir();
+  await writeFiles(home, {
+    'work/follow/people.json': 'mine',
+    'work/follow/0123456789abcdef.json': '',
+    'work/hook/deploy.mjs': 'mine',
+    'work/tokens/colours.css': 'mine',
+    'work/hook/pi.mjs': '',
+    'work/hook/spool/call': '',
+  });
+  expect(
+    await aepIn(home.path).run(['uninstall', '--yes', '--delete-data'], {
+      env: { AEP_DATA: home.file('work') },
+    }),
+  ).toMatchObject({ code: 0 });
+  const left = await readdir(home.file('work'), { recursive: true });
+  expect(left.map((path) => path.replaceAll('\\', '/')).sort()).toEqual([
+    'follow',
+    'follow/people.json',
+    'hook',
+    'hook/deploy.mjs',
+    'tokens',
+    'tokens/colours.css',
+  ]);
+});

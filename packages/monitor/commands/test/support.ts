@@ -1,0 +1,79 @@
+import { createRequire } from 'node:module';
+import { relative, resolve } from 'node:path';
+
+import { type CollectorSettings, defineProgram, startCollector as start } from '@aepkit/collector';
+import { type Host, protocolCommands, runProgram } from '@aepkit/commands';
+import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
+import { dataFolder, settingsFile } from '@aepkit/config/folders';
+import { renderSessionHtml } from '@aepkit/console';
+import { RELAY } from '@aepkit/relay';
+import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
+
+import { type App, findLocalCollector, monitorCommands, MonitorContext } from '../src/index.js';
+
+const ANY_USER = { platform: process.platform, env: {}, home: resolve('/home') };
+
+/** Places of aepkit on this system, relative to the home folder. */
+export const DATA = relative(ANY_USER.home, dataFolder(ANY_USER));
+export const SETTINGS = relative(ANY_USER.home, settingsFile(ANY_USER));
+
+const main = resolve('/usr/lib/node_modules/@aepkit/cli/bin/aep.js');
+const hookCommand = createRequire(import.meta.url).resolve('@aepkit/hook-client/run-hook');
+
+const APP: App = {
+  version: '1.2.3',
+  main,
+  hookProgram: hookCommand,
+  loadServers: (sources) =>
+    Promise.resolve({
+      collector: { ...defineProgram({ sources, hookCommand, main }), sources },
+      relay: { ...RELAY, sources },
+      runCollector: () =>
+        Promise.reject(new Error('it takes over the process: test it in apps/cli')),
+    }),
+  renderSessionHtml,
+  openBrowser: () => Promise.resolve(),
+  errorCodes: () => [],
+  isOpenCommand: () => false,
+};
+
+export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalCollector);
+
+const PROGRAM = { commands: { 'Commands:': { ...protocolCommands, ...monitorCommands } } };
+
+export type Aep = ReturnType<typeof aepIn>;
+
+/** Returns functions that run commands in this process, with this home folder and these variables. */
+export function aepIn(home: string, shared: Host['env'] = {}) {
+  function start(args: readonly string[], options: TestHostOptions = {}) {
+    const borrowed = borrowEnv(cleanEnv(home, { ...shared, ...options.env }));
+    const run = (host: Host) =>
+      runProgram(createContext(host), PROGRAM, args).finally(() => borrowed[Symbol.dispose]());
+    return startInProcess(run, { ...options, env: borrowed.env });
+  }
+  return {
+    home,
+    start,
+    /** Runs a command to its end. Standard input is empty by default. */
+    run: (args: readonly string[], options?: TestHostOptions) =>
+      start(args, { input: '', ...options }).exit,
+  };
+}
+
+export type TestCollector = Awaited<ReturnType<typeof startCollector>>;
+
+/**
+ * Starts the user's collector in this process. Don't run commands that stop it: they would signal
+ * the test itself.
+ */
+export async function startCollector({ home }: Aep, settings: CollectorSettings = {}) {
+  const borrowed = borrowEnv(cleanEnv(home));
+  const sources = { env: borrowed.env, userConfig: settingsFile() };
+  const collector = await start(
+    { port: 0, 'shutdown-ms': 0, ...settings },
+    { program: { sources, hookCommand, main } },
+  );
+  let closed: Promise<void> | undefined;
+  const close = () => (closed ??= collector.close().finally(() => borrowed[Symbol.dispose]()));
+  return { url: collector.url, port: String(collector.port), close, [Symbol.asyncDispose]: close };
+}
