@@ -1,7 +1,6 @@
 // Made-up work of several agents in the last week, for pictures and for looking at the page by
 // hand.
 
-const now = Date.now();
 const MODELS = {
   'claude-code': 'claude-opus-4-5',
   codex: 'gpt-5-codex',
@@ -24,11 +23,8 @@ const FILES = [
   'tokens.ts',
 ];
 
-/** Events of the last week: several agents, a failure that repeats, and a question. */
-export const events = [];
-
-/** Writes the Events of one session, from `minutes` ago on. */
-function session(agent, id, folder, minutes) {
+/** Adds the Events of one session to `events`, from `minutes` before `now` on. */
+function startSession({ events, now }, agent, id, folder, minutes) {
   const source = `aep://laptop/agent/${agent}/session/${id}`;
   let time = now - minutes * 60_000;
   let turn = 0;
@@ -157,74 +153,76 @@ function session(agent, id, folder, minutes) {
   return script;
 }
 
-const locked =
-  'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
-session('claude-code', 'a1', '~/code/payments-api', 56)
-  .prompt('Read the refund code and explain it to me')
-  .calls(40, 3)
-  .answer('Three files take part. The worker writes refunds, the route checks the amount.')
-  .wait(100)
-  .prompt('A wrong currency gives 500. It should be 422')
-  .calls(50, 4)
-  .ask('npm install --save-exact ajv', 'To check the body', 140)
-  .calls(30, 4)
-  .answer('It is 422 now.')
-  .wait(140)
-  .prompt('refunds.ts is too long. Split it, and keep the tests green')
-  .calls(90, 4)
-  .ask('git push --force origin main', 'To publish it', 200, 'deny')
-  .answer('It is three files now.')
-  .wait(160)
-  .prompt('Let support see who gave a refund')
-  .calls(70, 5)
-  .answer(
-    'Support now sees who gave a refund, and when.\n\n- The list has a new column.\n- One test was wrong about the time zone. I corrected the test, not the code.',
-  )
-  .wait(330)
-  .prompt('Add a reason to refunds, with a migration')
-  .calls(8, 12)
-  .call('Bash', { command: 'npm run migrate' }, 41, locked)
-  .wait(9)
-  .call('Bash', { command: 'npm run migrate' }, 39, locked)
-  .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52)
-  .call('Bash', { command: 'npm run migrate' }, 40, locked)
-  .ask('rm -rf build && npm run migrate', 'The old build keeps a lock on the refunds table.');
-session('claude-code', 'i9', '~/code/infra', 11)
-  .prompt('Move the staging cluster to the new region')
-  .calls(56, 9)
-  .choose('Which region should it move to?', ['north-2', 'west-1']);
-session('claude-code', 'j10', '~/code/shop', 27)
-  .prompt('Review how the webhook sender retries')
-  .calls(64, 11)
-  .answer('Two problems: retries ignore Retry-After, and they never end.');
-session('codex', 'b2', '~/code/docs-site', 25.3)
-  .prompt('Rewrite the webhooks guide for version 2')
-  .calls(86, 16)
-  .call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
-session('gemini-cli', 'c3', '~/code/mobile-app', 8)
-  .prompt('Find out why the first start takes four seconds')
-  .calls(22, 10)
-  .call('Shell', { command: './gradlew :benchmark:check' });
-session('codex', 'd4', '~/code/crawler', 33)
-  .prompt('Fetch the partner catalogue again, slowly this time')
-  .calls(44, 14)
-  .fail('Usage limit reached. It ends at 15:00.');
-session('claude-code', 'e5', '~/notes', 51)
-  .prompt('Sort the meeting notes of October by project')
-  .calls(12, 10)
-  .answer('Done. 41 notes in 6 folders; 3 fit nowhere and stayed.');
-for (const [agent, id, folder, prompt, minutes] of [
-  ['codex', 'f6', '~/code/docs-site', 'Check every link in the guides', 190],
-  ['codex', 'g7', '~/code/crawler', 'Why do some pages come back empty?', 260],
-  [
-    'claude-code',
-    'h8',
-    '~/code/payments-api',
-    'Can we migrate the settlement job without a pause?',
-    320,
-  ],
-]) {
-  session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
+function addToday(session) {
+  const locked =
+    'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
+  session('claude-code', 'a1', '~/code/payments-api', 56)
+    .prompt('Read the refund code and explain it to me')
+    .calls(40, 3)
+    .answer('Three files take part. The worker writes refunds, the route checks the amount.')
+    .wait(100)
+    .prompt('A wrong currency gives 500. It should be 422')
+    .calls(50, 4)
+    .ask('npm install --save-exact ajv', 'To check the body', 140)
+    .calls(30, 4)
+    .answer('It is 422 now.')
+    .wait(140)
+    .prompt('refunds.ts is too long. Split it, and keep the tests green')
+    .calls(90, 4)
+    .ask('git push --force origin main', 'To publish it', 200, 'deny')
+    .answer('It is three files now.')
+    .wait(160)
+    .prompt('Let support see who gave a refund')
+    .calls(70, 5)
+    .answer(
+      'Support now sees who gave a refund, and when.\n\n- The list has a new column.\n- One test was wrong about the time zone. I corrected the test, not the code.',
+    )
+    .wait(330)
+    .prompt('Add a reason to refunds, with a migration')
+    .calls(8, 12)
+    .call('Bash', { command: 'npm run migrate' }, 41, locked)
+    .wait(9)
+    .call('Bash', { command: 'npm run migrate' }, 39, locked)
+    .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52)
+    .call('Bash', { command: 'npm run migrate' }, 40, locked)
+    .ask('rm -rf build && npm run migrate', 'The old build keeps a lock on the refunds table.');
+  session('claude-code', 'i9', '~/code/infra', 11)
+    .prompt('Move the staging cluster to the new region')
+    .calls(56, 9)
+    .choose('Which region should it move to?', ['north-2', 'west-1']);
+  session('claude-code', 'j10', '~/code/shop', 27)
+    .prompt('Review how the webhook sender retries')
+    .calls(64, 11)
+    .answer('Two problems: retries ignore Retry-After, and they never end.');
+  session('codex', 'b2', '~/code/docs-site', 25.3)
+    .prompt('Rewrite the webhooks guide for version 2')
+    .calls(86, 16)
+    .call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
+  session('gemini-cli', 'c3', '~/code/mobile-app', 8)
+    .prompt('Find out why the first start takes four seconds')
+    .calls(22, 10)
+    .call('Shell', { command: './gradlew :benchmark:check' });
+  session('codex', 'd4', '~/code/crawler', 33)
+    .prompt('Fetch the partner catalogue again, slowly this time')
+    .calls(44, 14)
+    .fail('Usage limit reached. It ends at 15:00.');
+  session('claude-code', 'e5', '~/notes', 51)
+    .prompt('Sort the meeting notes of October by project')
+    .calls(12, 10)
+    .answer('Done. 41 notes in 6 folders; 3 fit nowhere and stayed.');
+  for (const [agent, id, folder, prompt, minutes] of [
+    ['codex', 'f6', '~/code/docs-site', 'Check every link in the guides', 190],
+    ['codex', 'g7', '~/code/crawler', 'Why do some pages come back empty?', 260],
+    [
+      'claude-code',
+      'h8',
+      '~/code/payments-api',
+      'Can we migrate the settlement job without a pause?',
+      320,
+    ],
+  ]) {
+    session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
+  }
 }
 
 // Work of the last days. `PAST` has the number of calls and the subject of each day, the oldest
@@ -242,37 +240,49 @@ const TASKS = [
   ['codex', 'infra', 'Add alerts for', 3],
   ['gemini-cli', 'docs-site', 'Describe', 1],
 ];
-for (const [day, [size, subject]] of PAST.entries()) {
-  for (const [agent, folder, task, weight] of size === 0 ? [] : TASKS) {
-    session(
-      agent,
-      `${agent}-${day}`,
-      `~/code/${folder}`,
-      (PAST.length - day) * 1440 + 120 - weight * 60,
-    )
-      .prompt(`${task} ${subject}`)
-      .calls(size, 40, size * weight * 4)
-      .call('Bash', { command: 'npm test' }, size * weight * 5)
-      .call(
-        'WebFetch',
-        { url: 'https://example.com/prices' },
-        2.4,
-        weight === 1 ? 'login needed' : undefined,
+
+function addPastDays(session) {
+  for (const [day, [size, subject]] of PAST.entries()) {
+    for (const [agent, folder, task, weight] of size === 0 ? [] : TASKS) {
+      session(
+        agent,
+        `${agent}-${day}`,
+        `~/code/${folder}`,
+        (PAST.length - day) * 1440 + 120 - weight * 60,
       )
-      .ask('make release', 'To publish it', size * weight * 4)
-      .answer(
-        weight === 3 && day > 3
-          ? `Done. Before you migrate ${subject}, turn the alerts off.`
-          : 'Done.',
-      );
+        .prompt(`${task} ${subject}`)
+        .calls(size, 40, size * weight * 4)
+        .call('Bash', { command: 'npm test' }, size * weight * 5)
+        .call(
+          'WebFetch',
+          { url: 'https://example.com/prices' },
+          2.4,
+          weight === 1 ? 'login needed' : undefined,
+        )
+        .ask('make release', 'To publish it', size * weight * 4)
+        .answer(
+          weight === 3 && day > 3
+            ? `Done. Before you migrate ${subject}, turn the alerts off.`
+            : 'Done.',
+        );
+    }
   }
+}
+
+/** Returns the Events of the last week: several agents, a failure that repeats, and a question. */
+export function createSampleWork() {
+  const work = { events: [], now: Date.now() };
+  const session = (...details) => startSession(work, ...details);
+  addToday(session);
+  addPastDays(session);
+  return work.events;
 }
 
 /**
  * Returns a copy of a session as the default level stores it: names, numbers, folder and questions.
  * Its id begins with `bare-`.
  */
-export function withoutText(id) {
+export function withoutText(events, id) {
   return events
     .filter((event) => event.session === id)
     .map((event) => {

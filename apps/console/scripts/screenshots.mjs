@@ -13,7 +13,7 @@ import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
 
 import { consoleFolder } from '../dist/files.js';
-import { events, withoutText } from './sample-work.mjs';
+import { createSampleWork, withoutText } from './sample-work.mjs';
 
 /** Names of the pictures in docs/images. */
 const IN_DOCS = {
@@ -23,6 +23,7 @@ const IN_DOCS = {
   'trends-light-wide': 'trends',
 };
 const SCREENS = { phone: { width: 390, height: 844 }, wide: { width: 1440, height: 860 } };
+const events = createSampleWork();
 const [folder] = process.argv.slice(2);
 
 const browser = await launchBrowser();
@@ -119,7 +120,11 @@ try {
   await open('/find?text=zebra');
   await click('button', 'ask you');
   await take('drawer', '.drawer', 'text=Nothing found');
-  await send('POST', 'import/events', ['a1', 'b2', 'd4'].flatMap(withoutText));
+  await send(
+    'POST',
+    'import/events',
+    ['a1', 'b2', 'd4'].flatMap((id) => withoutText(events, id)),
+  );
   await open('/');
   await take('now-without-text', 'text=Turn 5', '.since h1');
   await click('link', /Turn 5/);

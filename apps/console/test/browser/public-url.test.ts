@@ -3,15 +3,13 @@
 import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 
-import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { discover } from '@aepkit/client/http';
-import { pageAddress } from '@aepkit/plugin-core';
-import { launch, reservePort, tempDir } from '@aepkit/testkit';
-import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
-import { expect, it, onTestFinished } from 'vitest';
+import { launch, reservePort, startReceiver } from '@aepkit/testkit';
+import { hasChromium } from '@aepkit/testkit/browser';
+import { expect, onTestFinished } from 'vitest';
 
-import { startCollector } from './support.js';
-import { startReceiver } from '@aepkit/testkit';
+import { TestCollector } from './support/collector.js';
+import { pageTest } from './support/fixtures.js';
 
 const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
 
@@ -37,10 +35,9 @@ async function startNginx(folder: string, port: number, target: string): Promise
   await nginx.output(/using the "\w+" event method/);
 }
 
-it.skipIf(NGINX === undefined || !hasChromium)(
+pageTest.skipIf(NGINX === undefined || !hasChromium)(
   'page, notifications and discovery stay below the path of public-url (needs nginx and Chromium)',
-  async () => {
-    await using dir = await tempDir();
+  async ({ home, page }) => {
     const port = await reservePort();
     const root = `http://127.0.0.1:${port}/aep`;
     const webhook = await startReceiver<{
@@ -48,11 +45,8 @@ it.skipIf(NGINX === undefined || !hasChromium)(
       buttons: { url: string; body: string }[];
     }>();
     onTestFinished(() => webhook.close());
-    const collector = await startCollector({
-      port: 0,
-      data: dir.file('data'),
+    await using collector = await TestCollector.start(home, {
       capture: 'redacted',
-      'shutdown-ms': 100,
       'public-url': [root],
       'notify-webhook': webhook.url,
       'notify-webhook-secret': 'a-secret-of-the-webhook',
@@ -60,9 +54,7 @@ it.skipIf(NGINX === undefined || !hasChromium)(
       'notify-text': true,
       'notify-delay-ms': 0,
     });
-    onTestFinished(() => collector.close());
-    await startNginx(dir.path, port, collector.url);
-    const { token = '' } = (await proveOwner(ownerTokenFile(collector.data))) ?? {};
+    await startNginx(home.path, port, collector.url);
 
     for (const path of ['/.well-known/aep', '/events']) {
       expect((await discover(root + path)).endpoints.stream).toBe(`${root}/stream`);
@@ -75,7 +67,7 @@ it.skipIf(NGINX === undefined || !hasChromium)(
       fetch(`${root}/hooks/claude-code`, {
         method: 'POST',
         headers: {
-          authorization: `Bearer ${token}`,
+          ...collector.owner,
           'content-type': 'application/json',
           'aep-hold': '100000',
         },
@@ -88,15 +80,13 @@ it.skipIf(NGINX === undefined || !hasChromium)(
     const { url = '', buttons } = (await webhook.next()).json;
     expect(url).toBe(`${root}/s/1`);
 
-    await using browser = await launchBrowser();
-    const page = await browser.newPage();
     const expectLinksBelowRoot = async (): Promise<void> => {
       const links = await page.evaluate<string[]>(
         '[...document.links].filter((link) => !link.target).map((link) => link.href)',
       );
       expect(links.filter((link) => !link.startsWith(`${root}/`))).toEqual([]);
     };
-    await page.goto(await pageAddress({ url: root, token }));
+    await page.goto(await collector.signInAddress({ url: root }));
     await page.getByText('make deploy').first().waitFor();
     await expectLinksBelowRoot();
 
@@ -118,6 +108,6 @@ it.skipIf(NGINX === undefined || !hasChromium)(
     const pressed = await fetch(button?.url ?? '', { method: 'POST', body: button?.body ?? '' });
     expect(pressed.status).toBe(200);
     expect(await (await asking).json()).toMatchObject({ held: 'answered' });
-    expect(await readFile(dir.file('other.log'), 'utf8')).toBe('');
+    expect(await readFile(home.file('other.log'), 'utf8')).toBe('');
   },
 );

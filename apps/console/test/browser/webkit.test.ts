@@ -1,12 +1,7 @@
-import { proveOwner } from '@aepkit/access/owner-token';
-import { pageAddress } from '@aepkit/plugin-core';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { tempDir } from '@aepkit/testkit';
 import { hasWebKit, launchWebKit } from '@aepkit/testkit/webkit';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
 
-import { startCollector } from './support.js';
-import { asOwner } from './support.js';
+import { pageTest } from './support/fixtures.js';
 
 const WAIT = { timeout: 60_000, interval: 250 };
 const CLICK_ALLOW = `[...document.querySelectorAll('button')].find((button) => button.textContent === 'Allow')?.click()`;
@@ -14,13 +9,11 @@ const UNDERLINE = `getComputedStyle(
   document.body.appendChild(Object.assign(document.createElement('button'), { className: 'text-btn' })),
 ).textDecorationLine`;
 
-it.skipIf(!hasWebKit)(
+pageTest.skipIf(!hasWebKit)(
   'in WebKit the page keeps its key, shows a prompt live, allows it, and draws its views (needs webkit2gtk-driver, xvfb)',
   { timeout: 240_000 },
-  async () => {
-    await using data = await tempDir();
-    const collector = await startCollector({ port: 0, data: data.path, capture: 'redacted' });
-    onTestFinished(() => collector.close());
+  async ({ collector }) => {
+    await collector.api.call('PUT /api/settings', { body: { capture: 'redacted' } });
     await using browser = await launchWebKit();
     const shows = (text: string) =>
       expect.poll(() => browser.evaluate('document.body.innerText'), WAIT).toContain(text);
@@ -28,22 +21,11 @@ it.skipIf(!hasWebKit)(
       const click = `[...document.querySelectorAll('${link}')].some((link) => (link.click(), true))`;
       return expect.poll(() => browser.evaluate(click), WAIT).toBe(true);
     };
-    const hook = async (name: string, call: object): Promise<string> => {
-      const response = await fetch(`${collector.url}/hooks/claude-code`, {
-        method: 'POST',
-        body: JSON.stringify({ session_id: 's', prompt_id: 'p', hook_event_name: name, ...call }),
-        headers: {
-          'content-type': 'application/json',
-          'aep-hold': '200000',
-          ...(await asOwner(collector)),
-        },
-      });
-      return await response.text();
-    };
+    const hook = (name: string, call: object) =>
+      collector.hook('s', name, { prompt_id: 'p', ...call });
 
     await hook('UserPromptSubmit', { prompt: 'Build the shop', cwd: '/srv/shop' });
-    const token = (await proveOwner(ownerTokenFile(data.path)))?.token ?? '';
-    await browser.goto(await pageAddress({ url: collector.url, token }));
+    await browser.goto(await collector.signInAddress());
     await shows('Build the shop');
     // The code in the address counts once. So the key now comes from IndexedDB.
     await browser.goto(`${collector.url}/?again`);

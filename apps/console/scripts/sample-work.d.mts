@@ -1,0 +1,6 @@
+interface SampleEvent {
+  readonly session: string;
+}
+
+export function createSampleWork(): SampleEvent[];
+export function withoutText(events: readonly SampleEvent[], session: string): SampleEvent[];

@@ -1,0 +1,178 @@
+import type { Route } from 'playwright-core';
+import { expect, onTestFinished, vi } from 'vitest';
+
+import { it } from './support/fixtures.js';
+import { button, untilLive } from './support/page.js';
+import { importSample } from './support/sample-work.js';
+
+it('the page stays connected if a prompt has a Unicode line separator', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await open();
+  await untilLive(page);
+  // After a break, the page would get the prompt from this route.
+  await page.route('**/api/sessions?*', (route) => route.abort());
+  await collector.send('pasted', 'run.started', { prompt: 'Two\u2028lines' });
+  await page.getByText('Two\\u2028lines').waitFor();
+});
+
+it('the page needs one stream for several tabs', async ({ collector, open, page }) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await open();
+  await untilLive(page);
+  const context = page.context();
+  // This change shows that the stream of the first tab is open.
+  await collector.send('tab', 'run.started', { prompt: 'First tab' });
+  await page.getByText('First tab').waitFor();
+  const streams: string[] = [];
+  context.on(
+    'request',
+    (request) => request.url().includes('/api/changes') && streams.push(request.url()),
+  );
+  // A page without much in it, but with the same header.
+  await page.evaluate(`for (let tab = 1; tab < 3; tab += 1) open('/s/0')`);
+  await expect.poll(() => context.pages().length).toBe(3);
+  const tabs = context.pages().slice(1);
+  await Promise.all(tabs.map(untilLive));
+  await collector.send('tabs', 'attention.requested', { kind: 'input', prompt: 'Which tab?' });
+  for (const tab of tabs) {
+    await button(tab, /^1 asks you/).waitFor();
+  }
+  expect(streams).toEqual([]);
+});
+
+it('a tab whose first load fails recovers while another tab reads the stream', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await open();
+  await untilLive(page);
+  await collector.send('reader', 'run.started', { prompt: 'Reads the stream' });
+  await page.getByText('Reads the stream').waitFor();
+  const second = await page.context().newPage();
+  const json = { error: 'catching-up', detail: 'the history is busy' };
+  await second.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }), {
+    times: 1,
+  });
+  await second.goto(collector.url);
+  await second.getByText('The history is busy').waitFor();
+  await collector.send('listener', 'run.started', { prompt: 'Only listens' });
+  await untilLive(second);
+  // Playwright's fake clock would also change the first tab.
+  await second.evaluate('{ const { now } = Date; Date.now = () => now() + 61_000; }');
+  await second.getByText('Reads the stream').waitFor();
+});
+
+it('a hidden tab that loses the stream tells other tabs a time in the future for its next attempt', async ({
+  open,
+  page,
+}) => {
+  const stream = Promise.withResolvers<Route>();
+  await page.clock.install();
+  await page.route('**/api/changes*', stream.resolve, { times: 1 });
+  await open();
+  const route = await stream.promise;
+  await page.evaluate(`Object.defineProperty(document, 'hidden', { value: true });
+      globalThis.told = new Promise((resolve) => (new BroadcastChannel('aepkit key').onmessage = ({ data }) => resolve(data.connection))); undefined`);
+  await page.clock.fastForward(30_000);
+  await route.fulfill({ body: '' });
+  const { since, retryAt } = await page.evaluate<{ since: number; retryAt: number }>('told');
+  expect(retryAt).toBeGreaterThan(since);
+});
+
+it('the page connects again if the collector never answers the request for its stream', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  const unanswered = Promise.withResolvers<Route>();
+  await page.clock.install();
+  await page.route('**/api/changes*', unanswered.resolve, { times: 1 });
+  await open();
+  await unanswered.promise;
+  await page.clock.fastForward(41_000);
+  await collector.send('unanswered', 'run.started', { prompt: 'On the second stream' });
+  await page.getByText('On the second stream').waitFor();
+});
+
+it('the page closes its stream while it is hidden, and shows the latest state afterwards', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await page.clock.install();
+  await open();
+  await page.evaluate(
+    `void Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`,
+  );
+  const look = (away: boolean): Promise<unknown> =>
+    page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
+  await page.getByText('Say hello').waitFor();
+  // This change shows that the stream is open.
+  await collector.send('before', 'run.started', { prompt: 'Before you left' });
+  await page.getByText('Before you left').waitFor();
+  const closed = page.waitForEvent('requestfailed', (request) =>
+    request.url().includes('/api/changes'),
+  );
+  await look(true);
+  await page.clock.fastForward(61_000);
+  await closed;
+  const requests: string[] = [];
+  page.on('request', (request) => requests.push(request.url()));
+  await collector.send('away', 'run.started', { prompt: 'While you were away' });
+  await page.clock.fastForward(3_600_000);
+  expect(requests).toEqual([]);
+  await look(false);
+  await page.getByText('While you were away').waitFor();
+});
+
+it('the page shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await importSample(collector, 'a1');
+  await page.clock.install();
+  await open();
+  await button(page, 'Allow').click({ trial: true });
+  await page.evaluate('globalThis.isFirstLoad = true');
+  // The first sign-in after the restart has a nonce that the collector does not know. The browser
+  // must keep its key.
+  await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), {
+    times: 1,
+  });
+  await collector.restart(async () => {
+    await page.getByText('Not connected since').waitFor();
+    expect(await button(page, 'Allow').isDisabled()).toBe(true);
+    await page.clock.fastForward(60_000);
+  });
+  await collector.send('later', 'run.started', { prompt: 'After the break' });
+  const strip = page.locator('.strip', { hasText: 'After the break' });
+  await expect
+    .poll(() => page.clock.fastForward(10_000).then(() => strip.count()), {
+      timeout: 60_000,
+      interval: 100,
+    })
+    .toBe(1);
+
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  // Timers stand still during sleep.
+  await page.clock.setSystemTime(Date.now());
+  await page.clock.runFor(1000);
+  await strip.waitFor({ state: 'detached' });
+  const rows = (): Promise<string[]> =>
+    page.locator('[data-row] :is(h3, .state span)').allTextContents();
+  const before = await rows();
+  expect(await page.evaluate('globalThis.isFirstLoad')).toBe(true);
+  await open();
+  await page.getByText('After the break').waitFor();
+  await expect.poll(rows).toEqual(before);
+});

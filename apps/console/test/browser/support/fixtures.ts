@@ -1,0 +1,106 @@
+// Every test gets its own home folder, collector and browser context. Only the browser process is
+// shared, by the tests of one file.
+import { tempDir, type TempDir } from '@aepkit/testkit';
+import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
+import { stubHome } from '@aepkit/testkit/system';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { test, vi } from 'vitest';
+
+import { TestCollector } from './collector.js';
+
+interface Fixtures {
+  browser: Browser;
+  /** The user's home folder, with the settings of aepkit and of the agents. */
+  home: TempDir;
+  collector: TestCollector;
+  /** Opens a blank tab in a new browser context, which has no key yet. */
+  newPage: () => Promise<Page>;
+  /** A blank tab. */
+  page: Page;
+  /** Loads a view in `page`, with the key of the owner. */
+  open: (path?: string) => Promise<void>;
+  /** Errors, policy violations and requests to other servers that `page` has caused so far. */
+  problems: string[];
+}
+
+const VIEWPORT = { width: 1440, height: 900 };
+
+/**
+ * Returns a time zone in which it is now 00:01. Every run then sees the same times of day, with the
+ * long labels for yesterday, and none runs into midnight.
+ */
+function justAfterMidnight(): string {
+  return `GMT-${new Date(Date.now() - 60_000).toISOString().slice(11, 16)}`;
+}
+
+/** The fixtures, for a test that has its own condition for skipping. */
+export const pageTest = test.extend<Fixtures>({
+  browser: [
+    async ({}, use) => {
+      await using browser = await launchBrowser();
+      await use(browser);
+    },
+    { scope: 'file' },
+  ],
+
+  async home({}, use) {
+    await using home = await tempDir();
+    stubHome(home.path);
+    vi.stubEnv('AEP_STATE', home.file('state'));
+    await use(home);
+    vi.unstubAllEnvs();
+  },
+
+  async collector({ home }, use) {
+    await using collector = await TestCollector.start(home);
+    await use(collector);
+  },
+
+  async newPage({ browser }, use) {
+    const contexts: BrowserContext[] = [];
+    await use(async () => {
+      const context = await browser.newContext({
+        viewport: VIEWPORT,
+        timezoneId: justAfterMidnight(),
+      });
+      contexts.push(context);
+      return context.newPage();
+    });
+    await Promise.all(contexts.map((context) => context.close()));
+  },
+
+  async page({ newPage }, use) {
+    const page = await newPage();
+    await use(page);
+    // A route handler that is still running would fail once the tab is closed.
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  },
+
+  async open({ collector, page }, use) {
+    let hasKey = false;
+    await use(async (path = '/') => {
+      const code = hasKey ? '' : new URL(await collector.signInAddress()).hash;
+      hasKey = true;
+      await page.goto(collector.url + path + code);
+    });
+  },
+
+  async problems({ collector, page }, use) {
+    const problems: string[] = [];
+    page.on('pageerror', ({ message }) => problems.push(message));
+    page.on('console', (message) => {
+      if (message.type() === 'error') problems.push(message.text());
+    });
+    page.on('request', (request) => {
+      const url = request.url();
+      if (!url.startsWith(collector.url) && !url.startsWith('blob:')) problems.push(url);
+    });
+    await page.addInitScript(
+      `addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`,
+    );
+    await use(problems);
+  },
+});
+
+/** A test of the page in Chromium. */
+export const it = pageTest.skipIf(!hasChromium);

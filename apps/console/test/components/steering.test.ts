@@ -1,0 +1,289 @@
+// @vitest-environment happy-dom
+import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import { screen, within } from '@testing-library/dom';
+import { describe, expect, vi } from 'vitest';
+
+import { now } from '../../src/live.js';
+import { RowAction } from '../../src/row-action.js';
+import { Title } from '../../src/session/title.js';
+import { PhaseLine } from '../../src/steering/phase-line.js';
+import { hasKey } from './support/browser-key.js';
+import { buildSession, buildTurn, NOW } from './support/builders.js';
+import {
+  alertText,
+  button,
+  click,
+  disconnect,
+  enabledButtons,
+  it,
+  narrowWindow,
+  pageText,
+  settle,
+  show,
+} from './support/fixtures.js';
+
+vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
+
+const COMMANDS = 'POST /api/sessions/{sessionId}/commands';
+const ABILITIES = 'GET /api/sessions/{sessionId}/commands';
+const RUNNING_CALL = { tool: 'Bash', text: 'make', startedAt: NOW, usualMs: null };
+
+const inPhase = (name: NonNullable<Session['phase']>['name']) => ({
+  phase: { name, since: NOW, turn: 3 },
+});
+const showTitle = (session: Session) =>
+  show(Title, { session, cost: undefined, onChange: () => Promise.resolve() });
+const sent = ({ sessionId }: Session, command: string, turn = 3) => [
+  COMMANDS,
+  { sessionId, body: { command, turn } },
+];
+const steeringButtons = () =>
+  enabledButtons().filter((label) => /^(?:Stop|Pause|Resume)/.test(label));
+
+it.beforeEach(({ collector }) => collector.respond(ABILITIES, { stop: 'now', pause: true }));
+
+describe('in the title of a session', () => {
+  it.for([
+    ['Stop', 'stop', {}],
+    ['Stop', 'stop', inPhase('paused')],
+    ['Pause', 'pause', {}],
+    ['Resume', 'resume', inPhase('pausing')],
+    ['Resume', 'resume', inPhase('paused')],
+  ] as const)(
+    '%s sends %s for the open turn, given %j',
+    async ([label, command, phase], { collector }) => {
+      const session = buildSession(phase);
+      await showTitle(session);
+      await click(label);
+      expect(collector.writes).toEqual([sent(session, command)]);
+    },
+  );
+
+  it.for(['Stop', 'Pause'])(
+    'a refused %s says why, and can be tried again',
+    async (label, { collector }) => {
+      collector.refuse(COMMANDS, 'the turn has ended');
+      await showTitle(buildSession());
+      await click(label);
+      expect(alertText()).toMatch(/^The turn has ended/);
+
+      collector.respond(COMMANDS, {});
+      await click(label);
+      expect([collector.writes.length, alertText()]).toEqual([2, undefined]);
+    },
+  );
+
+  it('a click sends nothing while the previous command is in flight', async ({ collector }) => {
+    collector.respond(COMMANDS, new Promise(() => undefined));
+    await showTitle(buildSession());
+    await click('Stop');
+    await click('Stop');
+    expect(collector.writes).toHaveLength(1);
+  });
+
+  it('a double click on Pause does not resume the turn', async ({ collector }) => {
+    const session = buildSession();
+    await showTitle(session);
+    await click('Pause');
+    await showTitle({ ...session, ...inPhase('pausing') });
+    await click('Resume', 2);
+    expect(collector.writes).toEqual([sent(session, 'pause')]);
+  });
+
+  it.for([
+    [{ stop: null, pause: true }, ['Pause']],
+    [{ stop: 'now', pause: false }, ['Stop']],
+  ] as const)(
+    'an agent with the abilities %j gets only %j',
+    async ([abilities, labels], { collector }) => {
+      collector.respond(ABILITIES, abilities);
+      await showTitle(buildSession());
+      expect(steeringButtons()).toEqual(labels);
+    },
+  );
+
+  it('Stop and Pause are unavailable between turns', async () => {
+    await showTitle(buildSession({ state: 'your-turn', turn: buildTurn(3, 'finished') }));
+    expect([steeringButtons(), button('Stop').title]).toEqual([[], 'The agent is not working.']);
+  });
+
+  it('Stop and Pause disappear when the session ends', async () => {
+    const session = buildSession();
+    await showTitle(session);
+    await showTitle({ ...session, state: 'ended' });
+    expect(steeringButtons()).toEqual([]);
+  });
+
+  it('Stop and Pause are unavailable while the page is disconnected', async () => {
+    await showTitle(buildSession());
+    await disconnect();
+    expect([steeringButtons(), button('Stop').title]).toEqual([[], 'Not connected.']);
+  });
+
+  it('a browser without a key gets neither Stop nor Pause', async () => {
+    hasKey.value = false;
+    await showTitle(buildSession());
+    expect(steeringButtons()).toEqual([]);
+  });
+
+  it('a pending stop can be repeated only once its confirmation is overdue', async ({
+    collector,
+  }) => {
+    const session = buildSession(inPhase('cancelling'));
+    now.value = NOW + CONFIRM_WITHIN_MS - 1;
+    await showTitle(session);
+    await click('Stopping');
+    expect([steeringButtons(), collector.writes]).toEqual([['Stopping'], []]);
+
+    now.value += 1;
+    await settle();
+    await click('Stop');
+    expect(collector.writes).toEqual([sent(session, 'stop')]);
+  });
+
+  it('a stop that waits for a call says so, and is never overdue', async ({ collector }) => {
+    collector.respond(ABILITIES, { stop: 'after-call', pause: false });
+    const session = buildSession({ doing: RUNNING_CALL });
+    await showTitle(session);
+    expect(steeringButtons()).toEqual(['Stop after this call']);
+    await showTitle({ ...session, ...inPhase('paused') });
+    expect(steeringButtons()).toEqual(['Stop']);
+
+    now.value += 2 * CONFIRM_WITHIN_MS;
+    await showTitle({ ...session, ...inPhase('cancelling') });
+    expect(steeringButtons()).toEqual(['Stopping']);
+  });
+
+  it('on a phone, Stop asks first, and stops only the turn that it asked about', async ({
+    collector,
+  }) => {
+    narrowWindow();
+    const session = buildSession();
+    await showTitle(session);
+    await click('Stop');
+    await click('Cancel');
+    await click('Stop');
+    expect(collector.writes).toEqual([]);
+
+    await showTitle({ ...session, turn: buildTurn(4) });
+    await click(within(screen.getByRole('dialog')).getByRole('button', { name: 'Stop' }));
+    expect([collector.writes, screen.queryByRole('dialog')]).toEqual([
+      [sent(session, 'stop', 3)],
+      null,
+    ]);
+  });
+});
+
+describe('in the conversation', () => {
+  it.for([
+    ['now', inPhase('pausing'), 'Pauses before its next call'],
+    ['now', inPhase('paused'), 'Paused before this call'],
+    ['now', inPhase('cancelling'), 'Stopping'],
+    ['after-call', inPhase('cancelling'), 'Stops before its next call'],
+    ['after-call', { ...inPhase('cancelling'), doing: RUNNING_CALL }, 'Stops when make ends'],
+  ] as const)(
+    'an agent that stops %s, given %j, is shown as "%s"',
+    async ([stop, state, text], { collector }) => {
+      collector.respond(ABILITIES, { stop, pause: true });
+      await show(PhaseLine, { session: buildSession(state) });
+      expect(screen.getByRole('status').textContent).toBe(text);
+    },
+  );
+
+  it('a stop that the agent never confirms is reported', async () => {
+    now.value += CONFIRM_WITHIN_MS;
+    await show(PhaseLine, { session: buildSession(inPhase('cancelling')) });
+    expect(pageText()).toContain('Stop is not confirmed');
+  });
+
+  it('a paused turn offers Resume, unless it waits for a decision', async () => {
+    const session = buildSession(inPhase('paused'));
+    await show(PhaseLine, { session });
+    expect(enabledButtons()).toEqual(['Resume']);
+    await show(PhaseLine, { session: { ...session, state: 'asks-you' as const } });
+    expect(enabledButtons()).toEqual([]);
+  });
+});
+
+describe('in the row of a session', () => {
+  async function openBox(session: Session): Promise<void> {
+    await show(RowAction, { session });
+    await click(/: shop$/);
+    await settle(500);
+  }
+
+  it.for([
+    [{}, ['Stop']],
+    [inPhase('paused'), ['Resume']],
+    [{ state: 'your-turn' }, ['Reply']],
+    [{ state: 'failed' }, ['Reply']],
+    [{ state: 'quiet' }, ['Reply']],
+    [{ state: 'quiet', inferred: true }, []],
+    [{ state: 'asks-you' }, []],
+    [{ state: 'ended' }, []],
+    [{ sender: 'ann' }, []],
+    [{ sender: 'ann', state: 'your-turn' }, []],
+    [{ agent: 'unknown' }, []],
+    [{ agent: 'unknown', state: 'your-turn' }, []],
+  ] as const)('the row of a session with %j offers %j', async ([state, labels]) => {
+    await show(RowAction, { session: buildSession(state) });
+    expect(enabledButtons()).toEqual(labels);
+  });
+
+  it('the row offers nothing to a browser without a key', async () => {
+    hasKey.value = false;
+    await show(RowAction, { session: buildSession() });
+    expect(enabledButtons()).toEqual([]);
+  });
+
+  it.for([
+    ['Stop', 'stop', {}],
+    ['Pause', 'pause', {}],
+    ['Resume', 'resume', inPhase('paused')],
+  ] as const)(
+    '%s in the box sends %s, and closes the box',
+    async ([label, command, phase], { collector }) => {
+      const session = buildSession(phase);
+      await openBox(session);
+      await click(label);
+      expect(collector.writes).toEqual([sent(session, command)]);
+      expect(enabledButtons()).not.toContain('Cancel');
+    },
+  );
+
+  it('the box stays open if the stop is refused', async ({ collector }) => {
+    collector.refuse(COMMANDS, 'the agent is gone');
+    await openBox(buildSession());
+    await click('Stop');
+    expect(alertText()).toMatch(/^The agent is gone/);
+  });
+
+  it('the box ignores the rest of the double click that opened it', async ({ collector }) => {
+    await show(RowAction, { session: buildSession() });
+    await click('Stop: shop');
+    await click('Stop: shop', 2);
+    await click('Stop');
+    expect([collector.writes, enabledButtons()]).toEqual([[], ['Stop', 'Stop', 'Pause', 'Cancel']]);
+  });
+
+  it('a box that was opened for one turn cannot stop or pause the next', async () => {
+    const session = buildSession();
+    await openBox(session);
+    await show(RowAction, { session: { ...session, turn: buildTurn(4) } });
+    expect(pageText()).toContain('This turn has ended.');
+    expect(enabledButtons().slice(1)).toEqual(['Cancel']);
+  });
+
+  it('the box has no Stop for a session that only its terminal can stop', async ({ collector }) => {
+    collector.respond(ABILITIES, { stop: null, pause: true });
+    await openBox(buildSession());
+    expect(enabledButtons().slice(1)).toEqual(['Pause', 'Cancel']);
+  });
+
+  it('the box can only be cancelled while the page is disconnected', async () => {
+    await openBox(buildSession());
+    await disconnect();
+    expect(enabledButtons().slice(1)).toEqual(['Cancel']);
+  });
+});

@@ -1,0 +1,90 @@
+import type { KnownAgent, Session, SettingState, Turn } from '@aepkit/api';
+
+import type { Question } from '../../../src/live.js';
+
+/** The time at which every test starts. */
+export const NOW = Date.UTC(2026, 0, 15, 12);
+
+let lastSessionId = 0;
+
+export function buildAgent(overrides: Partial<KnownAgent> = {}): KnownAgent {
+  return {
+    agent: 'claude-code',
+    title: 'Claude Code',
+    limits: [],
+    needsHold: false,
+    canStop: true,
+    untried: false,
+    takesReplies: true,
+    ...overrides,
+  };
+}
+
+export function buildTurn(number: number, outcome: Turn['outcome'] = 'working'): Turn {
+  return { number, outcome, startedAt: NOW, prompt: null, answer: null, error: null } as Turn;
+}
+
+/** Returns a session that is working on its third turn. The page keeps drafts by id, so each is new. */
+export function buildSession(overrides: Partial<Session> = {}): Session {
+  lastSessionId += 1;
+  return {
+    sessionId: lastSessionId,
+    session: 'abc',
+    agent: 'claude-code',
+    sender: 'owner',
+    name: 'shop',
+    folder: '/code/shop',
+    pinned: false,
+    state: 'working',
+    inferred: false,
+    since: NOW,
+    startedAt: NOW,
+    lastAt: NOW,
+    turn: buildTurn(3),
+    turns: 3,
+    calls: 0,
+    doing: null,
+    openRequests: 0,
+    ...overrides,
+  } as Session;
+}
+
+export const ALLOW_OR_DENY = [
+  { id: 'allow', label: 'Allow' },
+  { id: 'deny', label: 'Deny' },
+];
+
+/** Returns an open request to run `make`, which aepkit can decide. */
+export function buildQuestion(overrides: Partial<Question> = {}): Question {
+  return {
+    sessionId: 1,
+    session: 'abc',
+    event: 'asked',
+    agent: 'claude-code',
+    name: 'shop',
+    kind: 'permission',
+    tool: 'Bash',
+    text: 'make',
+    command: 'make',
+    question: { prompt: 'make', options: ALLOW_OR_DENY },
+    reason: null,
+    failedBefore: null,
+    respondVia: 'control',
+    outcome: 'open',
+    askedAt: NOW,
+    expiresAt: null,
+    settledAt: null,
+    decision: null,
+    decidedBy: null,
+    decidedVia: null,
+    approver: null,
+    ...overrides,
+  } as Question;
+}
+
+export function buildSetting(
+  value: SettingState['value'],
+  overrides: Partial<SettingState> = {},
+): SettingState {
+  return { value, origin: 'file', isSecret: false, help: '', ...overrides };
+}
