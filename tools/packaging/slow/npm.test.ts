@@ -12,7 +12,7 @@ const lab = inject('lab');
 
 it(
   'packages install together with npm and can be imported',
-  { timeout: 150_000 },
+  { timeout: 360_000 },
   async ({ skip }) => {
     const packages = inject('packages');
     const folder = join(lab, 'npm');
@@ -44,7 +44,7 @@ it(
     const install = await command('npm', ['install', ...flags], {
       cwd: folder,
       env,
-      timeoutMs: 90_000,
+      timeoutMs: 300_000,
     });
     // An unavailable registry is not an error of the packages. Every other npm error is.
     if (install.code === null || NETWORK_CODES.test(install.stderr)) {

@@ -20,6 +20,8 @@ const FILES = [
 ];
 const BROWSER_ENTRY = 60;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
+  // Loads every adapter on demand, and this test bundles them all.
+  '@aepkit/adapters': 120,
   '@aepkit/adapters/claude-code/transcript': 70,
   '@aepkit/adapters/codex/transcript': 70,
   '@aepkit/adapters/kilocode/transcript': 70,

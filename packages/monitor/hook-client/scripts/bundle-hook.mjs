@@ -40,9 +40,9 @@ function replacing(filter, contents) {
 
 /** Writes the hook command, and the licences of its libraries. */
 async function bundleHook() {
-  // The list of agents in `@aepkit/agents` imports the transcript reader of each adapter. The hook
-  // command never uses these readers.
-  const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
+  // The list in `@aepkit/adapters` imports each agent's transcript reader, which the hook command
+  // never uses.
+  const withoutTranscripts = replacing(/^\.\/[\w-]+\/transcript\.js$/, '');
   const slowPart = await build({
     ...OPTIONS,
     entryPoints: ['src/hook-record.ts'],
