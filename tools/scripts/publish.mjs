@@ -9,9 +9,9 @@ import { parseArgs } from 'node:util';
 import { getPackages } from '@manypkg/get-packages';
 
 import { isCurrent } from '../../packages/quic/scripts/sources.mjs';
-import { copyForRelease } from './release-copy.mjs';
+import { chooseTag, copyForRelease } from './release-copy.mjs';
 
-const git = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
+const git = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout?.trim() ?? '';
 
 /** Returns the web address of a remote. A password in the remote does not reach the packages. */
 function parseRemote(remote) {
@@ -76,8 +76,7 @@ async function release() {
   const repository = parseRemote(values.repository ?? git('remote', 'get-url', 'origin'));
 
   const workspace = await getPackages(process.cwd());
-  const cli = workspace.packages.find(({ packageJson }) => packageJson.name === '@aepkit/cli');
-  const tag = `v${cli.packageJson.version}`;
+  const tag = chooseTag(workspace.packages, git('tag', '--points-at', 'HEAD').split('\n'));
   checkQuic(workspace, isDryRun);
   if (!isDryRun) checkCommit(tag);
 

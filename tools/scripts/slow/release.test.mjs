@@ -27,6 +27,13 @@ async function readPublicPackages(root) {
   return packages.filter(({ packageJson }) => !packageJson.private);
 }
 
+async function readVersions(root) {
+  const packages = await readPublicPackages(root);
+  return Object.fromEntries(
+    packages.map(({ packageJson }) => [packageJson.name, packageJson.version]),
+  );
+}
+
 /** Copies the built workspace with its pending changesets, but without the QUIC module. */
 async function copyWorkspace(target) {
   const { packages } = await getPackages(ROOT);
@@ -53,7 +60,7 @@ async function startEmptyRegistry() {
 describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in PATH)', () => {
   let folder;
   let workspace;
-  let nextVersion;
+  let initialVersions;
 
   beforeAll(async () => {
     folder = await tempDir();
@@ -61,19 +68,20 @@ describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in P
     await copyWorkspace(workspace);
 
     // No pending changeset can ask for more than a major version, so the result is always the same.
-    const [{ packageJson }] = await readPublicPackages(workspace);
-    nextVersion = `${Number.parseInt(packageJson.version, 10) + 1}.0.0`;
-    const changeset = `---\n'@aepkit/cli': major\n---\n\n${SUMMARY}\n`;
+    initialVersions = await readVersions(workspace);
+    const changeset = `---\n'@aepkit/cli': major\n'@aepkit/envelope': major\n---\n\n${SUMMARY}\n`;
     writeFileSync(join(workspace, '.changeset/of-the-test.md'), changeset);
     await run('changeset', ['version'], workspace);
   });
 
   afterAll(() => folder.remove());
 
-  it('one changeset moves all published packages to the next version', async () => {
-    const packages = await readPublicPackages(workspace);
-    const versions = new Set(packages.map(({ packageJson }) => packageJson.version));
-    expect([...versions]).toEqual([nextVersion]);
+  it('a changeset for one package of each wing moves every published package', async () => {
+    const expected = Object.entries(initialVersions).map(([name, version]) => [
+      name,
+      `${Number.parseInt(version, 10) + 1}.0.0`,
+    ]);
+    expect(await readVersions(workspace)).toEqual(Object.fromEntries(expected));
   });
 
   it('the changelog gets the new entry, and keeps the old ones', () => {
@@ -105,15 +113,15 @@ describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in P
 
     const packed = readdirSync(folder.path).find((name) => name.startsWith('aepkit-packed-'));
     for (const { packageJson } of before) {
-      const { name } = packageJson;
-      const tarball = join(packed, 'packages', `aepkit-${basename(name)}-${nextVersion}.tgz`);
+      const { name, version } = packageJson;
+      const tarball = join(packed, 'packages', `aepkit-${basename(name)}-${version}.tgz`);
       const read = (file) => run('tar', ['-xOzf', tarball, `package/${file}`], folder.path);
 
       const manifest = await read('package.json');
       expect(manifest).not.toContain('workspace:');
       expect(JSON.parse(manifest)).toMatchObject({
         name,
-        version: nextVersion,
+        version,
         repository: { url: `git+${REPOSITORY}.git` },
       });
       expect(await read('LICENSE')).toContain('Apache License');
