@@ -2,7 +2,7 @@
 export const SESSIONS = ['s0', 's1', 's2', 's3'];
 export const EVENTS = 100_000;
 
-/** Returns the Event with a number. It is the same in each run of the sender. */
+/** Returns the Event with a number. It is the same in each run of the uploader. */
 export function createEvent(number) {
   const session = SESSIONS[number % SESSIONS.length];
   return {
@@ -10,8 +10,8 @@ export function createEvent(number) {
     id: `e${number}`,
     type: 'progress.status',
     time: '2026-01-01T00:00:00Z',
-    source: 'aep://laptop/agent/sender',
-    agent: 'sender',
+    source: 'aep://laptop/agent/uploader',
+    agent: 'uploader',
     session,
     seq: Math.floor(number / SESSIONS.length),
     // AEP lets an endpoint drop Events below this severity for a slow reader (AEP-0003 §8.4).

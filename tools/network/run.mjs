@@ -121,9 +121,9 @@ async function prepare(home) {
       follow('the collector', server.node([AEP, 'collector', ...listen], env), () => undefined),
     reader: () =>
       follow('the reader', laptop.node([AEP, ...tail, ...filter], env), createReaderCheck()),
-    sender() {
-      const child = laptop.node([here('sender.mjs'), address, laptopKey, acknowledged], env);
-      return follow('the sender', child, (line) => {
+    uploader() {
+      const child = laptop.node([here('uploader.mjs'), address, laptopKey, acknowledged], env);
+      return follow('the uploader', child, (line) => {
         acknowledged = Number(line);
       });
     },
@@ -138,11 +138,15 @@ async function run(home) {
   });
   await until(() => proxyLine === 'ready');
 
-  const running = { collector: start.collector(), reader: start.reader(), sender: start.sender() };
-  // The sender never repeats an acknowledged Event, so the reader would miss a lost one.
+  const running = {
+    collector: start.collector(),
+    reader: start.reader(),
+    uploader: start.uploader(),
+  };
+  // The uploader never repeats an acknowledged Event, so the reader would miss a lost one.
   const crashes = [
     ['collector', () => acknowledged >= 0.2 * EVENTS],
-    ['sender', () => acknowledged >= 0.4 * EVENTS],
+    ['uploader', () => acknowledged >= 0.4 * EVENTS],
     ['collector', () => acknowledged >= 0.6 * EVENTS],
     ['reader', () => countPrinted() >= 0.6 * EVENTS],
   ];

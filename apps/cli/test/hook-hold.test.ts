@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
-import { createSender, type Sender } from '@aepkit/client/control';
+import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
@@ -37,7 +37,7 @@ const requests = (session_id: string): object => ({
 
 /** Connection of the owner, who sees every Event and answers questions. */
 interface Desk extends AsyncDisposable {
-  readonly sender: Sender;
+  readonly dispatcher: Dispatcher;
   readonly client: SocketClient;
   readonly events: AepEvent[];
   /** Returns the first Event that matches. Waits if there is none yet. */
@@ -49,14 +49,14 @@ async function deskOf(data: string, url: string): Promise<Desk> {
   const owner = await proveOwner(ownerTokenFile(data));
   if (owner === undefined) throw new Error('no owner token');
   const client = connect(url, { token: owner.token, role: 'both', identity: { agent: 'desk' } });
-  const sender = createSender({ source: 'aep://test/agent/desk', agent: 'desk' });
+  const dispatcher = createDispatcher({ source: 'aep://test/agent/desk', agent: 'desk' });
   const events: AepEvent[] = [];
   const waiting = new Set<() => void>();
   const subscription = client.subscribe({ from: 'all' });
   const over = (async () => {
     for await (const item of subscription.items()) {
       if (item.type !== 'event') continue;
-      sender.observe(item.event.event);
+      dispatcher.observe(item.event.event);
       events.push(item.event.event);
       for (const look of [...waiting]) look();
     }
@@ -78,9 +78,9 @@ async function deskOf(data: string, url: string): Promise<Desk> {
         look();
       }),
     async answer(request, answer) {
-      const { wire, outcome, id } = sender.respond(request, answer);
+      const { wire, outcome, id } = dispatcher.respond(request, answer);
       const receipt = await client.command(wire);
-      if (receipt.type === 'rejected') sender.refused({ cause: id, code: receipt.code });
+      if (receipt.type === 'rejected') dispatcher.refused({ cause: id, code: receipt.code });
       return await outcome;
     },
     async [Symbol.asyncDispose]() {
@@ -308,7 +308,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     const held = hook('claude-code', asks('auth'));
     const request = await requestOf(desk, 'auth');
     const stranger = connect(collector.url, { role: 'both', identity: { agent: 'stranger' } });
-    const { wire } = desk.sender.respond(request, { option: 'allow' });
+    const { wire } = desk.dispatcher.respond(request, { option: 'allow' });
     expect(await stranger.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
     await stranger.close();
     expect(await desk.answer(request, { option: 'deny' })).toMatchObject({ type: 'accepted' });

@@ -14,7 +14,7 @@ import { openData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
-import { UplinkSender } from '../../../packages/monitor/plugins/uplink/dist/sender.js';
+import { UplinkUploader } from '../../../packages/monitor/plugins/uplink/dist/uploader.js';
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('uplink');
@@ -145,7 +145,7 @@ central = await start('central', { port: central.port });
 // It returns together with many other laptops. Their uplinks are real, and their histories are made
 // up.
 const alone = await start('alone');
-const senders = Array.from({ length: LAPTOPS }, (_, index) => {
+const uploaders = Array.from({ length: LAPTOPS }, (_, index) => {
   const checkpoints = new Map();
   const history = {
     offset: () => BACKLOG,
@@ -158,7 +158,7 @@ const senders = Array.from({ length: LAPTOPS }, (_, index) => {
       }
     },
   };
-  return new UplinkSender({
+  return new UplinkUploader({
     settings: { url: `${central.url}/`, capture: 'metadata' },
     id: createId(),
     history,
@@ -182,14 +182,14 @@ do {
     times.push(performance.now() - begin);
     await sleep(50);
   }
-  const late = performance.now() > deadline && senders.find(({ state }) => state.waiting > 0);
+  const late = performance.now() > deadline && uploaders.find(({ state }) => state.waiting > 0);
   if (late) throw new Error(`an uplink does not finish: ${JSON.stringify(late.state)}`);
   const metrics = await (await request(`${central.url}/metrics`)).text();
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
-} while (senders.some(({ state }) => state.waiting > 0));
+} while (uploaders.some(({ state }) => state.waiting > 0));
 while ((await waiting()).waiting > 0) await sleep(100);
 await Promise.all([
-  ...senders.map((sender) => sender.close()),
+  ...uploaders.map((uploader) => uploader.close()),
   central.stop(),
   laptop.stop(),
   alone.stop(),

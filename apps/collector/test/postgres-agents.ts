@@ -18,7 +18,7 @@ export function cancel(session: string, overrides: object = {}): WireEvent {
   });
 }
 
-export function connectSender(url: string, token: string): SocketClient {
+export function connectOperator(url: string, token: string): SocketClient {
   const client = connectClient(url, { token, role: 'consumer' });
   onTestFinished(() => client.close());
   return client;

@@ -19,7 +19,7 @@ import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
-import { cancel, connectSender, testAgent } from './postgres-agents.js';
+import { cancel, connectOperator, testAgent } from './postgres-agents.js';
 import { hasPostgres, startPostgres } from './postgres-server.js';
 import {
   asOwner,
@@ -226,7 +226,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
       async (round) => {
         const session = `rules-${round}`;
         const { url } = replica(round + 1);
-        const [agent, sender] = [testAgent(session, TOKEN), connectSender(url, TOKEN)];
+        const [agent, sender] = [testAgent(session, TOKEN), connectOperator(url, TOKEN)];
         expect(await sender.command(cancel(session))).toMatchObject({ code: 'no-route' });
         await agent.connect(replica(round).url);
         const commands = numbers(3).map(() => cancel(session));
@@ -242,7 +242,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
           code: 'unsupported',
         });
         for (const token of [`${TOKEN}r`, `${TOKEN}o`]) {
-          expect(await connectSender(url, token).command(cancel(session))).toMatchObject({
+          expect(await connectOperator(url, token).command(cancel(session))).toMatchObject({
             code: 'unauthorized',
           });
         }
@@ -253,7 +253,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         await expect.poll(() => claimsOf(sender, session), PATIENT).toEqual([]);
         expect(await sender.command(cancel(session))).toMatchObject({ code: 'no-route' });
         // A retry after the end, at a collector that has not seen the first copy.
-        expect(await connectSender(replica(round + 2).url, TOKEN).command(commands[0]!)).toEqual({
+        expect(await connectOperator(replica(round + 2).url, TOKEN).command(commands[0]!)).toEqual({
           type: 'sent',
         });
         await expect.poll(() => agent.received, PATIENT).toHaveLength(4);
@@ -324,7 +324,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         const session = `killed-${round}`;
         const [agent, sender] = [
           testAgent(session, TOKEN),
-          connectSender(replica(round + 1).url, TOKEN),
+          connectOperator(replica(round + 1).url, TOKEN),
         ];
         const killed = Promise.withResolvers<unknown>();
         await agent.connect(replica(round).url, () =>
@@ -354,7 +354,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         const session = `crash-${round}`;
         const [agent, sender] = [
           testAgent(session, TOKEN),
-          connectSender(replica(round + 1).url, TOKEN),
+          connectOperator(replica(round + 1).url, TOKEN),
         ];
         await agent.connect(replica(round).url);
         await server.crash();

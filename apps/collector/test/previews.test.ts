@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
-import { createSender } from '@aepkit/client/control';
+import { createDispatcher } from '@aepkit/client/control';
 import type { JsonObject } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { openData } from '@aepkit/storage/maintenance';
@@ -117,22 +117,22 @@ async function ask(tool: string, input: object, headers: object = {}, members: o
 
     /** Sends a command on a WebSocket, as any program can. Returns its outcome. */
     async command(answer: JsonObject, collector = laptop): Promise<unknown> {
-      const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk' });
+      const dispatcher = createDispatcher({ source: 'aep://desk/agent/desk', agent: 'desk' });
       const token = await ownerToken(collector);
       const client = connect(collector.url, { token, role: 'consumer' });
       const subscription = client.subscribe({ filter: { session } });
       void (async () => {
         for await (const item of subscription.items()) {
-          if (item.type === 'event') sender.observe(item.event.event);
+          if (item.type === 'event') dispatcher.observe(item.event.event);
         }
       })();
       await subscription.opened;
 
       const request = { session, subject: event, cause: event, data: { answer } };
-      const { wire, outcome } = sender.command('control.attention.respond', request);
+      const { wire, outcome } = dispatcher.command('control.attention.respond', request);
       const receipt = await client.command(wire);
       const result = receipt.type === 'rejected' ? receipt : await outcome;
-      sender.close();
+      dispatcher.close();
       await client.close();
       return result;
     },

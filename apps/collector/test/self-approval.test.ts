@@ -12,7 +12,7 @@ import { addToken, createToken } from '@aepkit/access/token-store';
 import { ROUTES } from '@aepkit/api';
 import { createClient } from '@aepkit/api/client';
 import { connect } from '@aepkit/client';
-import { createSender } from '@aepkit/client/control';
+import { createDispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -99,12 +99,12 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
   const headers = { authorization: `Bearer ${fileToken}` };
   const { data } = await readReplay(url, { from: 'all' }, headers);
   const question = data.map((text) => JSON.parse(text) as AepEvent).find(({ id }) => id === event);
-  const sender = createSender({ source: 'aep://test/attacker', agent: 'attacker' });
-  const { wire } = sender.respond(question!, allow.decision);
+  const dispatcher = createDispatcher({ source: 'aep://test/attacker', agent: 'attacker' });
+  const { wire } = dispatcher.respond(question!, allow.decision);
   const socket = connect(url, { token: fileToken });
   expect(await socket.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
   await socket.close();
-  sender.close();
+  dispatcher.close();
   for (const route of ['POST /events', 'POST /api/import/events']) {
     expect(await send(fileToken, route, { 'aep-version': '0.1' }, wire.event)).toMatch(/^4/);
   }

@@ -1,4 +1,4 @@
-import { BatchSender, RequestClient, type StreamOptions } from '@aepkit/client/resume';
+import { BatchUploader, RequestClient, type StreamOptions } from '@aepkit/client/resume';
 import type { Peer } from '@aepkit/weida';
 
 import { dial, readReply, type Reply, type Target, toFinalError, toTarget } from './dial.js';
@@ -7,7 +7,7 @@ import { WeidaSubscription } from './weida-subscription.js';
 
 /** A client that sends Events by weida requests, and reads them as streamed replies. */
 export class WeidaClient extends RequestClient<WeidaSubscription> {
-  protected readonly sender: BatchSender;
+  protected readonly uploader: BatchUploader;
   readonly #target: Target;
   readonly #options: WeidaClientOptions;
   readonly #peer: Peer;
@@ -17,7 +17,7 @@ export class WeidaClient extends RequestClient<WeidaSubscription> {
     this.#target = toTarget(address, options.identity);
     this.#options = options;
     this.#peer = dial(this.#target);
-    this.sender = new BatchSender(options, (lines, signal) => this.#post(lines, signal));
+    this.uploader = new BatchUploader(options, (lines, signal) => this.#post(lines, signal));
     this.closed.addEventListener('abort', () => void this.#peer.drain(0));
   }
 

@@ -1,4 +1,4 @@
-import { checkAnswer, createInbox, createSender } from '@aepkit/client/control';
+import { checkAnswer, createDispatcher, createInbox } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildEvent, buildWire, withoutHanging } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -165,11 +165,15 @@ describe('a polluted prototype', () => {
   });
 
   it('a polluted prototype does not add a reason to a nack', () => {
-    const sender = createSender({ source: 'aep://d/agent/d', agent: 'd', ackWindowMs: Infinity });
-    const { id } = sender.command('control.pause', { session: 's1' });
+    const dispatcher = createDispatcher({
+      source: 'aep://d/agent/d',
+      agent: 'd',
+      ackWindowMs: Infinity,
+    });
+    const { id } = dispatcher.command('control.pause', { session: 's1' });
     polluted.reason = 'busy';
     expect(
-      sender.observe(buildEvent({ type: 'control.rejected', cause: id, data: {} })),
+      dispatcher.observe(buildEvent({ type: 'control.rejected', cause: id, data: {} })),
     ).toMatchObject({ outcome: { type: 'rejected', reason: undefined } });
   });
 });
@@ -224,9 +228,9 @@ describe('text for people', () => {
       capture: 'full',
     });
     expect(JSON.stringify(router.route(command, desk()))).not.toContain('hunter2');
-    const sender = createSender({ source: 'aep://d/agent/d', agent: 'd' });
+    const dispatcher = createDispatcher({ source: 'aep://d/agent/d', agent: 'd' });
     try {
-      sender.command('control.cancel', {
+      dispatcher.command('control.cancel', {
         session: 's',
         capture: 'metadata',
         data: { scope: 'session', reason: 'hunter2' },

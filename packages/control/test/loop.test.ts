@@ -1,11 +1,11 @@
 import {
   type AckDraft,
   checkAnswer,
+  createDispatcher,
   createInbox,
-  createSender,
   type Decision,
+  type Dispatcher,
   type Inbox,
-  type Sender,
 } from '@aepkit/client/control';
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { type Connection, createHub, type PeerConnection, type Sink } from '@aepkit/hub';
@@ -113,12 +113,12 @@ type Relay = Awaited<ReturnType<typeof startRelay>>;
 
 /** A sender that subscribes to everything. */
 function desk(relay: Relay): {
-  sender: Sender;
+  dispatcher: Dispatcher;
   seen: WireEvent[];
   connection: Connection;
   send: (wire: WireEvent) => Promise<unknown>;
 } {
-  const sender = createSender({
+  const dispatcher = createDispatcher({
     source: 'aep://desk/agent/desk',
     agent: 'desk',
     ackWindowMs: Infinity,
@@ -163,12 +163,12 @@ describe('the loop of a request', () => {
     target.createAck({ type: 'progress.status' });
     const { sender, seen, send } = desk(relay);
     await target.say(request);
-    const wrong = sender.respond(request.event, { text: 'perhaps' }, { capture: 'full' });
+    const wrong = dispatcher.respond(request.event, { text: 'perhaps' }, { capture: 'full' });
     await send(wrong.wire);
-    const right = sender.respond(request.event, { text: ' Allow ' }, { capture: 'full' });
+    const right = dispatcher.respond(request.event, { text: ' Allow ' }, { capture: 'full' });
     await send(right.wire);
     await relay.settle();
-    const observed = seen.map(({ event }) => sender.observe(event));
+    const observed = seen.map(({ event }) => dispatcher.observe(event));
     expect(await wrong.outcome).toMatchObject({ type: 'rejected', reason: 'invalid' });
     expect(await right.outcome).toMatchObject({ type: 'accepted' });
     expect(observed.filter((each) => each?.type === 'outcome')).toEqual([
@@ -218,10 +218,10 @@ describe('the loop of a request', () => {
     await target.say(buildWire({ seq: 0, source: 'aep://test/agent/a1/session/s1' }));
     target.createAck({ type: 'progress.status' });
     const { sender, seen, send } = desk(relay);
-    const { wire, id } = sender.command('control.pause', { session: 's1' });
+    const { wire, id } = dispatcher.command('control.pause', { session: 's1' });
     await send(wire);
     await relay.settle();
-    await send(sender.retry(id).wire);
+    await send(dispatcher.retry(id).wire);
     await relay.settle();
     const acks = seen
       .filter(({ event }) => event.type === 'control.accepted')

@@ -16,8 +16,8 @@ import type { AnyEmission } from './draft.js';
 import type { CheckedAnswer, CommandDecision, CommandHandler, CommandSession } from './emission.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
-import type { Sender } from './sender.js';
 import type { OwnedSession } from './session.js';
+import type { Uploader } from './uploader.js';
 
 /** Requests whose answers are being executed. */
 const answering = new WeakSet<RequestMemory>();
@@ -29,7 +29,7 @@ const answering = new WeakSet<RequestMemory>();
  */
 export function commandInbox(
   settings: EmitterSettings,
-  sender: Sender,
+  uploader: Uploader,
   findSession: (name: string) => OwnedSession | undefined,
 ): Inbox | undefined {
   const { accepts, onCommand, ackWindowMs, onIssue } = settings;
@@ -53,7 +53,7 @@ export function commandInbox(
     owns: (name) => findSession(name) !== undefined,
     decide: (command) => decide(command, requireSession(command.session), onCommand),
     createAck: (draft) => requireSession(draft.session).createAck(draft),
-    emit: (ack) => sender.add(ack),
+    emit: (ack) => uploader.add(ack),
     onIncident: ({ error }) => onIssue({ type: 'command', error }),
   });
 }

@@ -11,9 +11,9 @@ import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import { type EmitterOptions, type EmitterSettings, resolveOptions } from './options.js';
-import { type EmitterStats, type FlushOptions, type FlushOutcome, Sender } from './sender.js';
 import { OwnedSession } from './session.js';
 import { SessionRules } from './session-rules.js';
+import { type EmitterStats, type FlushOptions, type FlushOutcome, Uploader } from './uploader.js';
 
 /** Options of `emitter.session`. */
 export interface SessionOptions extends SessionAttributes {
@@ -46,7 +46,7 @@ const FLUSH_TIMEOUT_MS = 5_000;
 /** Emits Events of an agent. `await using` closes it. */
 export class Emitter implements AsyncDisposable {
   readonly #settings: EmitterSettings;
-  readonly #sender: Sender;
+  readonly #uploader: Uploader;
   readonly #agentEvents: EventMaker;
   /** Sessions that are open, or are being opened. */
   readonly #open = new Map<string, OwnedSession | Promise<OwnedSession>>();
@@ -62,13 +62,13 @@ export class Emitter implements AsyncDisposable {
     this.#ended = new BoundedMap(settings.maxSessions);
     this.#epochs = new BoundedMap(settings.maxSessions);
     this.#agentEvents = new EventMaker(settings, { source: settings.source() });
-    this.#sender = new Sender(settings, (lost) => {
+    this.#uploader = new Uploader(settings, (lost) => {
       const session = lost.session === undefined ? undefined : this.#find(lost.session);
       const events = lost.session === undefined ? this.#agentEvents : session?.events;
       session?.questions.markLost(lost.id);
       if (events !== undefined) events.drops += 1;
     });
-    const inbox = commandInbox(settings, this.#sender, (name) => this.#find(name));
+    const inbox = commandInbox(settings, this.#uploader, (name) => this.#find(name));
     this.#inbox = inbox;
 
     const peer = { agent: settings.agent, openSessions: this.#open };
@@ -126,7 +126,7 @@ export class Emitter implements AsyncDisposable {
   ): string {
     this.#checkOpen();
     const wire = this.#agentEvents.make(createDraft('agent', type, emission));
-    this.#sender.add(wire);
+    this.#uploader.add(wire);
     this.#agentEvents.advance(wire);
     return wire.event.id;
   }
@@ -137,7 +137,7 @@ export class Emitter implements AsyncDisposable {
    * the transport do not reject it, but are in `issue`.
    */
   async flush({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
-    return this.#sender.flush(checkDuration('timeoutMs', timeoutMs, 0));
+    return this.#uploader.flush(checkDuration('timeoutMs', timeoutMs, 0));
   }
 
   /**
@@ -146,7 +146,7 @@ export class Emitter implements AsyncDisposable {
    */
   async close({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     for (const name of this.#open.keys()) this.#find(name)?.stopWaiting();
-    this.#closing ??= this.#sender.close(checkDuration('timeoutMs', timeoutMs, 0));
+    this.#closing ??= this.#uploader.close(checkDuration('timeoutMs', timeoutMs, 0));
     // Pending commands get no ack. If the sender repeats one, it goes to the next process that owns
     // the session.
     this.#inbox?.close();
@@ -159,7 +159,7 @@ export class Emitter implements AsyncDisposable {
 
   /** Returns the counts since the emitter was created. */
   stats(): EmitterStats {
-    return { ...this.#sender.stats(), sessions: this.#open.size };
+    return { ...this.#uploader.stats(), sessions: this.#open.size };
   }
 
   #checkOpen(): void {
@@ -210,7 +210,7 @@ export class Emitter implements AsyncDisposable {
       {
         settings,
         attributes,
-        sender: this.#sender,
+        uploader: this.#uploader,
         checkOpen: () => this.#checkOpen(),
         onChange: () => this.#register(session),
       },

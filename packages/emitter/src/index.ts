@@ -23,7 +23,7 @@ export type { CeilingOptions } from '@aepkit/taxonomy/producer';
 export type { RequestMemory } from '@aepkit/taxonomy/producer';
 export type { EpochStore, SessionMemory, SessionChange } from './epoch-store.js';
 export type { Emitter, SessionOptions } from './emitter.js';
-export type { EmitterStats, FlushOptions, FlushOutcome } from './sender.js';
+export type { EmitterStats, FlushOptions, FlushOutcome } from './uploader.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';
 export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';

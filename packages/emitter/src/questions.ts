@@ -7,7 +7,7 @@ import { after, checkDuration, defined, own, systemTimers } from '@aepkit/utils'
 import type { Decision, Question, Session } from './emission.js';
 import { EmitterError } from './errors.js';
 import type { EventMaker } from './event-maker.js';
-import type { Sender } from './sender.js';
+import type { Uploader } from './uploader.js';
 
 type Request = PayloadOf<'attention.requested'>;
 
@@ -32,13 +32,13 @@ const DELIVERY_MS = 10_000;
 /** The open questions of `session.ask`. */
 export class Questions {
   readonly #session: Pick<Session, 'emit'>;
-  readonly #sender: Sender;
+  readonly #uploader: Uploader;
   readonly #events: EventMaker;
   readonly #open = new Map<string, OpenQuestion>();
 
-  constructor(session: Pick<Session, 'emit'>, sender: Sender, events: EventMaker) {
+  constructor(session: Pick<Session, 'emit'>, uploader: Uploader, events: EventMaker) {
     this.#session = session;
-    this.#sender = sender;
+    this.#uploader = uploader;
     this.#events = events;
   }
 
@@ -119,7 +119,7 @@ export class Questions {
 
   /** Without this, a program would wait for ever for a person who never sees its question. */
   async #checkDelivery(id: string): Promise<void> {
-    const outcome = await this.#sender.flush(DELIVERY_MS);
+    const outcome = await this.#uploader.flush(DELIVERY_MS);
     if (outcome.done && this.#open.get(id)?.isLost !== true) return;
 
     const reason = outcome.issue?.detail ?? 'the endpoint did not take it';

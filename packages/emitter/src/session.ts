@@ -22,15 +22,15 @@ import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
 import { Questions } from './questions.js';
-import type { Sender } from './sender.js';
 import type { SessionRules } from './session-rules.js';
 import { Steering } from './steering.js';
+import type { Uploader } from './uploader.js';
 
 /** The parts of an emitter that a session needs. */
 interface SessionHost {
   readonly settings: EmitterSettings;
   readonly attributes: SessionAttributes;
-  readonly sender: Sender;
+  readonly uploader: Uploader;
   /** Throws if the emitter was closed. */
   checkOpen(): void;
   /** Called when the session has ended or was released. */
@@ -39,7 +39,7 @@ interface SessionHost {
 
 /**
  * The {@link Session} of an emitter. It checks each Event against the earlier ones, numbers it, and
- * passes it to the sender.
+ * passes it to the uploader.
  */
 export class OwnedSession implements Session {
   readonly name: string;
@@ -62,7 +62,7 @@ export class OwnedSession implements Session {
     this.epoch = epoch;
     this.state = state;
     this.events = new EventMaker(host.settings, { session: name, source, epoch });
-    this.questions = new Questions(this, host.sender, this.events);
+    this.questions = new Questions(this, host.uploader, this.events);
     this.steering = new Steering(this, this.questions);
     this.#host = host;
   }
@@ -173,12 +173,12 @@ export class OwnedSession implements Session {
   }
 
   #send(draft: Draft): string {
-    const { sender, settings } = this.#host;
+    const { uploader, settings } = this.#host;
     const request =
       draft.type === 'attention.answered' ? this.state.request(draft.subject) : undefined;
     const wire = this.events.make(draft, request?.fields);
     if (request !== undefined) checkAnswered(wire.event, request);
-    sender.add(wire);
+    uploader.add(wire);
     this.events.advance(wire);
 
     // Remember the request as it was sent, so that answers are compared with the options that

@@ -56,7 +56,7 @@ export async function reserveUdpPort(): Promise<number> {
 }
 
 /** Who has sent a datagram through {@link udpProxy}. */
-type Sender = 'client' | 'server';
+type Side = 'client' | 'server';
 
 /**
  * Forwards datagrams between one client and a port on loopback, until the test ends. Replace
@@ -66,7 +66,7 @@ export async function udpProxy(serverPort: number) {
   const front = await udpSocket();
   const back = await udpSocket();
   let clientPort = 0;
-  const proxy: { port: number; passes: (sender: Sender, datagram: Buffer) => boolean } = {
+  const proxy: { port: number; passes: (side: Side, datagram: Buffer) => boolean } = {
     port: front.address().port,
     passes: () => true,
   };

@@ -3,7 +3,7 @@ import { type Client, ClientError } from '@aepkit/client/resume';
 
 import { MqttSubscription } from './mqtt-subscription.js';
 import type { MqttClientOptions } from './options.js';
-import { Sender } from './sender.js';
+import { Uploader } from './uploader.js';
 
 export type { MqttClientOptions } from './options.js';
 
@@ -20,7 +20,7 @@ export function connect(address: string | URL, options: MqttClientOptions = {}):
   const url = checkUrl(address);
   const closing = new AbortController();
   const closed = anySignal(closing.signal, options.signal);
-  const sender = new Sender(url, options, closed);
+  const uploader = new Uploader(url, options, closed);
 
   function close(): Promise<void> {
     closing.abort();
@@ -35,7 +35,7 @@ export function connect(address: string | URL, options: MqttClientOptions = {}):
       const signal = anySignal(closed, request.signal);
       return new MqttSubscription({ ...options, ...request, url, signal });
     },
-    send: (events, { signal } = {}) => sender.send(events, signal),
+    send: (events, { signal } = {}) => uploader.send(events, signal),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -8,10 +8,11 @@ import { CodedError } from '@aepkit/utils';
  * - `invalid-command`: a required member is missing or invalid (AEP-0004 §5).
  * - `content-above-capture`: the command contains text, but its `capture` is below `redacted`, or
  *   is `redacted` without the option `redact` (AEP-0004 §5).
- * - `unknown-command`: `retry` found no command with this id. A sender drops old commands that have
+ * - `unknown-command`: `retry` found no command with this id. A dispatcher drops old commands that
+ * have
  *   an outcome, to make room for new ones.
  * - `too-many-commands`: too many commands wait for their ack.
- * - `closed`: the sender was closed.
+ * - `closed`: the dispatcher was closed.
  */
 export type ControlErrorCode =
   | 'not-a-command'

@@ -12,7 +12,7 @@ export {
   RESPOND,
   acceptsRespond,
 } from './open-requests.js';
-export { createSender } from './sender.js';
+export { createDispatcher } from './dispatcher.js';
 
 export type { CommandOutcome, RejectReason } from './acks.js';
 export type { AnswerVerdict, CheckAnswerOptions, EffectiveAnswer } from './check-answer.js';
@@ -31,8 +31,8 @@ export type {
 export type {
   ErrorFrame,
   Observation,
-  Sender,
-  SenderOptions,
+  Dispatcher,
+  DispatcherOptions,
   SendRequest,
   SentCommand,
-} from './sender.js';
+} from './dispatcher.js';

@@ -1,16 +1,16 @@
 import type { ClientOptions } from '../client.js';
 import { RequestClient } from '../resume/request-client.js';
 import type { StreamOptions } from '../resume/stream-parts.js';
-import { HttpSender, type SenderOptions } from './http-sender.js';
+import { HttpUploader, type UploadOptions } from './http-uploader.js';
 import { SseSubscription } from './sse-subscription.js';
 import type { SseLimits } from './stream-request.js';
 
 /** Options of {@link connect}. `Infinity` turns a limit off. */
-export type HttpClientOptions = ClientOptions & SenderOptions & SseLimits;
+export type HttpClientOptions = ClientOptions & UploadOptions & SseLimits;
 
 /** A client that sends by POST (AEP-0003 §3.2), and reads Server-Sent Events (§3.3). */
 export class HttpClient extends RequestClient<SseSubscription> {
-  protected readonly sender: HttpSender;
+  protected readonly uploader: HttpUploader;
   readonly #url: string | URL;
   readonly #options: HttpClientOptions;
 
@@ -18,7 +18,7 @@ export class HttpClient extends RequestClient<SseSubscription> {
     super(options.signal);
     this.#url = url;
     this.#options = options;
-    this.sender = new HttpSender({ ...options, url });
+    this.uploader = new HttpUploader({ ...options, url });
   }
 
   protected createSubscription(options: StreamOptions): SseSubscription {

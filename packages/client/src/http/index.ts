@@ -5,7 +5,7 @@ export { connect } from './http-client.js';
 
 export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from '../client.js';
 export type { ClientErrorCode, ClientErrorDetails } from '../errors.js';
-export type { Receipt, Retry } from '../resume/batch-sender.js';
+export type { Receipt, Retry } from '../resume/batch-uploader.js';
 export type { Closed, GapReason, Rejected, SubscriptionStatus } from '../resume/items.js';
 export type { SavedPosition } from '../resume/memory.js';
 export type { PositionStore } from '../resume/positions.js';

@@ -1,6 +1,6 @@
 // Entry `@aepkit/client/resume`: the parts for a client of another transport.
 export { ClientError, closedError, rejectionError } from '../errors.js';
-export { BatchSender } from './batch-sender.js';
+export { BatchUploader } from './batch-uploader.js';
 export { Memory } from './memory.js';
 export { Reconnector } from './reconnector.js';
 export { RequestClient } from './request-client.js';
@@ -11,7 +11,7 @@ export { Subscription } from './subscription.js';
 
 export type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';
 export type { ClientErrorCode } from '../errors.js';
-export type { BatchOptions, EndpointResponse, PostBatch } from './batch-sender.js';
+export type { BatchOptions, EndpointResponse, PostBatch } from './batch-uploader.js';
 export type {
   Closed,
   EventItem,

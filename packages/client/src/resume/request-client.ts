@@ -1,12 +1,12 @@
 import type { Client, Sendable, SendOptions } from '../client.js';
 import { ClientError, closedError } from '../errors.js';
-import type { BatchSender, Receipt } from './batch-sender.js';
+import type { BatchUploader, Receipt } from './batch-uploader.js';
 import type { StreamOptions } from './stream-parts.js';
 import type { StreamSubscription } from './stream-subscription.js';
 
 /** A client of a transport with requests: one for each batch, and one for each stream. */
 export abstract class RequestClient<Stream extends StreamSubscription> implements Client {
-  protected abstract readonly sender: BatchSender;
+  protected abstract readonly uploader: BatchUploader;
   /** Aborts when the client is closed, by `close` or by the signal in its options. */
   protected readonly closed: AbortSignal;
   readonly #stop = new AbortController();
@@ -33,7 +33,7 @@ export abstract class RequestClient<Stream extends StreamSubscription> implement
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
     try {
-      return await this.sender.send(events, { signal: either(this.closed, signal) });
+      return await this.uploader.send(events, { signal: either(this.closed, signal) });
     } catch (error) {
       const isAborted = error instanceof ClientError && error.code === 'aborted';
       throw isAborted && this.closed.aborted ? closedError({ accepted: error.accepted }) : error;

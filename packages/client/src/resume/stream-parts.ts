@@ -2,7 +2,7 @@
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import { describeStatus, toErrorCode } from '../errors.js';
-import type { EndpointResponse } from './batch-sender.js';
+import type { EndpointResponse } from './batch-uploader.js';
 import type { Closed, Rejected } from './items.js';
 import type { SubscribeOptions } from './subscription.js';
 

@@ -3,7 +3,7 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { encodeEvent, splitBatches } from '../../src/resume/batch-sender.js';
+import { encodeEvent, splitBatches } from '../../src/resume/batch-uploader.js';
 
 const linesOf = (...sizes: readonly number[]): string[] => sizes.map((size) => 'a'.repeat(size));
 const shape = (

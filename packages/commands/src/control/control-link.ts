@@ -1,8 +1,8 @@
 import { connect, type SocketClient, type SocketStatus } from '@aepkit/client';
 import {
   type CommandOutcome,
-  createSender,
-  type Sender,
+  createDispatcher,
+  type Dispatcher,
   type SentCommand,
 } from '@aepkit/client/control';
 import { connect as connectHttp } from '@aepkit/client/http';
@@ -40,7 +40,7 @@ interface LinkOptions {
 
 /** Creates a command. `ackWindowMs` is the time that the agent has to accept it. */
 export type CreateCommand = (
-  sender: Sender,
+  dispatcher: Dispatcher,
   window: { readonly ackWindowMs?: number },
 ) => SentCommand;
 
@@ -50,7 +50,7 @@ export async function openLink(
   endpoint: Endpoint,
   { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions,
 ) {
-  const sender = createSender({
+  const dispatcher = createDispatcher({
     source: SOURCE,
     agent: CONTROL_AGENT,
     createId: () => id ?? createId(),
@@ -61,14 +61,14 @@ export async function openLink(
     role: 'consumer',
     onStatus: opened.resolve,
     onRejected: (frame) => {
-      sender.refused(frame);
+      dispatcher.refused(frame);
     },
   });
   // An answer must not get lost in a break, and older Events do no harm.
   const subscription = client.subscribe({ filter, resume: 'all' });
 
   function observe(wire: WireEvent): void {
-    const meaning = sender.observe(wire.event);
+    const meaning = dispatcher.observe(wire.event);
     onEvent?.(wire, meaning?.type === 'outcome');
   }
 
@@ -93,16 +93,16 @@ export async function openLink(
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);
       if (receipt.type === 'rejected') {
-        sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+        dispatcher.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
       }
       const outcome = await sent.outcome;
       if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
-      sent = sender.retry(sent.id);
+      sent = dispatcher.retry(sent.id);
     }
   }
 
   async function close(): Promise<void> {
-    sender.close();
+    dispatcher.close();
     subscription.close();
     await client.close();
   }

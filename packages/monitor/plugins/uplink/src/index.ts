@@ -7,8 +7,8 @@ import { HISTORY } from '@aepkit/storage';
 import { formatCount } from '@aepkit/utils';
 
 import type { RemoteDecisions } from './remote-decisions.js';
-import { readSentOffset, UplinkSender } from './sender.js';
 import { loadUplink, settings } from './settings.js';
+import { readSentOffset, UplinkUploader } from './uploader.js';
 
 /** Sends the history to the central collector of a team, and adds `GET /api/uplink`. */
 export const uplinkPlugin = definePlugin({
@@ -20,11 +20,11 @@ export const uplinkPlugin = definePlugin({
   },
   async setup({ id, hub, log }, values, { api, history, retention }) {
     const uplink = await loadUplink(values);
-    let sender: UplinkSender | undefined;
+    let uploader: UplinkUploader | undefined;
     let decisions: RemoteDecisions | undefined;
 
     api(ROUTES['GET /api/uplink'], async ({ check }) => {
-      const state = check === undefined ? sender?.state : await sender?.check();
+      const state = check === undefined ? uploader?.state : await uploader?.check();
       return { uplink: state ?? null };
     });
     if (uplink === undefined) return undefined;
@@ -37,7 +37,7 @@ export const uplinkPlugin = definePlugin({
       ready() {
         if (remote !== undefined) decisions = new remote.RemoteDecisions(uplink, { id, hub, log });
         decisions?.sent(questions);
-        sender = new UplinkSender({
+        uploader = new UplinkUploader({
           settings: uplink,
           id,
           history,
@@ -51,8 +51,8 @@ export const uplinkPlugin = definePlugin({
       },
       async stop() {
         // Wait for the last Events, because the machine of a CI job has no next start.
-        await sender?.drain(values['shutdown-ms']);
-        await Promise.all([sender?.close(), decisions?.close()]);
+        await uploader?.drain(values['shutdown-ms']);
+        await Promise.all([uploader?.close(), decisions?.close()]);
       },
     };
   },

@@ -12,8 +12,8 @@ import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, defined } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
-import { readSentOffset } from './sender.js';
 import type { UplinkSettings } from './settings.js';
+import { readSentOffset } from './uploader.js';
 
 /** Beyond this many open questions, the central collector can no longer answer the oldest. */
 const MAX_OPEN = 100;

@@ -6,8 +6,8 @@ import { mayReadContent, visibleTo } from '@aepkit/api/server';
 import {
   checkAnswer,
   type CommandOutcome,
-  createSender,
-  type Sender,
+  createDispatcher,
+  type Dispatcher,
 } from '@aepkit/client/control';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -61,7 +61,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
   }
 
   const outcome = await sendCommand({ ...given, session: request.session ?? '' }, (sender) =>
-    sender.respond(request, given.decision),
+    dispatcher.respond(request, given.decision),
   );
   if (outcome.type === 'accepted') return outcome;
   throw new RouteError(
@@ -149,11 +149,14 @@ async function hasLookalike(
 /** Sends a command as a client on a connection would. The agent's side says whether it counts. */
 export async function sendCommand(
   given: Pick<GivenDecision, 'hub' | 'principal' | 'name'> & { readonly session: string },
-  create: (sender: Sender) => ReturnType<Sender['command']>,
+  create: (dispatcher: Dispatcher) => ReturnType<Sender['command']>,
 ): Promise<CommandOutcome> {
   const { hub, principal, name, session } = given;
-  const sender = createSender({ source: `aep://${name}/console`, agent: name });
-  const sink = { ...callbackSink((event) => sender.observe(event)), close: () => sender.close() };
+  const dispatcher = createDispatcher({ source: `aep://${name}/console`, agent: name });
+  const sink = {
+    ...callbackSink((event) => dispatcher.observe(event)),
+    close: () => dispatcher.close(),
+  };
   // The hub accepts commands only from a connection. This one receives no commands, so `send`
   // returns false.
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };
@@ -168,11 +171,11 @@ export async function sendCommand(
       await hub.ingest([wire], { principal, via: 'connection', connection: peer });
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      sender.refused({ cause: id, code: error.code, detail: error.message });
+      dispatcher.refused({ cause: id, code: error.code, detail: error.message });
     }
     return await outcome;
   } finally {
     connection.close();
-    sender.close();
+    dispatcher.close();
   }
 }

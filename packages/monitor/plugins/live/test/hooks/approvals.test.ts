@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { adapter as codex } from '@aepkit/adapters/codex';
-import { createSender, type Sender } from '@aepkit/client/control';
+import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
 import { createRouter } from '@aepkit/control';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
@@ -58,7 +58,7 @@ interface Bench {
   stop(): void;
   /** Ends the approvals and starts new ones, with adapters that know no session. */
   restart(instance?: string): void;
-  readonly sender: Sender;
+  readonly dispatcher: Dispatcher;
   /** Events of a subscriber. */
   readonly events: AepEvent[];
   readonly texts: string[];
@@ -150,7 +150,7 @@ async function bench(
       for (const { event } of deliveries) {
         events.push(event.event);
         texts.push(event.json);
-        sender.observe(event.event);
+        dispatcher.observe(event.event);
         fixture.onEvent(event.event);
       }
       return true;
@@ -159,7 +159,7 @@ async function bench(
     exhausted: () => undefined,
     close: () => undefined,
   };
-  const sender = createSender({
+  const dispatcher = createDispatcher({
     source: 'aep://desk/agent/desk',
     agent: 'desk',
     ackWindowMs: Infinity,
@@ -234,9 +234,9 @@ async function bench(
       }
     },
     async answer(request, answer) {
-      const { wire, outcome, id } = sender.respond(request, answer);
+      const { wire, outcome, id } = dispatcher.respond(request, answer);
       const sent = await fixture.send(wire);
-      if (sent !== 'sent') sender.refused({ cause: id, code: sent });
+      if (sent !== 'sent') dispatcher.refused({ cause: id, code: sent });
       return await outcome;
     },
   };
@@ -338,7 +338,7 @@ describe('a permission prompt that waits', () => {
       fixture.onEvent = (event) => {
         if (event.type === 'attention.requested') {
           setImmediate(
-            () => void fixture.send(fixture.sender.respond(event, { option: 'allow' }).wire),
+            () => void fixture.send(fixture.dispatcher.respond(event, { option: 'allow' }).wire),
           );
         }
       };
@@ -430,7 +430,7 @@ describe('a permission prompt that waits', () => {
   it('a repeated answer gets the same ack, also after the end of the session [C-019, C-020, C-065]', async () => {
     await bench(async (fixture) => {
       const { request } = await fixture.hold();
-      const { wire, outcome } = fixture.sender.respond(request!, { option: 'allow' });
+      const { wire, outcome } = fixture.dispatcher.respond(request!, { option: 'allow' });
       await fixture.send(wire);
       await outcome;
       await fixture.take(RAN);
@@ -629,7 +629,7 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       const latch = Promise.withResolvers<undefined>();
-      const sent = fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
+      const sent = fixture.send(fixture.dispatcher.respond(request!, { option: 'allow' }).wire);
       fixture.latch = latch.promise;
       await fixture.clock.advance(60_000);
       expect(await answer()).toBeUndefined();
@@ -710,9 +710,9 @@ describe('the wait of a permission prompt', () => {
       const { request, answer } = await fixture.hold();
       fixture.stop();
       expect(await answer()).toEqual({ outcome: 'stopping' });
-      expect(await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire)).toBe(
-        'no-route',
-      );
+      expect(
+        await fixture.send(fixture.dispatcher.respond(request!, { option: 'allow' }).wire),
+      ).toBe('no-route');
       expect(fixture.approvals.deadline('claude-code', 1000, OWNER)).toBeUndefined();
       expect(fixture.clock.pending()).toBe(0);
     });
@@ -883,7 +883,7 @@ describe('a log that fails', () => {
   it('a failed write leaves the prompt open, and a repeated answer counts as new [C-022, C-023]', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
-      const { wire, outcome } = fixture.sender.respond(request!, { option: 'allow' });
+      const { wire, outcome } = fixture.dispatcher.respond(request!, { option: 'allow' });
       const sent = fixture.send(wire);
       fixture.failing = true;
       await sent;
@@ -902,7 +902,7 @@ describe('a log that fails', () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.failing = true;
-      await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
+      await fixture.send(fixture.dispatcher.respond(request!, { option: 'allow' }).wire);
       await fixture.clock.advance(60_000);
       expect(await answer()).toEqual({ outcome: 'expired' });
     });

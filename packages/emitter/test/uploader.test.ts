@@ -269,7 +269,7 @@ describe('a rejection', () => {
     ]);
   });
 
-  it('a rejection without an index makes the sender send the Events one by one', async () => {
+  it('a rejection without an index makes the uploader send the Events one by one', async () => {
     const transport = scripted((batch) =>
       phases(batch).includes('bad')
         ? new TransportError('one of them', { retryable: false })
@@ -289,7 +289,7 @@ describe('a rejection', () => {
   });
 
   it.each([-1, 7, 1.5, Number.NaN])(
-    'a rejection with the invalid index %d makes the sender send the Events one by one',
+    'a rejection with the invalid index %d makes the uploader send the Events one by one',
     async (index) => {
       const transport = scripted((batch) =>
         phases(batch).includes('bad')

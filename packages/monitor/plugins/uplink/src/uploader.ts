@@ -15,11 +15,11 @@ import type { UplinkSettings } from './settings.js';
 
 /** Limits of one request. The central collector keeps one from each uplink in memory. */
 const BATCH = { maxEvents: 500, maxChars: 131_072 };
-/** Longest wait for the central collector in {@link UplinkSender.check}, in milliseconds. */
+/** Longest wait for the central collector in {@link UplinkUploader.check}, in milliseconds. */
 const CHECK_MS = 5000;
 
-/** Parts of an {@link UplinkSender}. */
-export interface SenderParts {
+/** Parts of an {@link UplinkUploader}. */
+export interface UploaderParts {
   readonly settings: UplinkSettings;
   /** Identity of this collector. */
   readonly id: string;
@@ -50,8 +50,8 @@ function leftOutName(url: string): string {
  * store the offset after the Events, and the lower one counts. So a crash or a restored backup on
  * either side only repeats Events, which the central collector stores once.
  */
-export class UplinkSender {
-  readonly #parts: SenderParts;
+export class UplinkUploader {
+  readonly #parts: UploaderParts;
   readonly #closing = new AbortController();
   readonly #central: ReturnType<typeof createCentralClient>;
   readonly #sentOffset: SentOffset;
@@ -61,7 +61,7 @@ export class UplinkSender {
   #leftOut = 0;
   #checking: Promise<string | null> | undefined;
 
-  constructor(parts: SenderParts) {
+  constructor(parts: UploaderParts) {
     const { settings, id, history, log } = parts;
     const { signal } = this.#closing;
     this.#parts = parts;

@@ -82,7 +82,7 @@ const FLUSH_PAUSE_MS = 1_000;
  * Queues Events and sends them in batches, one after the other. After an error, it sends the same
  * Events again after a delay. Later Events wait, so that the order stays.
  */
-export class Sender {
+export class Uploader {
   readonly #losses: Losses;
   readonly #queue: EventQueue;
   readonly #settings: EmitterSettings;

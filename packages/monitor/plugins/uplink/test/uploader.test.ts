@@ -8,7 +8,7 @@ import { tempDir } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
-import { UplinkSender } from '../src/sender.js';
+import { UplinkUploader } from '../src/uploader.js';
 
 it.each([429, 503])(
   'after a %i the uplink waits as long as the central collector asks, and a random time more',
@@ -27,13 +27,13 @@ it.each([429, 503])(
     const history = await openHistory({ path: dir.file('history') });
     using timers = vi.spyOn(systemTimers, 'setTimeout');
     const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
-    const senders = Array.from(
+    const uploaders = Array.from(
       { length: 5 },
-      () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG }),
+      () => new UplinkUploader({ settings, id: 'laptop', history, log: SILENT_LOG }),
     );
     await expect.poll(delays).toHaveLength(5);
     expect(new Set(delays()).size).toBeGreaterThan(1);
-    await Promise.all(senders.map((sender) => sender.close()));
+    await Promise.all(uploaders.map((uploader) => uploader.close()));
     await history.close();
   },
 );

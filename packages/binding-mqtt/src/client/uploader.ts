@@ -17,7 +17,7 @@ const LIMITS = {
 const MESSAGE_EVENTS = 500;
 
 /** Publishes Events, one message at a time, in the order of the calls. */
-export class Sender {
+export class Uploader {
   readonly #url: string;
   readonly #token: string | undefined;
   readonly #limits: typeof LIMITS;

@@ -2,30 +2,30 @@ import { AEP_VERSION } from '@aepkit/envelope';
 import { type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import type { ClientOptions } from '../client.js';
-import { type BatchOptions, BatchSender, type PostBatch } from '../resume/batch-sender.js';
+import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
 import { routeUrl } from '../route-url.js';
 import { requestHeaders } from './request-headers.js';
 
 /** Options for sending over HTTP. */
-export interface SenderOptions extends BatchOptions {
+export interface UploadOptions extends BatchOptions {
   /** Default: the global `fetch`. */
   readonly fetch?: FetchLike;
 }
 
-/** Options of {@link HttpSender}. `url` is the base URL. */
-export type HttpSenderOptions = SenderOptions & ClientOptions & { readonly url: string | URL };
+/** Options of {@link HttpUploader}. `url` is the base URL. */
+export type HttpUploaderOptions = UploadOptions & ClientOptions & { readonly url: string | URL };
 
 /** Sends Events by POST (AEP-0003 §3.2). */
-export class HttpSender extends BatchSender {
+export class HttpUploader extends BatchUploader {
   /**
    * Throws RangeError or TypeError for invalid options. The message never contains URL or token.
    */
-  constructor(options: HttpSenderOptions) {
+  constructor(options: HttpUploaderOptions) {
     super(options, createPost(options));
   }
 }
 
-function createPost(options: HttpSenderOptions): PostBatch {
+function createPost(options: HttpUploaderOptions): PostBatch {
   const url = routeUrl(options.url, 'events', options.endpoints).href;
   const headers = requestHeaders(options);
   return async (lines, signal) => {

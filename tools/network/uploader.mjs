@@ -1,4 +1,4 @@
-// Usage: sender.mjs ADDRESS KEY FIRST. Sends the Events from the number FIRST on. After each
+// Usage: uploader.mjs ADDRESS KEY FIRST. Sends the Events from the number FIRST on. After each
 // batch, it prints how many are acknowledged.
 import { connect, loadIdentity } from '@aepkit/client-weida';
 

@@ -21,7 +21,7 @@ import {
   toErrorCode,
 } from '../errors.js';
 
-/** Default limits of {@link BatchSender}. */
+/** Default limits of {@link BatchUploader}. */
 const LIMITS = {
   /** Maximum number of Events in one request. Default: 1,000. */
   maxBatchEvents: 1_000,
@@ -80,7 +80,7 @@ export type PostBatch = (
   signal: AbortSignal,
 ) => Promise<EndpointResponse>;
 
-type SenderSettings = BatchOptions & Pick<ClientOptions, 'token'> & typeof LIMITS;
+type UploaderSettings = BatchOptions & Pick<ClientOptions, 'token'> & typeof LIMITS;
 
 /** Result of `send`. Every Event was accepted. */
 export interface Receipt {
@@ -97,8 +97,8 @@ export interface Receipt {
  * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch that
  * is too large (413) is split in two.
  */
-export class BatchSender {
-  readonly #settings: SenderSettings;
+export class BatchUploader {
+  readonly #settings: UploaderSettings;
   /** Resolves when all earlier calls of `send` have ended. */
   #tail: Promise<unknown> = Promise.resolve();
   #queuedBytes = 0;

@@ -2,7 +2,7 @@ import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { type FakeClock, fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { HttpSender, type HttpSenderOptions } from '../../src/http/http-sender.js';
+import { HttpUploader, type HttpUploaderOptions } from '../../src/http/http-uploader.js';
 import { ClientError, type Retry } from '../../src/http/index.js';
 
 interface Seen {
@@ -14,19 +14,19 @@ interface Seen {
 type Step = Response | Error | 'hang' | ((seen: Seen) => Response | Promise<Response>);
 
 interface Setup {
-  readonly emitter: HttpSender;
+  readonly emitter: HttpUploader;
   readonly seen: Seen[];
   readonly clock: FakeClock;
   readonly retries: Retry[];
 }
 
 /** An emitter with a scripted endpoint. After the script it answers 202. */
-function setup(steps: Step[] = [], options: Partial<HttpSenderOptions> = {}): Setup {
+function setup(steps: Step[] = [], options: Partial<HttpUploaderOptions> = {}): Setup {
   const clock = fakeClock();
   fakeRandom(0);
   const seen: Seen[] = [];
   const retries: Retry[] = [];
-  const emitter = new HttpSender({
+  const emitter = new HttpUploader({
     url: 'http://127.0.0.1:1/events',
     minBackoffMs: 100,
     onRetry: (retry) => retries.push(retry),
@@ -66,8 +66,8 @@ async function failure(promise: Promise<unknown>): Promise<ClientError> {
   return error as ClientError;
 }
 
-describe('HttpSender', () => {
-  it('HttpSender posts an Event as JSON with version and token, and never follows a redirect [B-021, B-173]', async () => {
+describe('HttpUploader', () => {
+  it('HttpUploader posts an Event as JSON with version and token, and never follows a redirect [B-021, B-173]', async () => {
     const { emitter, seen } = setup([], { token: 'tok' });
     const event = buildWire();
     expect(await emitter.send(event)).toEqual({ accepted: 1, requests: 1 });
@@ -89,7 +89,7 @@ describe('HttpSender', () => {
     ]);
   });
 
-  it('HttpSender sends the version with every request [B-021]', async () => {
+  it('HttpUploader sends the version with every request [B-021]', async () => {
     const { emitter, seen, clock } = setup([says(503)], { maxBatchEvents: 1 });
     const sent = emitter.send([buildWire(), buildWire()]);
     await clock.advance(1_000);
@@ -97,19 +97,19 @@ describe('HttpSender', () => {
     expect(seen.map(({ init }) => init.headers['aep-version'])).toEqual(['0.1', '0.1', '0.1']);
   });
 
-  it('HttpSender sends no Authorization header without a token', async () => {
+  it('HttpUploader sends no Authorization header without a token', async () => {
     const { emitter, seen } = setup();
     await emitter.send(buildEvent());
     expect(Object.keys(seen[0]!.init.headers)).toEqual(['content-type', 'aep-version']);
   });
 
-  it('HttpSender sends no request for an empty list', async () => {
+  it('HttpUploader sends no request for an empty list', async () => {
     const { emitter, seen } = setup();
     expect(await emitter.send([])).toEqual({ accepted: 0, requests: 0 });
     expect(seen).toEqual([]);
   });
 
-  it('HttpSender splits Events by number and size, and keeps their order', async () => {
+  it('HttpUploader splits Events by number and size, and keeps their order', async () => {
     const events = Array.from({ length: 5 }, () => buildWire());
     const byCount = setup([], { maxBatchEvents: 2 });
     expect(await byCount.emitter.send(events)).toEqual({ accepted: 5, requests: 3 });
@@ -131,7 +131,7 @@ describe('HttpSender', () => {
     ['504', () => says(504), 504],
     ['429', () => says(429), 429],
     ['408', () => says(408), 408],
-  ])('HttpSender sends the same bytes again after %s [B-030]', async (_name, step, status) => {
+  ])('HttpUploader sends the same bytes again after %s [B-030]', async (_name, step, status) => {
     const { emitter, seen, clock, retries } = setup([step(), step()]);
     const events = [buildWire(), buildWire()];
     const sent = emitter.send(events);
@@ -148,7 +148,7 @@ describe('HttpSender', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  it('HttpSender serialises an Event once, so that a repeated request has the same id and bytes [B-030]', async () => {
+  it('HttpUploader serialises an Event once, so that a repeated request has the same id and bytes [B-030]', async () => {
     const { emitter, seen, clock } = setup([says(503)]);
     const event = buildEvent();
     const sent = emitter.send(event);
@@ -159,7 +159,7 @@ describe('HttpSender', () => {
     expect(seen[0]!.body).not.toContain('changed');
   });
 
-  it('HttpSender waits for Retry-After, in seconds or as a date', async () => {
+  it('HttpUploader waits for Retry-After, in seconds or as a date', async () => {
     const date = new Date(Date.UTC(2026, 0, 1, 0, 0, 20)).toUTCString();
     const { emitter, seen, clock } = setup([
       says(429, {}, { 'retry-after': '7' }),
@@ -177,7 +177,7 @@ describe('HttpSender', () => {
     await sent;
   });
 
-  it('HttpSender stops immediately if Retry-After is longer than the remaining time', async () => {
+  it('HttpUploader stops immediately if Retry-After is longer than the remaining time', async () => {
     const { emitter, seen } = setup([says(503, { error: 'unavailable' }, { 'retry-after': '61' })]);
     const error = await failure(emitter.send(buildWire()));
     expect(error).toMatchObject({
@@ -196,7 +196,7 @@ describe('HttpSender', () => {
     ['503', () => says(503), 'unavailable'],
     ['429', () => says(429), 'overloaded'],
     ['408', () => says(408), 'network'],
-  ])('HttpSender stops after the last attempt for %s', async (_name, step, code) => {
+  ])('HttpUploader stops after the last attempt for %s', async (_name, step, code) => {
     const { emitter, seen, clock } = setup([step(), step(), step(), step()], { maxAttempts: 3 });
     const failed = failure(emitter.send(buildWire()));
     await clock.advance(60_000);
@@ -204,7 +204,7 @@ describe('HttpSender', () => {
     expect(seen).toHaveLength(3);
   });
 
-  it('HttpSender stops when the time has passed, even if attempts are left', async () => {
+  it('HttpUploader stops when the time has passed, even if attempts are left', async () => {
     const { emitter, seen, clock } = setup(
       Array.from({ length: 50 }, () => says(503)),
       { maxAttempts: Infinity, maxRetryMs: 1_000, maxBackoffMs: 400 },
@@ -215,13 +215,13 @@ describe('HttpSender', () => {
     expect(seen).toHaveLength(7);
   });
 
-  it('HttpSender keeps the cause of a network failure', async () => {
+  it('HttpUploader keeps the cause of a network failure', async () => {
     const cause = new TypeError('fetch failed');
     const { emitter } = setup([cause], { maxAttempts: 1 });
     expect((await failure(emitter.send(buildWire()))).cause).toBe(cause);
   });
 
-  it('HttpSender repeats a request that takes too long', async () => {
+  it('HttpUploader repeats a request that takes too long', async () => {
     const { emitter, seen, clock } = setup(['hang'], { requestTimeoutMs: 5_000 });
     const sent = emitter.send(buildWire());
     await clock.advance(5_100);
@@ -243,7 +243,7 @@ describe('HttpSender', () => {
     [200, 'unexpected-response'],
     [207, 'unexpected-response'],
     [302, 'unexpected-response'],
-  ])('HttpSender treats %i as final: %s', async (status, code) => {
+  ])('HttpUploader treats %i as final: %s', async (status, code) => {
     const { emitter, seen } = setup([says(status, { error: 'token', detail: 'text' })]);
     expect(await failure(emitter.send(buildWire()))).toMatchObject({
       code,
@@ -255,7 +255,7 @@ describe('HttpSender', () => {
     expect(seen).toHaveLength(1);
   });
 
-  it('HttpSender recognises a redirect as browsers report it', async () => {
+  it('HttpUploader recognises a redirect as browsers report it', async () => {
     const opaque = Object.defineProperty(new Response(null), 'status', { value: 0 });
     const { emitter } = setup([opaque]);
     expect(await failure(emitter.send(buildWire()))).toMatchObject({
@@ -264,7 +264,7 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender reports the versions of the endpoint', async () => {
+  it('HttpUploader reports the versions of the endpoint', async () => {
     const { emitter } = setup([says(426, { versions: ['0.2', 7, '1.0'] })]);
     expect(await failure(emitter.send(buildWire()))).toMatchObject({
       code: 'unsupported-version',
@@ -272,7 +272,7 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender reports the invalid Event, and how many were accepted before', async () => {
+  it('HttpUploader reports the invalid Event, and how many were accepted before', async () => {
     const { emitter, seen } = setup(
       [accepted(), says(400, { error: 'invalid-event', detail: 'no id', index: 1 })],
       { maxBatchEvents: 2 },
@@ -282,7 +282,7 @@ describe('HttpSender', () => {
     expect(seen).toHaveLength(2);
   });
 
-  it('HttpSender splits a batch that is too large, down to single Events, in order', async () => {
+  it('HttpUploader splits a batch that is too large, down to single Events, in order', async () => {
     const limit = ({ body }: Seen): Response =>
       body.split('\n').length > 3 ? says(413) : accepted();
     const { emitter, seen } = setup(Array.from({ length: 9 }, () => limit));
@@ -295,7 +295,7 @@ describe('HttpSender', () => {
     expect(passed).toEqual(events.map(({ json }) => json));
   });
 
-  it('HttpSender names the single Event that is too large', async () => {
+  it('HttpUploader names the single Event that is too large', async () => {
     const { emitter } = setup([says(413), says(413), accepted(), says(413)]);
     expect(await failure(emitter.send([buildWire(), buildWire(), buildWire()]))).toMatchObject({
       code: 'too-large',
@@ -304,7 +304,7 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender sends one request at a time, in the order of the calls', async () => {
+  it('HttpUploader sends one request at a time, in the order of the calls', async () => {
     const { emitter, seen, clock } = setup(['hang'], { requestTimeoutMs: 1_000 });
     const [one, two] = [buildWire(), buildWire()];
     const both = [emitter.send(one), emitter.send(two)];
@@ -315,7 +315,7 @@ describe('HttpSender', () => {
     expect(seen.map(({ body }) => body)).toEqual([one.json, one.json, two.json]);
   });
 
-  it('HttpSender continues after a failed call', async () => {
+  it('HttpUploader continues after a failed call', async () => {
     const { emitter } = setup([says(400)]);
     const first = failure(emitter.send(buildWire()));
     const second = emitter.send(buildWire());
@@ -323,7 +323,7 @@ describe('HttpSender', () => {
     expect(await second).toEqual({ accepted: 1, requests: 1 });
   });
 
-  it('HttpSender throws EnvelopeError for an invalid Event, and sends nothing', async () => {
+  it('HttpUploader throws EnvelopeError for an invalid Event, and sends nothing', async () => {
     const { emitter, seen } = setup();
     await expect(emitter.send([buildEvent(), buildEvent({ id: '' })])).rejects.toMatchObject({
       name: 'EnvelopeError',
@@ -332,7 +332,7 @@ describe('HttpSender', () => {
     expect(emitter.queuedBytes).toBe(0);
   });
 
-  it('HttpSender stops when the caller aborts: during a request, a delay, in the queue, or before the start', async () => {
+  it('HttpUploader stops when the caller aborts: during a request, a delay, in the queue, or before the start', async () => {
     const onItsWay = setup(['hang']);
     const controller = new AbortController();
     const failed = failure(onItsWay.emitter.send(buildWire(), { signal: controller.signal }));
@@ -371,7 +371,7 @@ describe('HttpSender', () => {
     expect(never.seen).toEqual([]);
   });
 
-  it('HttpSender counts Events that were accepted before an abort', async () => {
+  it('HttpUploader counts Events that were accepted before an abort', async () => {
     const controller = new AbortController();
     const { emitter } = setup([
       () => {
@@ -385,7 +385,7 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender limits the size of waiting Events, and releases it afterwards', async () => {
+  it('HttpUploader limits the size of waiting Events, and releases it afterwards', async () => {
     const event = buildWire();
     const { emitter, clock } = setup(['hang'], {
       maxQueuedBytes: event.json.length * 2,
@@ -400,7 +400,7 @@ describe('HttpSender', () => {
     expect(await emitter.send([event, event])).toMatchObject({ accepted: 2 });
   });
 
-  it('HttpSender never shows the token, even if the endpoint repeats it', async () => {
+  it('HttpUploader never shows the token, even if the endpoint repeats it', async () => {
     const token = 'SECRET-token';
     const { emitter } = setup(
       [says(403, { error: `no ${token}`, detail: `Bearer ${token} is not allowed` })],
@@ -425,7 +425,7 @@ describe('HttpSender', () => {
     ['a prototype', () => new Response('{"__proto__":{"detail":"x"}}', { status: 400 })],
     ['nothing', () => new Response(null, { status: 400 })],
     ['a very long text', () => says(400, { detail: 'x'.repeat(100_000) })],
-  ])('HttpSender ignores %s in a response', async (_name, response) => {
+  ])('HttpUploader ignores %s in a response', async (_name, response) => {
     const { emitter } = setup([response()]);
     const error = await failure(emitter.send([buildWire(), buildWire()]));
     expect(error).toMatchObject({
@@ -438,12 +438,12 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender shortens a long detail', async () => {
+  it('HttpUploader shortens a long detail', async () => {
     const { emitter } = setup([says(400, { detail: 'x'.repeat(5_000) })]);
     expect((await failure(emitter.send(buildWire()))).detail).toHaveLength(1_000);
   });
 
-  it('HttpSender uses the status if the body of the response is incomplete', async () => {
+  it('HttpUploader uses the status if the body of the response is incomplete', async () => {
     const broken = (status: number): Response =>
       new Response(
         new ReadableStream({
@@ -462,7 +462,7 @@ describe('HttpSender', () => {
     });
   });
 
-  it('HttpSender continues if a counter throws', async () => {
+  it('HttpUploader continues if a counter throws', async () => {
     const { emitter, clock } = setup([says(503)], {
       onRetry: () => {
         throw new Error('counter');
@@ -473,7 +473,7 @@ describe('HttpSender', () => {
     expect(await sent).toMatchObject({ accepted: 1 });
   });
 
-  it.each<[Partial<HttpSenderOptions>]>([
+  it.each<[Partial<HttpUploaderOptions>]>([
     [{ maxBatchEvents: 0 }],
     [{ maxBatchBytes: 0.5 }],
     [{ maxQueuedBytes: -1 }],
@@ -482,15 +482,15 @@ describe('HttpSender', () => {
     [{ requestTimeoutMs: 0 }],
     [{ minBackoffMs: -1 }],
     [{ maxBackoffMs: '1' as never }],
-  ])('HttpSender rejects the options %j', (options) => {
-    expect(() => new HttpSender({ url: 'http://h/events', ...options })).toThrow(RangeError);
+  ])('HttpUploader rejects the options %j', (options) => {
+    expect(() => new HttpUploader({ url: 'http://h/events', ...options })).toThrow(RangeError);
   });
 
-  it.each<[Partial<HttpSenderOptions>]>([
+  it.each<[Partial<HttpUploaderOptions>]>([
     [{ url: 'nowhere' }],
     [{ url: 'http://a:b@h/' }],
     [{ token: 'a b' }],
-  ])('HttpSender rejects %j at construction', (options) => {
-    expect(() => new HttpSender({ url: 'http://h/events', ...options })).toThrow(TypeError);
+  ])('HttpUploader rejects %j at construction', (options) => {
+    expect(() => new HttpUploader({ url: 'http://h/events', ...options })).toThrow(TypeError);
   });
 });

@@ -18,8 +18,8 @@ import { type CommandAuthor, type CommandRequest, draftCommand } from './command
 import { createCorrelation, type Link, MAX_COMMANDS } from './correlation.js';
 import { ControlError } from './errors.js';
 
-/** Options of {@link createSender}. */
-export interface SenderOptions extends CommandAuthor {
+/** Options of {@link createDispatcher}. */
+export interface DispatcherOptions extends CommandAuthor {
   /**
    * Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`:
    * never. Default {@link DEFAULT_ACK_WINDOW_MS}.
@@ -34,7 +34,8 @@ export interface SendRequest extends CommandRequest {
    */
   readonly target?: string;
   /**
-   * Ack window of the target in milliseconds, see `parseAckWindow`. Default: that of the sender.
+   * Ack window of the target in milliseconds, see `parseAckWindow`. Default: that of the
+   * dispatcher.
    */
   readonly ackWindowMs?: number;
 }
@@ -51,7 +52,7 @@ export interface SentCommand {
   readonly outcome: Promise<CommandOutcome>;
 }
 
-/** Meaning of an Event for a command of this sender. */
+/** Meaning of an Event for a command of this dispatcher. */
 export type Observation =
   /**
    * The ack. `late`: it arrived after a timeout or after an earlier copy was refused, and replaces
@@ -88,24 +89,24 @@ interface TrackedCommand {
 }
 
 /**
- * Creates a sender of commands. It opens no connection. Pass it every Event of the addressed
+ * Creates a dispatcher of commands. It opens no connection. Pass it every Event of the addressed
  * sessions, and every `error` frame of the connection.
  *
  * @throws RangeError for an invalid `ackWindowMs`.
  *
  * @example
- * const sender = createSender({ source: 'aep://host/agent/desk', agent: 'desk' });
- * const { wire, outcome } = sender.respond(request, { option: 'allow' });
+ * const dispatcher = createDispatcher({ source: 'aep://host/agent/desk', agent: 'desk' });
+ * const { wire, outcome } = dispatcher.respond(request, { option: 'allow' });
  * socket.send(wire);
- * if ((await outcome).type === 'timeout') socket.send(sender.retry(wire.event.id).wire);
+ * if ((await outcome).type === 'timeout') socket.send(dispatcher.retry(wire.event.id).wire);
  */
-export function createSender(options: SenderOptions): Sender {
-  return new Sender(options);
+export function createDispatcher(options: DispatcherOptions): Dispatcher {
+  return new Dispatcher(options);
 }
 
 /** Creates commands and follows their results. */
-export class Sender {
-  readonly #options: SenderOptions;
+export class Dispatcher {
+  readonly #options: DispatcherOptions;
   readonly #windowMs: number;
   readonly #commands = new BoundedMap<TrackedCommand>(MAX_COMMANDS, {
     canEvict: ({ state }) => state !== undefined,
@@ -113,7 +114,7 @@ export class Sender {
   readonly #correlation = createCorrelation();
   #closed = false;
 
-  constructor(options: SenderOptions) {
+  constructor(options: DispatcherOptions) {
     this.#options = options;
     this.#windowMs = checkDuration('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS);
   }
@@ -204,8 +205,8 @@ export class Sender {
   }
 
   /**
-   * Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends
-   * the wait (AEP-0004 §4.2).
+   * Receives an `error` frame. Returns whether it is about a command of this dispatcher. Any code
+   * ends the wait (AEP-0004 §4.2).
    */
   refused(frame: ErrorFrame): boolean {
     const command = this.#commands.get(ownString(frame, 'cause') ?? '');
@@ -236,7 +237,8 @@ export class Sender {
   }
 
   #checkOpen(): void {
-    if (this.#closed) throw new ControlError('closed', 'the sender is closed. Create a new one');
+    if (this.#closed)
+      throw new ControlError('closed', 'the dispatcher is closed. Create a new one');
   }
 
   /** Starts an ack window, with a new promise if the previous one is settled. */
