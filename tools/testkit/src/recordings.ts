@@ -56,7 +56,7 @@ export function testHost<Calls>(
 ) {
   const sent: RecordedLine[] = [];
   let current: RecordedLine | undefined;
-  let onReply: ((reply: JsonValue) => unknown) | undefined;
+  let onOutput: ((output: JsonValue) => unknown) | undefined;
   const listeners = new Set<(message: Message) => unknown>();
   return {
     sent,
@@ -74,8 +74,8 @@ export function testHost<Calls>(
       async (...args: Args) => {
         await handler(...args);
       },
-    onReply(listener: typeof onReply) {
-      onReply = listener;
+    onOutput(listener: typeof onOutput) {
+      onOutput = listener;
       return () => undefined;
     },
     onMessage(listener: (message: Message) => unknown) {
@@ -87,7 +87,7 @@ export function testHost<Calls>(
     message: (message: Message) => Promise.all([...listeners].map((listener) => listener(message))),
     flush: () => Promise.resolve(),
     /** Passes an answer from aepkit to the plugin. */
-    reply: (reply: JsonValue) => onReply?.(reply),
+    output: (output: JsonValue) => onOutput?.(output),
     /**
      * Passes each line to `call` at its recorded time. Returns all calls of the plugin as a
      * recording.

@@ -215,13 +215,13 @@ function request(
       ...flags,
       timeoutMs,
     });
-    await printReply(context, reply);
+    await printOutput(context, reply);
     // A queue replies without a payload. Its header says that it has the message.
     if ((reply.header.achieved ?? 0) >= LEVEL.accepted) context.say('accepted');
   });
 }
 
-async function printReply(context: Context, reply: AsyncIterable<Uint8Array>): Promise<void> {
+async function printOutput(context: Context, reply: AsyncIterable<Uint8Array>): Promise<void> {
   const decoder = new StringDecoder();
   let isLineOpen = false;
   for await (const chunk of reply) {

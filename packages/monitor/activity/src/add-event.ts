@@ -12,7 +12,7 @@ import {
 } from './activity.js';
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, turnBackClock } from './clock.js';
-import { addAnswer, addCompaction, addPrompt, addReply } from './messages.js';
+import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { setPhase } from './phase.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import type { Turn } from './rows.js';
@@ -160,8 +160,8 @@ const READERS = new Map<string, (step: Step) => void>([
   ['run.answer', correctAnswer],
   ['run.end_proposed', addAnswer],
   ['run.usage', addUsage],
-  ['message.replied', addReply],
-  ['message.agent.replied', addReply],
+  ['message.replied', addAgentMessage],
+  ['message.agent.replied', addAgentMessage],
   ['message.submitted', addPrompt],
   ['tool.requested', useTool],
   ['tool.completed', (step) => endCall(step, 'completed')],

@@ -24,7 +24,7 @@ export function findMessageText(data: JsonValue | undefined): string | undefined
 }
 
 /** Handles `x.*.message.replied` and `message.agent.replied` (AEP-0007 §2). */
-export function addReply(step: Step): void {
+export function addAgentMessage(step: Step): void {
   addText(step, KINDS.get(stringAt(step.data, 'kind')) ?? 'text');
 }
 

@@ -71,5 +71,5 @@ export interface QuestionHook {
   /** Returns whether the output counts for this call. Default: always. */
   readonly accepts?: (call: HookCall) => boolean;
   /** Returns what the hook prints, or undefined if the decision does not answer the question. */
-  readonly reply: (call: HookCall, decision: Decision) => string | undefined;
+  readonly output: (call: HookCall, decision: Decision) => string | undefined;
 }

@@ -6,11 +6,11 @@
 import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { AdapterOptions, HookAdapter, TerminalPrompt } from './hook-adapter.js';
-import { createReply, findTerminalPrompt } from './questions.js';
+import { createOutput, findTerminalPrompt } from './questions.js';
 import { TableAdapter } from './table-adapter.js';
 
 /** The adapter of an agent. */
-export interface AdapterDefinition extends Pick<HookAdapter, 'agent' | 'question' | 'reply'> {
+export interface AdapterDefinition extends Pick<HookAdapter, 'agent' | 'question' | 'output'> {
   /** Names of the hooks that have a mapping. */
   readonly hooks: readonly string[];
   /** Hooks that can answer a question, and when the terminal asks it. */
@@ -49,7 +49,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     hooks: Object.freeze(Object.keys(spec.hooks)),
     questions: Object.fromEntries(terminals),
     question: (payload) => findTerminalPrompt(spec, payload),
-    reply: (payload, decision) => createReply(spec, payload, decision),
+    output: (payload, decision) => createOutput(spec, payload, decision),
     create: (options) => new TableAdapter(spec, options),
   };
 }

@@ -94,15 +94,15 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
  * Returns the answers to a list of questions as Claude Code takes them: labels or text by question.
  * It is the inverse of {@link questionAnswers}.
  */
-export function questionReplies(input: JsonObject | undefined, values: JsonObject): JsonObject {
-  const replies = new Map<string, string>();
+export function answersByQuestion(input: JsonObject | undefined, values: JsonObject): JsonObject {
+  const answers = new Map<string, string>();
   for (const [index, question] of questionsOf(input).entries()) {
     const chosen = [own(values, toId(index))].flat().filter((answer) => typeof answer === 'string');
     if (chosen.length === 0) continue;
     const labels = chosen.map((answer) => findLabel(question, answer) ?? answer);
-    replies.set(ownString(question, 'question') ?? '', labels.join(', '));
+    answers.set(ownString(question, 'question') ?? '', labels.join(', '));
   }
-  return Object.fromEntries(replies);
+  return Object.fromEntries(answers);
 }
 
 function findLabel(question: JsonObject, id: string): string | undefined {

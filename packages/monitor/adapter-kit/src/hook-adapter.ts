@@ -226,5 +226,5 @@ export interface HookAdapter {
    * Returns what the hook prints for the agent. Throws {@link AdapterError} `invalid-payload` if
    * the decision does not answer the call.
    */
-  reply(payload: unknown, decision: Decision): string;
+  output(payload: unknown, decision: Decision): string;
 }

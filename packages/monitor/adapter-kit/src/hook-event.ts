@@ -141,8 +141,8 @@ export interface LowerOptions {
   readonly maxContentBytes: number;
 }
 
-/** End of the type `x.{agent}.message.replied`: see `messages.ts`. */
-export const REPLIED = 'message.replied';
+/** Suffix of `x.{agent}.message.replied`, the Event type of an agent's message. */
+export const AGENT_MESSAGE = 'message.replied';
 
 /** Returns whether Events of a type are about a tool call, a message or the tokens of an answer. */
 export function isTurnDetail(type: string): boolean {
@@ -236,7 +236,7 @@ export function recordStoredEvent(
 function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {
   const { type, data } = input;
   const level = ceilingOf(options.ceilings, type);
-  if (type.endsWith(`.${REPLIED}`)) return lowerMessage(input, level, options);
+  if (type.endsWith(`.${AGENT_MESSAGE}`)) return lowerMessage(input, level, options);
   return isContent === true
     ? lowerContent(data, level, options)
     : lowerPayload(input, level, options);

@@ -10,6 +10,7 @@ import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
+  AGENT_MESSAGE,
   lowerContent,
   type LowerInput,
   lowerMessage,
@@ -18,7 +19,6 @@ import {
   onlyTrue,
   type Payload,
   type RecordedEvent,
-  REPLIED,
 } from './hook-event.js';
 import { isIdempotencyKey } from './idempotency-key.js';
 import { parsePreview } from './preview/record-preview.js';
@@ -214,7 +214,7 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   const { type, data } = input;
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
-  if (type.endsWith(`.${REPLIED}`)) return lowerMessage(input, level, options);
+  if (type.endsWith(`.${AGENT_MESSAGE}`)) return lowerMessage(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
   // A vendor type has no schema that says which members are content. So above `metadata`, all of
   // them count as content.

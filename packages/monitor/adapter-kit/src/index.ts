@@ -21,10 +21,10 @@ export {
   formAnswers,
   questionAnswers,
   questionFields,
-  questionReplies,
+  answersByQuestion,
   schemaFields,
 } from './forms.js';
-export { isTurnDetail, REPLIED } from './hook-event.js';
+export { isTurnDetail, AGENT_MESSAGE } from './hook-event.js';
 export { hasText, messageEvent, thinkingText } from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';

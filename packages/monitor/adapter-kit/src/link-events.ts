@@ -15,7 +15,7 @@ import {
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { EventWriter, type InferredAttributes, type LinkOptions } from './event-writer.js';
-import { type Payload, type RecordedEvent, REPLIED } from './hook-event.js';
+import { AGENT_MESSAGE, type Payload, type RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
@@ -70,7 +70,7 @@ export class Linker {
     const { type } = event;
     if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
     // Without its text, a message says nothing.
-    if (type.endsWith(`.${REPLIED}`) && event.data === undefined) return;
+    if (type.endsWith(`.${AGENT_MESSAGE}`) && event.data === undefined) return;
     if (this.#revealsRun(event)) this.#inferRun();
 
     if (type === 'run.started') this.#takePrompt(event);

@@ -4,7 +4,7 @@ import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { ownString } from '@aepkit/utils';
 
 import type { HookCall } from './hook-call.js';
-import { type HookEvent, REPLIED } from './hook-event.js';
+import { AGENT_MESSAGE, type HookEvent } from './hook-event.js';
 import { objects } from './read-json.js';
 
 const KINDS = ['message', 'reasoning', 'plan', 'report'] as const;
@@ -38,7 +38,7 @@ export function messageEvent(agent: string, message: AgentMessage): HookEvent {
   const { kind = 'message', text, subagent, isAnswer } = message;
   const id = message.id.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed();
   return {
-    type: `x.${agent}.${REPLIED}`,
+    type: `x.${agent}.${AGENT_MESSAGE}`,
     subject: id,
     data: { message_id: id, kind, text, subagent, is_answer: isAnswer === true ? true : undefined },
   };

@@ -17,13 +17,13 @@ export function findTerminalPrompt(
 }
 
 /** Returns what the hook prints for a decision. Throws {@link AdapterError} `invalid-payload`. */
-export function createReply(spec: AdapterSpec, payload: unknown, decision: Decision): string {
+export function createOutput(spec: AdapterSpec, payload: unknown, decision: Decision): string {
   const call = parseHookCall(payload, spec);
-  const reply = findQuestionHook(spec, call)?.reply(call, decision);
-  if (reply === undefined) {
+  const output = findQuestionHook(spec, call)?.output(call, decision);
+  if (output === undefined) {
     throw new AdapterError('invalid-payload', '$', 'this decision does not answer the call');
   }
-  return reply;
+  return output;
 }
 
 function findQuestionHook(

@@ -274,10 +274,10 @@ export interface PluginHost {
     handler: (...args: Args) => unknown,
   ): (...args: Args) => Promise<void>;
   /**
-   * Adds a listener for answers that people give in aepkit. It gets the `reply` of the adapter,
+   * Adds a listener for answers that people give in aepkit. It gets the `output` of the adapter,
    * parsed. Returns a function that removes it.
    */
-  onReply(listener: (reply: JsonValue) => unknown): () => void;
+  onOutput(listener: (output: JsonValue) => unknown): () => void;
   /**
    * Adds a listener for the messages of the collector. A session gets messages from its
    * `SessionStart` to its `SessionEnd`. Returns a function that removes the listener.

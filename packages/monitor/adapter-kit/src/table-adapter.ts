@@ -40,7 +40,7 @@ import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
 import type { Observation } from './observation.js';
-import { createReply, findTerminalPrompt } from './questions.js';
+import { createOutput, findTerminalPrompt } from './questions.js';
 import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
@@ -254,8 +254,8 @@ export class TableAdapter implements HookAdapter {
     return findTerminalPrompt(this.#reader.spec, payload);
   }
 
-  reply(payload: unknown, decision: Decision): string {
-    return createReply(this.#reader.spec, payload, decision);
+  output(payload: unknown, decision: Decision): string {
+    return createOutput(this.#reader.spec, payload, decision);
   }
 
   #linkOptions(session: HookSession): LinkOptions {

@@ -363,9 +363,9 @@ it('an adapter answers the calls that ask something, if the decision fits', () =
   ]);
   const form = call('Form', { answerable: true });
   expect(definition.question(form)).toBe('meanwhile');
-  expect(definition.reply(form, { behavior: 'allow', values: { 1: 'a' } })).toBe('{"1":"a"}');
+  expect(definition.output(form, { behavior: 'allow', values: { 1: 'a' } })).toBe('{"1":"a"}');
   for (const payload of [call('Done'), call('Form'), form]) {
-    expect(() => definition.reply(payload, { behavior: 'allow' })).toThrow(AdapterError);
+    expect(() => definition.output(payload, { behavior: 'allow' })).toThrow(AdapterError);
   }
   // The terminal shows this question at the same time, so it does not expire.
   expect(

@@ -115,11 +115,11 @@ export const definition: AdapterDefinition = defineAdapter({
   run: (call) => call.token('turn'),
   subagent: (call) => call.identifier('helping'),
   questions: {
-    Ask: { terminal: 'afterwards', reply: (_call, { behavior }) => behavior },
+    Ask: { terminal: 'afterwards', output: (_call, { behavior }) => behavior },
     Form: {
       terminal: 'meanwhile',
       accepts: (call) => call.flag('answerable'),
-      reply: (_call, { values }) => values && JSON.stringify(values),
+      output: (_call, { values }) => values && JSON.stringify(values),
     },
   },
 });

@@ -43,7 +43,7 @@ const BUN_BUFFER_BYTES = 16_384;
  *   and a link to Node
  */
 export function createPluginHost(agent: string, url: string): PluginHost {
-  const replyListeners = new Set<(reply: never) => Promise<void>>();
+  const outputListeners = new Set<(output: never) => Promise<void>>();
   const messageListeners = new Set<(message: PluginMessage) => Promise<void>>();
   const listening = new BoundedMap<true>(MAX_LISTENING);
   /** By session: the latest message that has armed its pause point. */
@@ -61,7 +61,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     if (ticket !== undefined) {
       verdicts.get(ticket)?.resolve(own(value, 'verdict') === 'stop' ? 'stop' : 'go');
     } else if (message === undefined) {
-      for (const listener of replyListeners) void listener(value as never);
+      for (const listener of outputListeners) void listener(value as never);
     } else if (message.type === 'gate') {
       armed.set(message.session, message);
     } else {
@@ -125,7 +125,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     now: Date.now,
     guard,
     session: (id) => new SessionCalls(id, ({ payload }) => void send(id, payload)),
-    onReply: (listener) => addListener(replyListeners, guard(listener)),
+    onOutput: (listener) => addListener(outputListeners, guard(listener)),
     onMessage: (listener) => addListener(messageListeners, guard(listener)),
     passPausePoint: (session) => passPausePoint(session).catch(() => 'go'),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),

@@ -27,11 +27,11 @@ it('a request shows the whole rule, and Claude Code gets no other suggestion wit
     id: 'always-allow',
     label: 'Always allow, in this project, from now on:\nBash(npm run *)',
   });
-  const reply = (keepsRule?: true): unknown =>
-    JSON.parse(claude.adapter.reply(payload, { behavior: 'allow', keepsRule }));
+  const output = (keepsRule?: true): unknown =>
+    JSON.parse(claude.adapter.output(payload, { behavior: 'allow', keepsRule }));
   const DECISION = 'hookSpecificOutput.decision';
-  expect(reply(true)).toHaveProperty(`${DECISION}.updatedPermissions`, [suggestion]);
-  expect(reply()).toHaveProperty(DECISION, { behavior: 'allow' });
+  expect(output(true)).toHaveProperty(`${DECISION}.updatedPermissions`, [suggestion]);
+  expect(output()).toHaveProperty(DECISION, { behavior: 'allow' });
 });
 
 const TOKEN = `ghp_${'aB3'.repeat(12)}`;

@@ -187,7 +187,7 @@ interface ApprovalResponse {
 }
 
 /** Prints the decision for the agent, if the response of the collector has one. */
-export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
+export async function printOutput({ agent, payload }: HookCall, response: string): Promise<void> {
   const { held: outcome, decision } = JSON.parse(response) as ApprovalResponse;
   // Only a clear `allow` or `deny` may reach the agent.
   const isClear = decision?.behavior === 'allow' || decision?.behavior === 'deny';
@@ -197,8 +197,8 @@ export async function printReply({ agent, payload }: HookCall, response: string)
   }
 
   const { adapter } = await loadAgent(agent);
-  const reply = adapter.reply(await payload(), decision);
-  await new Promise((resolve) => process.stdout.write(`${reply}\n`, resolve));
+  const output = adapter.output(await payload(), decision);
+  await new Promise((resolve) => process.stdout.write(`${output}\n`, resolve));
 }
 
 function toRequest(lines: readonly string[]): HookRequest {

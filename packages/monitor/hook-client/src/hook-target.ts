@@ -105,7 +105,7 @@ export interface HookCall {
    * Prints the decision in a response of the collector. That needs an adapter, so `hook.ts` passes
    * a function that loads it on first use.
    */
-  readonly printReply: (response: string) => Promise<void>;
+  readonly printOutput: (response: string) => Promise<void>;
 }
 
 /** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */

@@ -131,7 +131,7 @@ async function takeCall(
       onExpectsJson: () => {
         result.expectsJson = true;
       },
-      printReply: async (response) => (await loadSlowPart()).printReply(call, response),
+      printOutput: async (response) => (await loadSlowPart()).printOutput(call, response),
     };
     watchdog = startWatchdog(call);
     await pass(call, body, { wasSent: sentIdempotencyKey !== undefined });

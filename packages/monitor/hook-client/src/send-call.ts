@@ -27,7 +27,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
       if (response.expectsJson) call.onExpectsJson();
     } else {
       const response = await waitForDecision(call, request);
-      if (response !== '') await call.printReply(response);
+      if (response !== '') await call.printOutput(response);
     }
     return 'taken';
   } catch (error) {

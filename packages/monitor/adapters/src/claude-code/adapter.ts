@@ -1,5 +1,6 @@
 import {
   type AdapterDefinition,
+  answersByQuestion,
   commonHooks,
   commonTool,
   compactionEvent,
@@ -22,7 +23,6 @@ import {
   permissionRequest,
   questionAnswers,
   questionFields,
-  questionReplies,
   schemaFields,
   stopEvent,
   taskEvent,
@@ -234,12 +234,12 @@ export const adapter: AdapterDefinition = defineAdapter({
     PermissionRequest: {
       terminal: 'meanwhile',
       subagentTerminal: 'either',
-      reply: replyToPermission,
+      output: formatPermissionOutput,
     },
     Elicitation: {
       terminal: 'afterwards',
       accepts: (call) => !isUrlElicitation(call),
-      reply: (call, { values }) =>
+      output: (call, { values }) =>
         values === undefined ? undefined : hookOutput(call, { action: 'accept', content: values }),
     },
   },
@@ -249,7 +249,7 @@ export const adapter: AdapterDefinition = defineAdapter({
  * Returns the output of the hook. For `QUESTION_TOOL`, the answers go into its input, so an `allow`
  * without answers returns undefined.
  */
-function replyToPermission(call: HookCall, decision: Decision): string | undefined {
+function formatPermissionOutput(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
   const tool = call.required('tool_name');
   if (tool === PLAN_TOOL && behavior === 'allow') {
@@ -264,7 +264,7 @@ function replyToPermission(call: HookCall, decision: Decision): string | undefin
   if (tool !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
   if (values === undefined) return undefined;
   const input = call.object('tool_input');
-  const updatedInput = { ...input, answers: questionReplies(input, values) };
+  const updatedInput = { ...input, answers: answersByQuestion(input, values) };
   return hookOutput(call, { decision: { behavior, updatedInput } });
 }
 

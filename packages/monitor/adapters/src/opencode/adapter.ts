@@ -113,13 +113,13 @@ export function createAdapter(agent: string): AdapterDefinition {
     questions: {
       PermissionRequest: {
         terminal: 'meanwhile',
-        reply: replyToPermission,
+        output: formatPermissionOutput,
       },
       Question: {
         terminal: 'meanwhile',
         // The plugin names a question only if it can pass an answer on.
         accepts: (call) => call.token('request_id') !== undefined,
-        reply: replyToQuestion,
+        output: formatQuestionOutput,
       },
     },
   });
@@ -136,9 +136,12 @@ function readQuestions(call: HookCall): readonly JsonObject[] {
   }));
 }
 
-function replyToPermission(call: HookCall, { behavior, message, keepsRule }: Decision): string {
-  if (behavior === 'deny') return reply(call, { reply: 'reject', message });
-  return reply(call, { reply: keepsRule === true ? 'always' : 'once' });
+function formatPermissionOutput(
+  call: HookCall,
+  { behavior, message, keepsRule }: Decision,
+): string {
+  if (behavior === 'deny') return formatOutput(call, { reply: 'reject', message });
+  return formatOutput(call, { reply: keepsRule === true ? 'always' : 'once' });
 }
 
 /**
@@ -146,7 +149,7 @@ function replyToPermission(call: HookCall, { behavior, message, keepsRule }: Dec
  * is its position, counted from 1. An answer that is not the id of a choice is free text, and stays
  * as it is.
  */
-function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
+function formatQuestionOutput(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
   const answers = readQuestions(call).map(({ options }, index) => {
     const chosen = [own(values, String(index + 1)) ?? []].flat();
@@ -155,10 +158,10 @@ function replyToQuestion(call: HookCall, { values }: Decision): string | undefin
       return ownString(option, 'label') ?? answer;
     });
   });
-  return reply(call, { answers });
+  return formatOutput(call, { answers });
 }
 
 /** The plugin posts the body to OpenCode. */
-function reply(call: HookCall, body: object): string {
+function formatOutput(call: HookCall, body: object): string {
   return JSON.stringify({ request: call.required('request_id'), body });
 }

@@ -131,7 +131,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       terminal: 'afterwards',
       // These tools need more than a yes, so the agent shows their dialog in any case.
       accepts: (call) => ![QUESTION_TOOL, 'exit_plan_mode'].includes(call.required('tool_name')),
-      reply: permissionOutput,
+      output: permissionOutput,
     },
   },
 });

@@ -305,8 +305,8 @@ describe('a permission that is held', () => {
       { behavior: 'deny', message: 'Not "today".\n' },
       '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"deny","message":"Not \\"today\\".\\n"}}}',
     ],
-  ] as const)('the reply for %j has only members that the agent accepts', (decision, printed) => {
-    expect(adapter.reply(payload, decision)).toBe(printed);
+  ] as const)('the output for %j has only members that the agent accepts', (decision, printed) => {
+    expect(adapter.output(payload, decision)).toBe(printed);
   });
 });
 

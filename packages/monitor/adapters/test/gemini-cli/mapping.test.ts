@@ -339,7 +339,7 @@ describe('a notification', () => {
       ).toBeUndefined();
     }
     expect(() =>
-      adapter.reply(
+      adapter.output(
         { session_id: 's', hook_event_name: 'BeforeTool', tool_name: 't' },
         { behavior: 'allow' },
       ),

@@ -115,7 +115,7 @@ it('the plugin passes a decision on to OpenCode 2, unless the terminal was first
   for (const type of ['permission.asked', 'permission.replied']) {
     const played = await play(until(type));
     const asked = played.host.sent.find(({ hook }) => hook === 'PermissionRequest')?.payload;
-    played.host.reply(JSON.parse(adapter.reply(asked, { behavior: 'deny', message: 'not now' })));
+    played.host.output(JSON.parse(adapter.output(asked, { behavior: 'deny', message: 'not now' })));
     replies.push(...played.replies);
   }
   const { id, sessionID } = until('permission.asked').at(-1)?.payload.data as JsonObject;

@@ -56,7 +56,7 @@ it.each<[string, Decision, object]>([
 ])('the plugin answers a %s of OpenCode with %j', async (kind, decision, body) => {
   const { host, posts } = await play(until(`${kind}.asked`));
   const asked = host.sent.at(-1)?.payload;
-  host.reply(JSON.parse(adapter.reply(asked, decision)) as JsonObject);
+  host.output(JSON.parse(adapter.output(asked, decision)) as JsonObject);
   expect(posts).toEqual([{ url: `/${kind}/${asked?.request_id as string}/reply`, body }]);
 });
 
@@ -72,8 +72,8 @@ it('a prompt from aepkit keeps the mode and the model of its session', async () 
 
 it('the plugin drops an answer if the terminal was first', async () => {
   const { host, posts } = await play(until('permission.replied'));
-  host.reply(
-    JSON.parse(adapter.reply(host.sent.at(-2)?.payload, { behavior: 'allow' })) as JsonObject,
+  host.output(
+    JSON.parse(adapter.output(host.sent.at(-2)?.payload, { behavior: 'allow' })) as JsonObject,
   );
   expect(posts).toEqual([]);
 });

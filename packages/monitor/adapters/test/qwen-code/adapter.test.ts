@@ -31,7 +31,7 @@ it('two prompts about the same tool each get their own answer, and each call cou
 
 it('a hook can answer a permission prompt of Qwen Code, but not a question', () => {
   const decision = { behavior: 'deny', message: 'not now' } as const;
-  expect(JSON.parse(adapter.reply(call('PermissionRequest', shell('a')), decision))).toEqual({
+  expect(JSON.parse(adapter.output(call('PermissionRequest', shell('a')), decision))).toEqual({
     hookSpecificOutput: { hookEventName: 'PermissionRequest', decision },
   });
   expect(

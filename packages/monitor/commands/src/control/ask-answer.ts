@@ -15,7 +15,7 @@ export interface Dialogue {
 }
 
 /** An answer, or the wish to skip the question or quit. */
-export type Reply = JsonObject | 'skip' | 'quit';
+export type AskResult = JsonObject | 'skip' | 'quit';
 
 /**
  * Asks a person for the answer to a question, until it is valid.
@@ -26,7 +26,7 @@ export async function askAnswer(
   event: AepEvent,
   dialogue: Dialogue,
   allowProblem?: string,
-): Promise<Reply> {
+): Promise<AskResult> {
   const { prompt, read } = presentQuestion(event, dialogue);
   for (;;) {
     const line = (await dialogue.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
@@ -48,7 +48,7 @@ export async function askAnswer(
 function presentQuestion(
   { data }: AepEvent,
   dialogue: Dialogue,
-): { prompt: string; read: (line: string) => Reply | Promise<Reply> | undefined } {
+): { prompt: string; read: (line: string) => AskResult | Promise<AskResult> | undefined } {
   const options = listChoices(data?.options, dialogue);
   if (options.length > 0) {
     return {
@@ -118,7 +118,7 @@ function readOption(
   return undefined;
 }
 
-async function askForm(fields: unknown, dialogue: Dialogue): Promise<Reply> {
+async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> {
   const values = new Map<string, JsonValue>();
   for (const [id, field] of parseForm(fields)) {
     // `parseForm` has the rules of a field, but not its labels.

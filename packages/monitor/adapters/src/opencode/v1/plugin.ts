@@ -49,7 +49,7 @@ export type PluginHooks = Readonly<
  */
 export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   const project = new Project(host, input);
-  const stopReplies = host.onReply((reply) => project.reply(reply));
+  const stopOutput = host.onOutput((output) => project.decide(output));
   const stopPrompts = host.onMessage((message) => project.sendPrompt(message));
   const stopSteering = host.onMessage((message) => project.stop(message));
   const startTool = host.guard((call: unknown, output: unknown) =>
@@ -65,7 +65,7 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
     },
     event: host.guard((given) => project.event(own(given, 'event'))),
     dispose: host.guard(() => {
-      stopReplies();
+      stopOutput();
       stopPrompts();
       stopSteering();
       project.end();
@@ -184,11 +184,11 @@ class Project {
   }
 
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
-  reply(reply: JsonValue): unknown {
-    const request = this.#sessions.findRequest(ownString(reply, 'request'));
+  decide(output: JsonValue): unknown {
+    const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
     const url = `/${request.kind}/${encodeURIComponent(request.id)}/reply`;
-    return this.#client._client.post({ url, body: own(reply, 'body') });
+    return this.#client._client.post({ url, body: own(output, 'body') });
   }
 
   /** Returns the session that a session or its subagent reports to. */

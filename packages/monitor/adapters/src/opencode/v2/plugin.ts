@@ -51,7 +51,7 @@ export function startV2(
   if (context.app === undefined || context.app.version.startsWith('1.')) return undefined;
 
   const project = new Project(host, context);
-  const stopReplies = host.onReply((reply) => project.reply(reply));
+  const stopOutput = host.onOutput((output) => project.decide(output));
   const stopPrompts = host.onMessage((message) => project.sendPrompt(message));
   const stopSteering = host.onMessage((message) => project.stop(message));
   const beforeCall = (call: unknown): Promise<void> =>
@@ -65,7 +65,7 @@ export function startV2(
   void follow();
   return host.guard(() => {
     stop.abort();
-    stopReplies();
+    stopOutput();
     stopPrompts();
     stopSteering();
     project.end();
@@ -177,10 +177,10 @@ class Project {
   }
 
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
-  reply(reply: JsonValue): unknown {
-    const request = this.#sessions.findRequest(ownString(reply, 'request'));
+  decide(output: JsonValue): unknown {
+    const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
-    const body = own(reply, 'body');
+    const body = own(output, 'body');
     const message = ownString(body, 'message');
     return this.#context.permission.reply({
       sessionID: request.session,

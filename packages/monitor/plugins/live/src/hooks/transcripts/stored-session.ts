@@ -1,11 +1,11 @@
 import {
   ADDED_PROMPT,
+  AGENT_MESSAGE,
   CONTINUED,
   deriveIdempotencyKey,
   isIdempotencyKey,
   isTurnDetail,
   OTHER_ANSWER,
-  REPLIED,
 } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
@@ -36,7 +36,7 @@ const VENDOR_TYPES = [
   'run.usage',
   'session.named',
   ADDED_PROMPT,
-  REPLIED,
+  AGENT_MESSAGE,
   CONTINUED,
 ];
 
@@ -311,7 +311,7 @@ function toCallSignature({ data }: AepEvent): string | undefined {
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
 function toMeaning({ type, run = '', subject, time, data }: AepEvent): string | undefined {
-  if (type.endsWith(`.${REPLIED}`)) return `message ${subject}`;
+  if (type.endsWith(`.${AGENT_MESSAGE}`)) return `message ${subject}`;
   if (type === 'session.started') return 'session';
   // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;

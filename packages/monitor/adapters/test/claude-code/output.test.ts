@@ -83,12 +83,12 @@ describe('a question of Claude Code', () => {
       { behavior: 'deny', message: 'Not on a "Friday"\n' },
     ],
   ] as const)('is answered in the form that the agent reads: %j', (decision, told) => {
-    expect(JSON.parse(adapter.reply(asking[0], decision))).toEqual({
+    expect(JSON.parse(adapter.output(asking[0], decision))).toEqual({
       hookSpecificOutput: { hookEventName: 'PermissionRequest', decision: told },
     });
   });
 
-  it('reply gives the labels of the choices and free text by question', () => {
+  it('output gives the labels of the choices and free text by question', () => {
     const answers = {
       'Which region?': 'US',
       'Which features?': 'Logs, Metrics',
@@ -96,7 +96,7 @@ describe('a question of Claude Code', () => {
     };
     expect(
       JSON.parse(
-        adapter.reply(questions, {
+        adapter.output(questions, {
           behavior: 'allow',
           values: { 1: '2', 2: ['1', '3'], 3: '1.0' },
         }),
@@ -123,21 +123,21 @@ describe('a question of Claude Code', () => {
     expect(answered?.event.data?.answer).toEqual({ values: { 1: '2 ', 2: ['3 '], 3: '2' } });
   });
 
-  it('reply gives the values of a form', () => {
+  it('output gives the values of a form', () => {
     const values = { region: 'us', count: 3 };
-    expect(JSON.parse(adapter.reply(elicitation, { behavior: 'allow', values }))).toEqual({
+    expect(JSON.parse(adapter.output(elicitation, { behavior: 'allow', values }))).toEqual({
       hookSpecificOutput: { hookEventName: 'Elicitation', action: 'accept', content: values },
     });
   });
 
-  it('reply throws if the decision does not answer the call', () => {
+  it('output throws if the decision does not answer the call', () => {
     for (const payload of [
       questions,
       elicitation,
       { session_id: 's', hook_event_name: 'Stop' },
       {},
     ]) {
-      expect(() => adapter.reply(payload, { behavior: 'allow' })).toThrow(
+      expect(() => adapter.output(payload, { behavior: 'allow' })).toThrow(
         expect.objectContaining({ code: 'invalid-payload' }),
       );
     }
@@ -163,11 +163,11 @@ it('the approval of a plan returns its input unchanged, and a denial does not', 
     tool_name: 'ExitPlanMode',
     tool_input,
   };
-  const reply = (behavior: 'allow' | 'deny'): unknown =>
-    JSON.parse(testAdapter().reply(call, { behavior }));
-  expect(reply('allow')).toHaveProperty('hookSpecificOutput.decision', {
+  const output = (behavior: 'allow' | 'deny'): unknown =>
+    JSON.parse(testAdapter().output(call, { behavior }));
+  expect(output('allow')).toHaveProperty('hookSpecificOutput.decision', {
     behavior: 'allow',
     updatedInput: tool_input,
   });
-  expect(reply('deny')).toHaveProperty('hookSpecificOutput.decision', { behavior: 'deny' });
+  expect(output('deny')).toHaveProperty('hookSpecificOutput.decision', { behavior: 'deny' });
 });
