@@ -166,12 +166,12 @@ describe('a flush over a spool', () => {
     const first = await program(dir.file('spool'), down);
     first.emit(3);
     await first.emitter.close();
-    const gate = Promise.withResolvers<undefined>();
+    const latch = Promise.withResolvers<undefined>();
     let calls = 0;
     const inner: Transport = {
       send: () => {
         calls += 1;
-        return calls === 1 ? Promise.resolve() : gate.promise;
+        return calls === 1 ? Promise.resolve() : latch.promise;
       },
     };
     const { emitter } = await program(dir.file('spool'), inner, {
@@ -181,7 +181,7 @@ describe('a flush over a spool', () => {
     const outcome = await emitter.flush({ timeoutMs: 200 });
     expect(outcome).toMatchObject({ done: true, issue: { code: 'timeout' } });
     expect(outcome.spooled).toBeGreaterThan(0);
-    gate.resolve(undefined);
+    latch.resolve(undefined);
     expect(await emitter.flush({ timeoutMs: 1_000_000 })).toEqual({
       done: true,
       left: 0,

@@ -249,12 +249,12 @@ function slowStream(): {
   readonly waiting: () => number;
 } {
   const inner = memoryStream({ id: 'stream_01' });
-  const gates: { readonly pass: () => void; readonly fail: (error: Error) => void }[] = [];
-  const gate = (): Promise<void> => new Promise((pass, fail) => gates.push({ pass, fail }));
+  const latches: { readonly pass: () => void; readonly fail: (error: Error) => void }[] = [];
+  const latch = (): Promise<void> => new Promise((pass, fail) => latches.push({ pass, fail }));
   const slow = (reader: ReturnType<EventStream['read']>): ReturnType<EventStream['read']> => ({
     ...reader,
     next: async () => {
-      await gate();
+      await latch();
       return reader.next();
     },
   });
@@ -263,16 +263,16 @@ function slowStream(): {
     open: async (cursor) => {
       // Read up to the current end, and return the result later.
       const reader = inner.open(cursor);
-      await gate();
+      await latch();
       return reader instanceof Promise || reader === undefined ? undefined : slow(reader);
     },
     read: (after) => slow(inner.read(after)),
   };
   return {
     stream,
-    waiting: () => gates.length,
+    waiting: () => latches.length,
     go: async (failure) => {
-      const next = gates.shift();
+      const next = latches.shift();
       if (failure === undefined) next?.pass();
       else next?.fail(failure);
       await new Promise((resolve) => setImmediate(resolve));

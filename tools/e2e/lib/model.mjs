@@ -8,7 +8,7 @@
 //   calls     [{ name, input }]. `input` can be a function of the request's text.
 //             For OpenAI, a string as `input` makes the call of a custom tool (apply_patch).
 //             There, the tool of an MCP server has a `namespace`.
-//   hold      a gate(): the answer waits until the scenario opens it
+//   hold      a latch(): the answer waits until the scenario opens it
 //   error     { status, type, message } instead of an answer
 //   failsOnce the first request for this step gets an error, after which agents try again
 //   usage     { input, cached, output } in tokens
@@ -30,7 +30,7 @@ const FIVE_HOURS_S = 5 * 3600;
 const WEEK_S = 7 * 24 * 3600;
 
 /** Holds a step back. `isReached` says that the agent waits for this step. */
-export function gate() {
+export function latch() {
   const self = { isReached: false };
   self.opened = new Promise((resolve) => {
     self.open = resolve;

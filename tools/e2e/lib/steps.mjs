@@ -1,6 +1,6 @@
 // Beginnings and expectations that several scenarios share.
 import { oneOf } from './match.mjs';
-import { gate } from './model.mjs';
+import { latch } from './model.mjs';
 import { until } from './wait.mjs';
 
 // Facts that `t.agree` can demand.
@@ -35,9 +35,9 @@ export async function failTurn(t) {
   await t.idle(/The model is\s+tired\./);
 }
 
-/** Sends a prompt, and returns the gate that holds the model's answer back. */
+/** Sends a prompt, and returns the latch that holds the model's answer back. */
 export async function startThinking(t, prompt, step, ...then) {
-  const hold = gate();
+  const hold = latch();
   await t.say(prompt, [{ ...step, hold }, ...then]);
   await reached(hold);
   await t.terminal.waitFor(t.agent.screen.busy);

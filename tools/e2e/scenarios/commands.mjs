@@ -1,4 +1,4 @@
-import { COMPACTION, gate } from '../lib/model.mjs';
+import { COMPACTION, latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
 
@@ -10,7 +10,7 @@ export const scenarios = [
     expects: 'The session works during /compact, and waits afterwards. Its tokens count.',
     async run(t) {
       await steps.firstTurn(t);
-      const hold = gate();
+      const hold = latch();
       // Claude Code wants the tags, and OpenCode 2 the heading.
       const text = '<summary>\n## Objective\n- Count the orders.\n</summary>';
       t.model.script(COMPACTION, [{ text, hold, usage: { output: 5000 } }]);

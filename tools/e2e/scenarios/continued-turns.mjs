@@ -1,4 +1,4 @@
-import { gate } from '../lib/model.mjs';
+import { latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { IDLE, WORKING } from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
@@ -35,7 +35,7 @@ echo '{"decision":"block","reason":"Run the tests first."}'`,
       t.addHook('Stop', `sh '${t.path('stop.sh')}'`);
     },
     async run(t) {
-      const hold = gate();
+      const hold = latch();
       await t.say('Fix the cart', [
         { text: 'I think it works.' },
         { text: 'Tested, papaya.', hold },
@@ -52,7 +52,7 @@ echo '{"decision":"block","reason":"Run the tests first."}'`,
     agents: ['claude'],
     expects: 'The session works while its subagent does, and the notice is not a prompt.',
     async run(t) {
-      const hold = gate();
+      const hold = latch();
       const prompt = 'Look at all invoices';
       const input = { description: 'Audit', prompt, run_in_background: true };
       t.model.script(prompt, [{ text: 'They are fine.', hold }]);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { gate } from '../lib/model.mjs';
+import { latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, IDLE, WORKING } from '../lib/steps.mjs';
 
@@ -17,7 +17,7 @@ export const scenarios = [
       await steps.firstTurn(t);
       await t.agree('the transcript is read', { outputTokens: 100 });
 
-      const hold = gate();
+      const hold = latch();
       const error = { status: 400, type: 'invalid_request_error', message: 'No audit today.' };
       t.model.script(AUDIT, [{ text: 'They are fine.' }]);
       t.model.script('Look at all returns', [{ error }]);
@@ -34,7 +34,7 @@ export const scenarios = [
       const calls = ['completed', 'failed'];
       await t.agree('at the end', { ...IDLE, turns, calls, outputTokens: 500 });
 
-      const behind = gate();
+      const behind = latch();
       t.model.script('Look at all orders', [{ text: 'They are late.', hold: behind }]);
       await t.say('Start a review', [
         { calls: [t.agent.delegate('Look at all orders', { run_in_background: true })] },

@@ -1,4 +1,4 @@
-import { gate } from '../lib/model.mjs';
+import { latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { IDLE, WORKING } from '../lib/steps.mjs';
 
@@ -24,7 +24,7 @@ export const scenarios = [
     agents: ['claude'],
     expects: 'Turns after ! and from the queue are turns of their own, with their own ends.',
     async run(t) {
-      const afterShell = gate();
+      const afterShell = latch();
       const calls = [t.agent.run('sh build.sh')];
       await runInShell(t, 'sh deploy.sh', [{ hold: afterShell, calls }]);
       await t.started('deploy.sh');
@@ -35,7 +35,7 @@ export const scenarios = [
       afterShell.open();
       await t.started('build.sh');
 
-      const afterEscape = gate();
+      const afterEscape = latch();
       await queue(t, 'Count the orders', [{ hold: afterEscape, text: 'There are twelve.' }]);
       await t.terminal.press('Escape');
       await steps.reached(afterEscape);
@@ -60,7 +60,7 @@ export const scenarios = [
       'The state follows /goal, a rewind, /review, a command after !, and a question of /plan.',
     async run(t) {
       await steps.firstTurn(t);
-      const inGoal = gate();
+      const inGoal = latch();
       t.model.script('toward the active thread goal', [{ hold: inGoal }]);
       await t.say('/goal Sell more');
       await steps.reached(inGoal);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 import { readFacts } from '../lib/facts.mjs';
-import { gate } from '../lib/model.mjs';
+import { latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
 
@@ -138,7 +138,7 @@ export const scenarios = [
       await rename(t, 'billing-fix');
       await t.agree('after /rename', { name: /billing-fix$/ });
 
-      const hold = gate();
+      const hold = latch();
       t.model.script('Look at all returns', [{ text: 'Too late.', hold }]);
       await t.say('Start a review', [{ calls: [t.agent.delegate('Look at all returns')] }]);
       await steps.reached(hold);
@@ -178,7 +178,7 @@ export const scenarios = [
     agents: ['opencode2'],
     expects: 'The turn lasts until the agent has read the notice of its subagent.',
     async run(t) {
-      const hold = gate();
+      const hold = latch();
       const prompt = 'Look at all invoices';
       t.model.script(prompt, [{ text: 'They are fine.', hold }]);
       await t.say('Start an audit', [

@@ -37,7 +37,7 @@ async function send(t, text, expected = 'accepted', kind = undefined) {
   t.expectNow(`the reply ${JSON.stringify(text)}`, await (await draft(t, text, kind))(), expected);
 }
 
-/** Starts a turn in the terminal, and returns the gate that holds it open. */
+/** Starts a turn in the terminal, and returns the latch that holds it open. */
 async function startTurn(t, prompt, answer) {
   const hold = await steps.startThinking(t, prompt, { text: answer });
   await t.agree('after the prompt', steps.WORKING);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { gate } from '../lib/model.mjs';
+import { latch } from '../lib/model.mjs';
 import { takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
@@ -104,7 +104,7 @@ export const scenarios = [
       await t.terminal.tmux(['set-option', '-w', 'synchronize-panes', 'on']);
       const page = await t.openPage();
       const click = (name) => page.getByRole('button', { name, exact: true }).click();
-      const next = run(t, 'touch released.txt', { hold: gate() });
+      const next = run(t, 'touch released.txt', { hold: latch() });
       const hold = await steps.startThinking(t, 'Build the shop', run(t, 'sh build.sh'), next);
       await page.locator('.strip').hover();
       await click('Stop: shop');
@@ -172,7 +172,7 @@ export const scenarios = [
     isTrusted: true,
     expects: 'A script passes a pause, also without the variable CI.',
     async run(t) {
-      const call = run(t, 'true', { hold: gate() });
+      const call = run(t, 'true', { hold: latch() });
       const script = t.runOnce('Find the invoices', [call, { text: 'Done.' }]);
       await steps.reached(call.hold);
       await t.agree('before the pause', { state: 'working' });
@@ -202,7 +202,7 @@ export const scenarios = [
         calls: [{ name: 'Bash', input: { command: 'ls orders', description } }],
       });
       const loop = [attempt('List the orders'), attempt('Try again')];
-      const costly = run(t, 'sh build.sh', { hold: gate(), usage: { output: 400_000 } });
+      const costly = run(t, 'sh build.sh', { hold: latch(), usage: { output: 400_000 } });
       await t.say('Find the orders', [...loop, costly, run(t, 'touch released.txt')]);
       await steps.reached(costly.hold);
       await t.agree('after two failures', { phase: 'pausing' });
@@ -225,7 +225,7 @@ export const scenarios = [
       await t.agree('after Stop', { ...steps.CANCELLED, answers: ['go-on', 'stop'] });
       t.expectNow('the call that was stopped', t.exists('released.txt'), false);
 
-      const last = run(t, 'touch script.txt', { hold: gate() });
+      const last = run(t, 'touch script.txt', { hold: latch() });
       const script = t.runOnce('Find the invoices', [...loop, last, { text: 'Done.' }]);
       await steps.reached(last.hold);
       await t.agree('in a script', { sessions: 2, phase: 'pausing' });

@@ -2,7 +2,7 @@ import { readdirSync, rmSync } from 'node:fs';
 
 import { write } from '../lib/files.mjs';
 import { oneOf } from '../lib/match.mjs';
-import { COMPACTION, gate } from '../lib/model.mjs';
+import { COMPACTION, latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, CANCELLED, DEAD, FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
 
@@ -97,7 +97,7 @@ export const scenarios = [
     mode: 'plan',
     expects: 'A plan that was approved in the terminal no longer asks.',
     async run(t) {
-      const hold = gate();
+      const hold = latch();
       await steps.startPlan(t, [{ text: 'I start with the database.', hold }]);
       await t.choose('2', steps.PLAN_DIALOG);
       await steps.reached(hold);
@@ -125,7 +125,7 @@ export const scenarios = [
     expects: 'Esc during /compact ends the work.',
     async run(t) {
       await steps.firstTurn(t);
-      const hold = gate();
+      const hold = latch();
       t.model.script(COMPACTION, [{ text: '<summary>Twelve orders.</summary>', hold }]);
       await t.say('/compact');
       await steps.reached(hold);
@@ -157,7 +157,7 @@ export const scenarios = [
     expects:
       'The question of a subagent outlasts Stop, and closes with its answer in the terminal.',
     async run(t) {
-      const hold = gate();
+      const hold = latch();
       await startAudit(t, [
         { calls: [t.agent.runAsking('sh deploy.sh')], hold },
         { text: 'They are fine.' },
@@ -182,7 +182,7 @@ export const scenarios = [
       const calls = [{ name, input: { ...input, run_in_background: true } }];
       const change = { file_path: t.path('build.sh'), old_string: 'absent', new_string: 'new' };
       const edit = { calls: [{ name: 'Edit', input: change }] };
-      const hold = gate();
+      const hold = latch();
       await t.say('Start the server', [{ calls }, edit, { hold, text: 'It runs.' }]);
       await steps.reached(hold);
       await t.agree('after the edit', { calls: ['completed', 'failed'] });

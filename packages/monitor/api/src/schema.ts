@@ -10,7 +10,7 @@ export const COMMAS = 'x-commas';
 
 /** The keywords of a schema that this package reads. */
 export interface JsonSchema {
-  readonly [VISIBILITY]?: 'metadata' | 'gated';
+  readonly [VISIBILITY]?: 'metadata' | 'prefiltered';
   readonly [EXPECTED]?: string;
   readonly [COMMAS]?: boolean;
   readonly title?: string;
@@ -44,17 +44,17 @@ type Relaxed<T> = T extends readonly unknown[]
  */
 export const METADATA = Type.String({ [VISIBILITY]: 'metadata' });
 
-/** A schema that {@link gated} has marked. */
-export interface Gated {
-  readonly [VISIBILITY]: 'gated';
+/** A schema that {@link prefiltered} has marked. */
+export interface Prefiltered {
+  readonly [VISIBILITY]: 'prefiltered';
 }
 
 /**
  * Marks a value that the handler has already reduced to what the caller may see, such as an Event
  * at the capture level of the caller. The server passes all of it on.
  */
-export function gated<Schema extends Type.TSchema>(schema: Schema): Schema & Gated {
-  return { ...schema, [VISIBILITY]: 'gated' };
+export function prefiltered<Schema extends Type.TSchema>(schema: Schema): Schema & Prefiltered {
+  return { ...schema, [VISIBILITY]: 'prefiltered' };
 }
 
 /** Returns a schema for the same values, or null. */

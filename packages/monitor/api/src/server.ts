@@ -9,7 +9,15 @@ export {
   type RouteTable,
   routeTable,
 } from './contract.js';
-export { type Data, type Gated, gated, METADATA, nullable, record, withDefault } from './schema.js';
+export {
+  type Data,
+  type Prefiltered,
+  prefiltered,
+  METADATA,
+  nullable,
+  record,
+  withDefault,
+} from './schema.js';
 export { mayReadContent, visibleTo } from './server/content.js';
 export type { EventStream, StreamMessage } from './server/event-stream.js';
 export {

@@ -2,7 +2,7 @@ import * as Type from 'typebox';
 import { expect, it } from 'vitest';
 
 import { ROUTES, SESSION } from '../src/index.js';
-import { defineRoute, gated, METADATA, nullable, record, visibleTo } from '../src/server.js';
+import { defineRoute, METADATA, nullable, prefiltered, record, visibleTo } from '../src/server.js';
 import { appWith, GUEST, OWNER } from './support.js';
 
 const SECRET = 'what a person wrote';
@@ -51,14 +51,14 @@ it.each<[string, Type.TSchema, unknown, unknown]>([
   ['a branch with metadata', ROW, { kind: 'name', value: 'a' }, { kind: 'name', value: 'a' }],
   ['a branch with content', ROW, { kind: 'text', value: SECRET }, { kind: 'text', value: null }],
   ['a string that fits two branches', Type.Union([METADATA, Type.String()]), SECRET, null],
-  ['a gated value', gated(Type.Unknown()), { a: 'b' }, { a: 'b' }],
+  ['a prefiltered value', prefiltered(Type.Unknown()), { a: 'b' }, { a: 'b' }],
 ])('visibleTo shows a guest only the harmless part of %s', (_, schema, value, visible) => {
   expect(visibleTo(GUEST, schema, value)).toEqual(visible);
 });
 
 it('a handler cannot bypass the schema with a finished response', async () => {
   const route = defineRoute('GET /raw', { summary: '', scope: 'observe', response: Type.String() });
-  // @ts-expect-error The response is not gated.
+  // @ts-expect-error The response is not prefiltered.
   const app = appWith(route, () => new Response(SECRET), GUEST);
   expect((await app.request('/raw')).status).toBe(500);
 });

@@ -25,8 +25,8 @@ const OTHER_AGENT = 'card-mismatch: the identity document is for another agent';
 const NO_CARD = 'connect by WebSocket, and send it as identity.card of the hello';
 
 /**
- * Verifies the documents of peers. It never rejects a `hello`: the document is not a gate of the
- * protocol (AEP-0003 §8.3).
+ * Verifies the documents of peers. It never rejects a `hello`: the protocol doesn't make the
+ * document a condition for connecting (AEP-0003 §8.3).
  */
 export class IdentityPolicy implements Policy {
   /** Number of documents by their result. */

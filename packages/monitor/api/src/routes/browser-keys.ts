@@ -2,7 +2,7 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { type Data, EMPTY, gated, METADATA, nullable, NUMBER } from '../schema.js';
+import { type Data, EMPTY, METADATA, nullable, NUMBER, prefiltered } from '../schema.js';
 import { string } from './parameters.js';
 
 /** Schema of {@link BrowserKeyInfo}. */
@@ -22,7 +22,7 @@ export type BrowserKeyInfo = Data<typeof BROWSER_KEY_INFO>;
 
 const ID = string('`id` of the browser key');
 /** A secret that the handler gives only to a caller who has proved its right to it. */
-const SECRET = gated(Type.String());
+const SECRET = prefiltered(Type.String());
 
 /** Routes for browser keys. */
 export const BROWSER_KEY_ROUTES = routeTable(

@@ -6,11 +6,11 @@ import {
   ANY_OBJECT,
   CONTENT,
   type Data,
-  gated,
   METADATA,
   nullable,
   NUMBER,
   NUMBER_OR_NULL,
+  prefiltered,
   withDefault,
 } from '../schema.js';
 import { integer, limit, PERSON, SESSION_ID, string } from './parameters.js';
@@ -24,7 +24,7 @@ export const QUESTION = Type.Object({
   session: Type.Optional(METADATA),
   name: Type.Optional(SESSION_NAME),
   folder: Type.Optional(CONTENT),
-  question: nullable(gated(ANY_OBJECT)),
+  question: nullable(prefiltered(ANY_OBJECT)),
   command: CONTENT,
   reason: CONTENT,
   failedBefore: nullable(Type.Object({ tool: METADATA, text: CONTENT, times: NUMBER })),

@@ -6,11 +6,11 @@ import { MAX_PAGE_ROWS } from '../page-size.js';
 import {
   CONTENT,
   type Data,
-  gated,
   METADATA,
   nullable,
   NUMBER,
   NUMBER_OR_NULL,
+  prefiltered,
   withDefault,
 } from '../schema.js';
 import { integer, limit, list, SESSION_ID, string } from './parameters.js';
@@ -139,12 +139,12 @@ export type Usage = Data<typeof USAGE>;
 export const CALL_DETAILS = Type.Object({
   call: CALL,
   capture: METADATA,
-  input: gated(Type.Unknown()),
-  error: gated(Type.Unknown()),
+  input: prefiltered(Type.Unknown()),
+  error: prefiltered(Type.Unknown()),
   output: nullable(
     Type.Object({
       format: Type.Enum(['text', 'json']),
-      text: gated(Type.String()),
+      text: prefiltered(Type.String()),
       total: NUMBER,
       next: Type.Optional(NUMBER),
     }),

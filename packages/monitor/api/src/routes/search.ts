@@ -2,7 +2,7 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { type Data, gated, METADATA, NUMBER, record, withDefault } from '../schema.js';
+import { type Data, METADATA, NUMBER, prefiltered, record, withDefault } from '../schema.js';
 import { FILTER, folders, integer, limit, list, PERSON, string } from './parameters.js';
 import { CALL, TURN } from './rows.js';
 import { SESSION, SESSION_NAME } from './sessions.js';
@@ -52,7 +52,7 @@ export const HIT_COUNTS = Type.Object({
     place: BY_METADATA,
     turn: BY_METADATA,
     type: BY_METADATA,
-    subject: record(gated(Type.String()), NUMBER),
+    subject: record(prefiltered(Type.String()), NUMBER),
     severity: BY_METADATA,
     error: BY_CONTENT,
     time: BY_METADATA,

@@ -7,11 +7,11 @@ import {
   CONTENT,
   type Data,
   EXPECTED,
-  gated,
   METADATA,
   nullable,
   NUMBER,
   NUMBER_OR_NULL,
+  prefiltered,
 } from '../schema.js';
 import { FILTER, folders, integer, limit, list, PERSON, SESSION_ID, string } from './parameters.js';
 import { TOKENS, TURN, TURN_PROPERTIES } from './rows.js';
@@ -20,7 +20,7 @@ import { TOKENS, TURN, TURN_PROPERTIES } from './rows.js';
  * The name of a session. It comes from a label or the folder, which are content. So a caller
  * without the right to content gets the beginning of `session` instead.
  */
-export const SESSION_NAME = gated(Type.String());
+export const SESSION_NAME = prefiltered(Type.String());
 
 /** Schema of {@link Session}. */
 export const SESSION = Type.Object(
@@ -99,7 +99,7 @@ export const SESSION_DETAILS = Type.Object({
 export type SessionDetails = Data<typeof SESSION_DETAILS>;
 
 /** Schema of {@link StoredEvent}. */
-export const STORED_EVENT = gated(
+export const STORED_EVENT = prefiltered(
   Type.Object({ data: Type.Optional(ANY_OBJECT) }, { additionalProperties: true }),
 );
 /** An Event. Only its payload is described here: `@aepkit/envelope` has the rest. */

@@ -2,7 +2,7 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { type Data, gated, NUMBER, withDefault } from '../schema.js';
+import { type Data, NUMBER, prefiltered, withDefault } from '../schema.js';
 import { FILTER, integer, SESSION_ID } from './parameters.js';
 
 /** Schema of {@link Deleted}. */
@@ -30,7 +30,7 @@ export const STORAGE_ROUTES = routeTable(
       after: withDefault(integer('`aep-next` of the previous page'), 0),
       through: integer('`aep-through` of the previous page'),
     },
-    response: gated(Type.String()),
+    response: prefiltered(Type.String()),
     contentType: 'application/x-ndjson',
   }),
 

@@ -1,5 +1,5 @@
 import { defineRoute, routeTable } from '../contract.js';
-import { ANY_OBJECT, gated } from '../schema.js';
+import { ANY_OBJECT, prefiltered } from '../schema.js';
 import { AUDIT_ROUTES } from './audit.js';
 import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { COMMAND_ROUTES } from './commands.js';
@@ -31,7 +31,7 @@ const DESCRIPTION_ROUTES = routeTable(
   defineRoute('GET /api/openapi.json', {
     summary: 'these routes as an OpenAPI document',
     scope: 'open',
-    response: gated(ANY_OBJECT),
+    response: prefiltered(ANY_OBJECT),
   }),
 );
 

@@ -5,11 +5,11 @@ import { defineRoute, routeTable } from '../contract.js';
 import {
   CONTENT,
   type Data,
-  gated,
   METADATA,
   nullable,
   NUMBER,
   NUMBER_OR_NULL,
+  prefiltered,
   record,
   withDefault,
 } from '../schema.js';
@@ -45,7 +45,7 @@ export type UsageSums = Data<typeof USAGE_SUMS>;
 export const USAGE_ROW = Type.Object({
   ...USAGE_SUMS.properties,
   // This can be a folder, but only a caller with the right to content may group by folder.
-  key: gated(Type.Union([Type.String(), NUMBER, Type.Null()])),
+  key: prefiltered(Type.Union([Type.String(), NUMBER, Type.Null()])),
   models: Type.Array(Type.Object({ ...USAGE_SUMS.properties, key: nullable(METADATA) })),
   since: Type.Optional(NUMBER),
   until: Type.Optional(NUMBER),

@@ -30,7 +30,7 @@ export function visibleTo<Schema extends TSchema>(
 }
 
 function hideContent(schema: JsonSchema, value: unknown): unknown {
-  if (schema[VISIBILITY] === 'gated') return value;
+  if (schema[VISIBILITY] === 'prefiltered') return value;
   if (schema.anyOf !== undefined) return hideInUnion(schema.anyOf, value);
   if (typeof value === 'string') return isVisibleString(schema, value) ? value : null;
   if (Array.isArray(value)) {

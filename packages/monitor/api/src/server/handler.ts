@@ -2,18 +2,19 @@ import type { Principal } from '@aepkit/access';
 import type { Context } from 'hono';
 
 import type { Contract, HandlerInput, ResponseData } from '../contract.js';
-import { type Gated, type JsonSchema, VISIBILITY } from '../schema.js';
+import { type JsonSchema, type Prefiltered, VISIBILITY } from '../schema.js';
 import { visibleTo } from './content.js';
 import { type EventStream, eventStreamResponse } from './event-stream.js';
 import { createBodyReader, createParameterReader } from './input.js';
 
 /**
  * Result of a handler: the data of the response, or the messages of a stream. The server cannot
- * hide content in a finished `Response`, so only a route whose response is `gated` may return one.
+ * hide content in a finished `Response`, so only a route whose response is `prefiltered` may return
+ * one.
  */
 export type HandlerResult<C extends Contract> = C['contentType'] extends 'text/event-stream'
   ? EventStream<ResponseData<C>>
-  : ResponseData<C> | (C['response'] extends Gated ? Response : never);
+  : ResponseData<C> | (C['response'] extends Prefiltered ? Response : never);
 
 /** Serves a request whose input is valid. It throws RouteError for an error response. */
 export type Handler<C extends Contract> = (
@@ -63,8 +64,8 @@ function toResponse(
   const view = (data: unknown): unknown => visibleTo(caller, contract.response, data);
 
   if (result instanceof Response) {
-    if (schema[VISIBILITY] === 'gated') return result;
-    throw new TypeError(`${contract.name} must return data, unless its response is gated`);
+    if (schema[VISIBILITY] === 'prefiltered') return result;
+    throw new TypeError(`${contract.name} must return data, unless its response is prefiltered`);
   }
   if (contract.contentType === 'text/event-stream') {
     return eventStreamResponse(c, result as EventStream<unknown>, view);

@@ -1,6 +1,6 @@
 // Turns what the history stores into the data of the API. The server then hides the content that a
 // caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
-// here, and their schemas say so with `gated`.
+// here, and their schemas say so with `prefiltered`.
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, computeStatus, type SessionStatus, toOverview } from '@aepkit/activity';
 import type { Request, Session } from '@aepkit/api';
