@@ -74,7 +74,7 @@ it('aep without a command shows an agent the help, and starts nothing', async ()
   });
 });
 
-it('aep collector renews the lasting copy for a person, but not for an agent', async () => {
+it('aep collector renews the installed copy for a person, but not for an agent', async () => {
   const node = '.local/lib/aepkit/node';
   await writeFiles(home, { [node]: 'old' });
   await run('collector', AGENT);

@@ -40,7 +40,7 @@ it(
         'capture = "redacted"\nautostart = true\n',
       );
       await expect(readFile(home.file('.gemini/settings.json'))).rejects.toThrow('ENOENT');
-      // The lasting copy of a clone has the files that commands load late.
+      // The installed copy of a clone has the files that commands load late.
       const installed = launch(home.file('.local/bin/aep'), {
         args: ['help', 'command-taken'],
         env: cleanEnv(home.path),

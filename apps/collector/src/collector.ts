@@ -12,7 +12,7 @@ import {
   type GivenValues,
   startEndpoint,
 } from '@aepkit/endpoint';
-import { Installation, lastingPaths, nodePath } from '@aepkit/installation';
+import { Installation, installPaths, nodePath } from '@aepkit/installation';
 import { definePlugin, type Log } from '@aepkit/plugin';
 import {
   apiPlugin,
@@ -162,7 +162,7 @@ export function withProgram({ sources, hookCommand, main }: CollectorProgram): E
       async function startCommand(): Promise<readonly [string, ...string[]]> {
         try {
           if (!installation.isKept) await installation.keep();
-          return [nodePath(), lastingPaths().main, 'collector', ...flags];
+          return [nodePath(), installPaths().main, 'collector', ...flags];
         } catch (error) {
           host.log.warn({ err: error }, `hooks can start aepkit only as long as ${main} exists`);
           return [nodePath(), main, 'collector', ...flags];

@@ -12,7 +12,7 @@ import {
   resolveFollowOptions,
 } from './follow-options.js';
 import { type Batches, Tail } from './tail.js';
-import { compareAge, type FoundFile, lastingId, Watcher } from './watcher.js';
+import { compareAge, type FoundFile, stableId, Watcher } from './watcher.js';
 
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). Continues after rotation, deletion, truncation and
@@ -301,9 +301,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async #scan(): Promise<readonly FoundFile[]> {
     const rotated = await this.#watcher.rotatedFiles();
     const appeared = rotated.filter(
-      (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(lastingId(file))),
+      (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(stableId(file))),
     );
-    const ids = new Set([...rotated, ...this.#openFiles()].map(lastingId));
+    const ids = new Set([...rotated, ...this.#openFiles()].map(stableId));
     this.#scans = [...this.#scans.slice(-1), ids];
     return appeared;
   }

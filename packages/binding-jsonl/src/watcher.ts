@@ -85,7 +85,7 @@ export class Watcher {
     if (this.#settings.watch === false) return;
 
     const folders = await Promise.all(this.#paths.map((path) => statPath(dirname(path))));
-    const folderIds = folders.map((stats) => (stats === undefined ? null : lastingId({ stats })));
+    const folderIds = folders.map((stats) => (stats === undefined ? null : stableId({ stats })));
     const watched = JSON.stringify([this.#paths, folderIds]);
     if (watched === this.#watched) return;
 
@@ -124,7 +124,7 @@ async function findPaths(path: string): Promise<string[]> {
 }
 
 /** Returns an id that also differs from that of a deleted file with the same inode. */
-export function lastingId({ stats }: Pick<FoundFile, 'stats'>): string {
+export function stableId({ stats }: Pick<FoundFile, 'stats'>): string {
   return `${fileId(stats)}:${stats.birthtimeNs}`;
 }
 

@@ -1,5 +1,5 @@
 // A day with the packed command, on any system. It runs in a folder in which `@aepkit/cli` is
-// installed, and exits with 0 if all went well. `--no-copy` leaves out the lasting copy of the
+// installed, and exits with 0 if all went well. `--no-copy` leaves out the installed copy of the
 // program, whose 4000 files take Wine very long.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -18,7 +18,7 @@ const home = join(root, "Zoë O'Neil (2)");
 const project = join(home, 'shop');
 const data = join(root, 'my data');
 const settings = join(home, '.claude', 'settings.json');
-const lasting = join(home, '.local', 'lib', 'aepkit');
+const installFolder = join(home, '.local', 'lib', 'aepkit');
 const SETTINGS = '{\r\n  "model": "x"\r\n}\r\n';
 
 // As in a new terminal, but no Node is on the search path.
@@ -140,7 +140,7 @@ async function stopInOrder(collector) {
 
 async function startByHook() {
   fs.renameSync('node_modules', 'gone');
-  program[1] = join(lasting, 'aep.mjs');
+  program[1] = join(installFolder, 'aep.mjs');
   await startHook('SessionStart', { session_id: 'waited' }).ended;
   await until('a collector', () => fs.existsSync(join(data, 'owner-token')));
   await until('the session', async () => (await aep('sessions', '--json')).includes('"waited"'));
@@ -149,7 +149,7 @@ async function startByHook() {
 async function uninstall() {
   await aep('uninstall', '--yes', '--delete-data');
   assert.equal(fs.readFileSync(settings, 'utf8'), SETTINGS);
-  for (const folder of [lasting, data].filter(fs.existsSync)) {
+  for (const folder of [installFolder, data].filter(fs.existsSync)) {
     assert.fail(`${folder} is left, with ${fs.readdirSync(folder, { recursive: true })}`);
   }
 }
@@ -174,9 +174,9 @@ try {
   await step('answer a permission prompt, on another port', answerPrompt);
   await step('end a waiting hook with its parent', abandonPrompt);
   await step('stop the collector in order', () => stopInOrder(collector));
-  program[0] = join(lasting, isWindows ? 'node.exe' : 'node');
+  program[0] = join(installFolder, isWindows ? 'node.exe' : 'node');
   if (copies) await step('let a hook start the copy, after the package is gone', startByHook);
-  await step('uninstall with the lasting Node', uninstall);
+  await step('uninstall with the installed Node', uninstall);
   console.log('done');
 } catch (error) {
   console.error(runs.map(({ stderr }) => stderr).join(''));

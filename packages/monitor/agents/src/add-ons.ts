@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 
 import type { McpSettings, NoteHook } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
-import { type Installation, lastingPaths } from '@aepkit/installation';
+import { type Installation, installPaths } from '@aepkit/installation';
 
 import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
 import { HookError } from './errors.js';
@@ -41,7 +41,7 @@ export interface AddOnOptions {
   readonly data: string;
   /** File with the whole hook command, as for `installHooks`. */
   readonly program: string;
-  /** The MCP entry runs the lasting copy of this program. */
+  /** The MCP entry runs the installed copy of this program. */
   readonly installation: Pick<Installation, 'keep'>;
   /** Returns the change without making it. */
   readonly dryRun?: boolean | undefined;
@@ -174,7 +174,7 @@ function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddO
     isIn,
     prepare: ({ installation }) => installation.keep(),
     add(text, original, data) {
-      const { node, main } = lastingPaths();
+      const { node, main } = installPaths();
       // Some agents pass only a few variables on, so the entry names the data folder.
       const entry = settings.entry(node, [main, 'mcp'], { AEP_DATA: resolve(data) });
       const isCurrent = JSON.stringify(format.find(text, member)) === JSON.stringify(entry);

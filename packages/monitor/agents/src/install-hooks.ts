@@ -73,7 +73,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     await writeHookFolder(chooseHookFolder(options), options.program);
     await rememberAccount(name);
   }
-  // Only now, because on Windows a command names the lasting Node.
+  // Only now, because on Windows a command names the installed Node.
   const wanted = events.map((event) => createHook(agent, event, options));
   return changeSettings(target, options, (current, original) => {
     if (emptyPlugin === undefined) {

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
-import { lastingPaths } from '@aepkit/installation';
+import { installPaths } from '@aepkit/installation';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -96,11 +96,11 @@ it.each([
   ['codex', '.codex/config.toml', '# mine\nmodel = "x"\n[mcp_servers.other]\ncommand = "y"'],
   ['codex', '.codex/config.toml', undefined],
 ])(
-  'the MCP entry of %s runs the lasting copy, and leaves %s as it was',
+  'the MCP entry of %s runs the installed copy, and leaves %s as it was',
   async (agent, name, text) => {
     const file = await write(name, text);
     const { after } = await installAddOn(agent, 'mcp', options());
-    expect(after).toContain(lastingPaths().main);
+    expect(after).toContain(installPaths().main);
     expect((await installAddOn(agent, 'mcp', options())).after).toBe(after);
     await uninstallAddOn(agent, 'mcp');
     expect(await read(file)).toBe(text);

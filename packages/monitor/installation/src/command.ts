@@ -1,4 +1,4 @@
-// The command `aep`: a script in a folder on the PATH, which runs the lasting copy.
+// The command `aep`: a script in a folder on the PATH, which runs the installed copy.
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -8,7 +8,7 @@ import { isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors, quoteWord } from '@aepkit/utils';
 import { makeFolder, realPath, replaceFile } from '@aepkit/utils/files';
 
-import { lastingPaths, searchFolders } from './places.js';
+import { installPaths, searchFolders } from './paths.js';
 import {
   addProfileLine,
   findProfileLine,
@@ -67,7 +67,7 @@ export async function removeCommand(): Promise<void> {
   await removeProfileLines();
 }
 
-/** Writes a script that runs the lasting copy. */
+/** Writes a script that runs the installed copy. */
 export async function writeScript(file: string): Promise<void> {
   const text = process.platform === 'win32' ? batchScript() : shellScript();
   await replaceFile(file, text, { mode: 0o755 });
@@ -81,7 +81,7 @@ export function commandFile(): string {
 }
 
 function shellScript(): string {
-  const { node, main } = lastingPaths();
+  const { node, main } = installPaths();
   // `node` can be a link to a Node of the system that was removed.
   return `#!/bin/sh
 # ${MARK}
@@ -93,7 +93,7 @@ exec "$node" ${quoteWord(main)} "$@"
 
 /** cmd reads a script in the code page of the console, so it must not contain a user's name. */
 function batchScript(): string {
-  const { node, main } = lastingPaths();
+  const { node, main } = installPaths();
   const quote = (path: string): string => `"${path.replace(homedir(), '%USERPROFILE%')}"`;
   return `@rem ${MARK}\r\n@${quote(node)} ${quote(main)} %*\r\n`;
 }

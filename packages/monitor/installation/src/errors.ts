@@ -3,14 +3,14 @@ import { CodedError } from '@aepkit/utils';
 /**
  * Why aepkit could not install itself.
  *
- * - `copy-failed`: the lasting copy cannot be written or removed. Check your rights and the free
+ * - `copy-failed`: the installed copy cannot be written or removed. Check your rights and the free
  *   space.
  * - `command-taken`: another program is called `aep`. aepkit neither replaces nor hides it.
  * - `command-unwritable`: the file of `aep` or the profile of your shell cannot be changed.
  */
 export type InstallationErrorCode = 'copy-failed' | 'command-taken' | 'command-unwritable';
 
-/** Thrown if the lasting copy or the command `aep` cannot be changed. */
+/** Thrown if the installed copy or the command `aep` cannot be changed. */
 export class InstallationError extends CodedError<InstallationErrorCode> {
   override readonly name = 'InstallationError';
 }

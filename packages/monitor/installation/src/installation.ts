@@ -13,14 +13,14 @@ import {
   writeScript,
 } from './command.js';
 import { InstallationError, wrapErrors } from './errors.js';
-import { keepNode, releaseNode } from './node.js';
-import { findOrigin, lastingPaths, type Origin } from './places.js';
-import { keepProgram, readCurrent } from './program.js';
+import { installNode, releaseNode } from './node.js';
+import { findOrigin, installPaths, type Origin } from './paths.js';
+import { installProgram, readCurrent } from './program.js';
 
 /**
  * The aepkit that runs. It may be in a place that vanishes: the cache of npx, a clone, or the
- * folder of a version manager. So hooks, the service and the command `aep` use a lasting copy, at
- * {@link lastingPaths}.
+ * folder of a version manager. So hooks, the service and the command `aep` use an installed copy,
+ * at {@link installPaths}.
  */
 export class Installation {
   readonly origin: Origin;
@@ -32,21 +32,21 @@ export class Installation {
     this.origin = findOrigin(main);
   }
 
-  /** Whether there is a lasting copy, of this or another version. */
+  /** Whether there is an installed copy, of this or another version. */
   get isKept(): boolean {
-    return readCurrent() !== undefined && existsSync(lastingPaths().node);
+    return readCurrent() !== undefined && existsSync(installPaths().node);
   }
 
   /**
-   * Writes the lasting copy of this program and this Node. It never replaces a later version.
+   * Writes the installed copy of this program and this Node. It never replaces a later version.
    *
    * @throws {@link InstallationError} `copy-failed`
    */
   async keep(): Promise<void> {
     await copying(async () => {
-      await keepNode();
-      await keepProgram(this.#main);
-      await writeScript(lastingPaths().script);
+      await installNode();
+      await installProgram(this.#main);
+      await writeScript(installPaths().script);
     });
   }
 
@@ -57,18 +57,19 @@ export class Installation {
    * @throws {@link InstallationError} `copy-failed`
    */
   async keepForHooks(): Promise<void> {
-    await (this.origin === 'cache' ? this.keep() : copying(keepNode));
+    await (this.origin === 'cache' ? this.keep() : copying(installNode));
   }
 
   /**
-   * Brings the parts of the lasting copy that exist up to date. Without a copy, it writes nothing.
+   * Brings the parts of the installed copy that exist up to date. Without a copy, it writes
+   * nothing.
    *
    * @throws {@link InstallationError} `copy-failed`
    */
   async renew(): Promise<void> {
-    const { main, folder } = lastingPaths();
+    const { main, folder } = installPaths();
     if (existsSync(main)) await this.keep();
-    else if (existsSync(folder)) await copying(keepNode);
+    else if (existsSync(folder)) await copying(installNode);
   }
 
   /** Returns whether `aep` is on the PATH, and what {@link Installation.addCommand} would do. */
@@ -81,7 +82,7 @@ export class Installation {
     const { state } = await readCommandStatus();
     if (state === 'ready' || state === 'added') return 'aep';
     if (this.origin === 'cache') return 'npx @aepkit/cli';
-    if (this.origin === 'copy') return withTilde(lastingPaths().script);
+    if (this.origin === 'copy') return withTilde(installPaths().script);
     // npm sets this variable for `npm start` and `npx`.
     return process.env.npm_command === undefined ? 'aep' : 'npx --no aep';
   }
@@ -109,13 +110,13 @@ export class Installation {
   }
 
   /**
-   * Removes the lasting copy, and what {@link Installation.addCommand} has added. Returns whether
+   * Removes the installed copy, and what {@link Installation.addCommand} has added. Returns whether
    * there was a copy. A program that runs from the copy cannot load more of its files afterwards.
    *
    * @throws {@link InstallationError} `command-unwritable`, `copy-failed`
    */
   async remove(): Promise<boolean> {
-    const { folder } = lastingPaths();
+    const { folder } = installPaths();
     await wrapErrors('command-unwritable', 'cannot remove aep from the PATH', removeCommand);
     if (!existsSync(folder)) return false;
 
@@ -133,5 +134,5 @@ export class Installation {
 }
 
 function copying(work: () => Promise<void>): Promise<void> {
-  return wrapErrors('copy-failed', `cannot copy aepkit to ${lastingPaths().folder}`, work);
+  return wrapErrors('copy-failed', `cannot copy aepkit to ${installPaths().folder}`, work);
 }

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 
 import { makeFolder, orMissing, realPath, renameWithRetries } from '@aepkit/utils/files';
 
-import { isInNodeModules, isUserPath, lastingPaths, searchFolders } from './places.js';
+import { installPaths, isInNodeModules, isUserPath, searchFolders } from './paths.js';
 
 type System = Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'>;
 
@@ -23,20 +23,20 @@ const SYSTEM_PATH =
   /^(?:\/usr|\/run\/current-system\/sw|\/opt\/local|(?:\/usr\/local|\/opt\/homebrew|\/home\/linuxbrew\/\.linuxbrew)(?:\/opt\/[^/]+)?)?\/bin\/[^/]+$/;
 
 /**
- * Returns the path by which other programs should start Node: that of the lasting copy if there is
- * one. Otherwise it is this Node, by a path in `PATH` if one leads to it.
+ * Returns the path by which other programs should start Node: that of the installed copy if there
+ * is one. Otherwise it is this Node, by a path in `PATH` if one leads to it.
  */
 export function nodePath(system: System = process): string {
-  const { node } = lastingPaths();
+  const { node } = installPaths();
   return existsSync(node) ? node : (findAliases(system)[0] ?? system.execPath);
 }
 
 /**
- * Makes this Node that of the lasting copy. The Node of the system gets a link, so that its
+ * Makes this Node that of the installed copy. The Node of the system gets a link, so that its
  * upgrades apply. Any other is copied. Rejects with the errors of the file system.
  */
-export async function keepNode(system: System = process): Promise<void> {
-  const { folder, node } = lastingPaths();
+export async function installNode(system: System = process): Promise<void> {
+  const { folder, node } = installPaths();
   const { execPath } = system;
   // Homebrew has the version in the real path, but not in the one in `PATH`.
   const systemPath = [...findAliases(system), execPath].find((path) => SYSTEM_PATH.test(path));
@@ -59,14 +59,14 @@ export async function keepNode(system: System = process): Promise<void> {
 }
 
 /**
- * Lets the lasting Node be replaced or deleted. Windows refuses both while a program runs, but
+ * Lets the installed Node be replaced or deleted. Windows refuses both while a program runs, but
  * allows to move it. So a Node that runs ends up in the folder for temporary files.
  */
 export async function releaseNode(): Promise<void> {
   if (process.platform !== 'win32') return;
   const moved = join(tmpdir(), `aepkit-${randomUUID()}.exe`);
   // If it cannot be moved, the step that follows says why.
-  await renameWithRetries(lastingPaths().node, moved).catch(() => undefined);
+  await renameWithRetries(installPaths().node, moved).catch(() => undefined);
   await rm(moved).catch(() => undefined);
 }
 

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { isInNodeModules } from './places.js';
+import { isInNodeModules } from './paths.js';
 
 /** A file of a package. */
 export interface PackageFile {

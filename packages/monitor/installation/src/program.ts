@@ -11,19 +11,19 @@ import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, orMissing, renameWithRetries, replaceFile } from '@aepkit/utils/files';
 
 import { listFiles, type PackageFile, readManifest } from './package-files.js';
-import { findOrigin, isSystemPackage, lastingPaths } from './places.js';
+import { findOrigin, installPaths, isSystemPackage } from './paths.js';
 
 /** A younger folder may be the draft of another process, in milliseconds. */
 const MIN_UNUSED_MS = 600_000;
 
 /**
- * Makes the lasting `aep.mjs` run this program, unless it runs a later version. A global package
+ * Makes the installed `aep.mjs` run this program, unless it runs a later version. A global package
  * in a folder of the system stays where it is, so that its upgrades apply. Rejects with the errors
  * of the file system.
  *
  * @param main `bin/aep.js` of the program
  */
-export async function keepProgram(main: string): Promise<void> {
+export async function installProgram(main: string): Promise<void> {
   const origin = findOrigin(main);
   const previous = readCurrent();
   if (previous !== undefined && (origin === 'copy' || isLater(previous, main))) return;
@@ -32,13 +32,13 @@ export async function keepProgram(main: string): Promise<void> {
   const current = lasts ? main : await copyBuild(main);
   if (current === previous) return;
 
-  makeFolder(lastingPaths().folder);
-  await replaceFile(lastingPaths().main, createEntry(current), { sync: true });
+  makeFolder(installPaths().folder);
+  await replaceFile(installPaths().main, createEntry(current), { sync: true });
   await removeOldBuilds([current, previous ?? current]);
 }
 
 /**
- * Returns the text of the lasting `aep.mjs`. npm can remove a global package at any time. A
+ * Returns the text of the installed `aep.mjs`. npm can remove a global package at any time. A
  * service would then restart for ever, unless it ends with 0.
  */
 function createEntry(main: string): string {
@@ -53,9 +53,9 @@ else {
 `;
 }
 
-/** Returns the `bin/aep.js` that the lasting `aep.mjs` runs. Undefined if either is missing. */
+/** Returns the `bin/aep.js` that the installed `aep.mjs` runs. Undefined if either is missing. */
 export function readCurrent(): string | undefined {
-  const text = ignoreErrors(() => readFileSync(lastingPaths().main, 'utf8'));
+  const text = ignoreErrors(() => readFileSync(installPaths().main, 'utf8'));
   const url = /"(file:.*)"/.exec(text ?? '')?.[1];
   const main = url === undefined ? undefined : fileURLToPath(url);
   return main !== undefined && existsSync(main) ? main : undefined;
@@ -71,7 +71,7 @@ function isLater(main: string, other: string): boolean {
 }
 
 function buildsFolder(): string {
-  return join(lastingPaths().folder, 'builds');
+  return join(installPaths().folder, 'builds');
 }
 
 /** Copies a program, unless this build is there already. Returns `main` in the copy. */

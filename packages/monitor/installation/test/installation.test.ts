@@ -7,8 +7,8 @@ import { type TempDir, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { Installation, lastingPaths, nodePath } from '../src/index.js';
-import { keepNode } from '../src/node.js';
+import { Installation, installPaths, nodePath } from '../src/index.js';
+import { installNode } from '../src/node.js';
 
 needs('sh');
 
@@ -69,13 +69,13 @@ afterEach(async () => {
 });
 
 describe('the installation', () => {
-  it('the lasting copy runs after the cache and the version manager are gone', async () => {
+  it('the installed copy runs after the cache and the version manager are gone', async () => {
     const installation = await cachedProgram('1.0.0');
     await installation.keepForHooks();
     await fs.rm(home.file('.npm'), { recursive: true });
     await fs.rm(home.file('.nvm'), { recursive: true });
-    expect(run(lastingPaths().script, 'two words')).toBe('1.0.0 a1 a2 two words');
-    expect(nodePath()).toBe(lastingPaths().node);
+    expect(run(installPaths().script, 'two words')).toBe('1.0.0 a1 a2 two words');
+    expect(nodePath()).toBe(installPaths().node);
   });
 
   it('renew writes nothing without a copy, follows upgrades, and ignores an earlier version', async () => {
@@ -86,7 +86,7 @@ describe('the installation', () => {
     await first.keep();
     await (await cachedProgram('1.10.0')).renew();
     await first.renew();
-    expect(run(lastingPaths().script)).toBe('1.10.0 a1 a2');
+    expect(run(installPaths().script)).toBe('1.10.0 a1 a2');
   });
 
   it('a new build of the same version replaces the copy, and only the build before it stays', async () => {
@@ -95,7 +95,7 @@ describe('the installation', () => {
       await (await cachedProgram('1.0.0', output)).keep();
       for (const name of await fs.readdir(builds)) await fs.utimes(`${builds}/${name}`, 0, 0);
     }
-    expect(run(lastingPaths().script)).toBe('ccc a1 a2');
+    expect(run(installPaths().script)).toBe('ccc a1 a2');
     expect(await fs.readdir(builds)).toHaveLength(2);
   });
 
@@ -105,35 +105,35 @@ describe('the installation', () => {
     const runAfterEdit = async (modules: string): Promise<string> => {
       await (await writeProgram(modules, '1.0.0', 'original')).keep();
       await write({ [`${modules}/a/index.js`]: 'module.exports = "edited"' });
-      return run(lastingPaths().script);
+      return run(installPaths().script);
     };
     expect(await runAfterEdit('srv/project/node_modules')).toBe('original a1 a2');
     expect(await runAfterEdit('usr/lib/node_modules')).toBe('original edited a2');
   });
 
-  it('keepNode links to a Node of the system, and to one that runs only in its own folder', async () => {
-    await keepNode({ platform: 'linux', env: {}, execPath: '/bin/sh' });
-    expect(await fs.readlink(lastingPaths().node)).toBe('/bin/sh');
+  it('installNode links to a Node of the system, and to one that runs only in its own folder', async () => {
+    await installNode({ platform: 'linux', env: {}, execPath: '/bin/sh' });
+    expect(await fs.readlink(installPaths().node)).toBe('/bin/sh');
 
     await write({ 'conda/node': '#!/bin/sh\ntest -e "${0%/*}/libnode"', 'conda/libnode': '' });
-    await keepNode({ platform: 'linux', env: {}, execPath: home.file('conda/node') });
-    expect(await fs.readlink(lastingPaths().node)).toBe(home.file('conda/node'));
+    await installNode({ platform: 'linux', env: {}, execPath: home.file('conda/node') });
+    expect(await fs.readlink(installPaths().node)).toBe(home.file('conda/node'));
   });
 
-  it('keepNode copies the Node of a version manager that is outside of the home folder', async () => {
+  it('installNode copies the Node of a version manager that is outside of the home folder', async () => {
     vi.stubEnv('HOME', home.file('home'));
     vi.stubEnv('TMPDIR', home.file('tmp'));
-    await keepNode({ platform: 'linux', env: {}, execPath: home.file('.nvm/bin/node') });
+    await installNode({ platform: 'linux', env: {}, execPath: home.file('.nvm/bin/node') });
     await fs.rm(home.file('.nvm'), { recursive: true });
-    expect(run(lastingPaths().node, '-p', '1 + 1')).toBe('2');
+    expect(run(installPaths().node, '-p', '1 + 1')).toBe('2');
   });
 
   it('if npm has removed the program, its command says so, and its service ends for good', async () => {
     await (await cachedProgram('1.0.0')).keep();
     await fs.rm(home.file('.local/lib/aepkit/builds'), { recursive: true });
-    expect(() => run(lastingPaths().script)).toThrow('Install it again');
+    expect(() => run(installPaths().script)).toThrow('Install it again');
     vi.stubEnv('AEPKIT_SERVICE', '1');
-    expect(run(lastingPaths().script)).toBe('');
+    expect(run(installPaths().script)).toBe('');
   });
 
   it('without a copy, nodePath prefers the name that Node has on the PATH, which an upgrade keeps', async () => {
@@ -185,7 +185,7 @@ describe('the installation', () => {
     await write({ '.local/lib': 'a file' });
     await expect((await cachedProgram('1.0.0')).keep()).rejects.toMatchObject({
       code: 'copy-failed',
-      message: expect.stringContaining(lastingPaths().folder) as string,
+      message: expect.stringContaining(installPaths().folder) as string,
     });
   });
 });

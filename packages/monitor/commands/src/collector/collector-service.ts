@@ -5,7 +5,7 @@ import { removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
 import { CliError } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import { agentFolderVariables } from '@aepkit/hook-client';
-import { lastingPaths } from '@aepkit/installation';
+import { installPaths } from '@aepkit/installation';
 import {
   isServiceProcess,
   selectVariables,
@@ -20,7 +20,7 @@ const service = new Service();
 
 /** Returns the state of the service. */
 export function serviceStatus(): Promise<ServiceStatus> {
-  return service.status(lastingPaths().main);
+  return service.status(installPaths().main);
 }
 
 /** Returns the variables of this process that the service gets. */
@@ -33,7 +33,7 @@ export async function serviceEnvironment(): Promise<Readonly<Record<string, stri
  * on the data folder. Throws CliError, ServiceError and InstallationError.
  */
 export async function installService(context: MonitorContext, data: string): Promise<void> {
-  const { node, main } = lastingPaths();
+  const { node, main } = installPaths();
   // First, so that nothing is copied on a machine without a service manager.
   await service.write({ node, main, env: await serviceEnvironment() });
   await context.installation.keep();

@@ -45,7 +45,7 @@ function runCommand(context: MonitorContext, servers: Servers) {
 }
 
 async function upgrade(context: MonitorContext, sources: SettingSources): Promise<void> {
-  // Hooks run the lasting copy, and an agent must not change them.
+  // Hooks run the installed copy, and an agent must not change them.
   if (findRunningAgent() === undefined) {
     await context.installation
       .renew()

@@ -1,7 +1,7 @@
 import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
 import { CliError } from '@aepkit/commands';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
-import { lastingPaths } from '@aepkit/installation';
+import { installPaths } from '@aepkit/installation';
 import { findCollector, waitForCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
@@ -27,7 +27,7 @@ export async function startInBackground(context: MonitorContext, data: string): 
   // Editors set these variables for people, too. Without a terminal, they would mark an agent.
   const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
   await context.installation.keep();
-  const { node, main } = lastingPaths();
+  const { node, main } = installPaths();
   await launchCollector([node, main, 'collector'], Object.fromEntries(env));
   if (!(await waitForCollector(data))) {
     throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);

@@ -20,7 +20,7 @@ import {
   settingsFile,
   stateFolder,
 } from '@aepkit/config/folders';
-import { lastingPaths } from '@aepkit/installation';
+import { installPaths } from '@aepkit/installation';
 import { closeTunnel } from '@aepkit/plugin-tailscale';
 import { isDataFile } from '@aepkit/storage/data-folder';
 import { stopCollector } from '@aepkit/storage/running-collector';
@@ -83,8 +83,8 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     context.say('Deleted history and settings.');
   }
 
-  // Last, because this program may run from the lasting copy.
-  failures.push(...(await removeLastingCopy(context)));
+  // Last, because this program may run from the installed copy.
+  failures.push(...(await removeInstalledCopy(context)));
 
   sayList(context, 'Left on this machine:', [
     ...failures,
@@ -268,10 +268,10 @@ async function ownPaths(folder: string, name: string): Promise<readonly string[]
   return inside.filter((file) => pattern.test(file)).map((file) => join(path, file));
 }
 
-/** Removes the lasting copy and its command. Returns what went wrong, for people. */
-async function removeLastingCopy(context: MonitorContext): Promise<readonly string[]> {
+/** Removes the installed copy and its command. Returns what went wrong, for people. */
+async function removeInstalledCopy(context: MonitorContext): Promise<readonly string[]> {
   try {
-    if (await context.installation.remove()) context.say(`Removed ${lastingPaths().folder}.`);
+    if (await context.installation.remove()) context.say(`Removed ${installPaths().folder}.`);
     return [];
   } catch (error) {
     return [`${(error as Error).message}. Remove that yourself`];

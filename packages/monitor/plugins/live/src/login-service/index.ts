@@ -2,11 +2,12 @@ import { existsSync } from 'node:fs';
 
 import { ROUTES } from '@aepkit/api';
 import { agentFolderVariables } from '@aepkit/hook-client';
-import { lastingPaths } from '@aepkit/installation';
+import { installPaths } from '@aepkit/installation';
+import { selectVariables, Service, ServiceError } from '@aepkit/installation/service';
 import { definePlugin, optional, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
+
 import { PROGRAM } from '../hooks/index.js';
-import { selectVariables, Service, ServiceError } from '@aepkit/installation/service';
 
 /** Adds the routes at `/api/setup/service`, which start the collector at each login. */
 export const loginServicePlugin = definePlugin({
@@ -23,7 +24,7 @@ export const loginServicePlugin = definePlugin({
           'the service cannot start a collector with --data or --config. Put your settings into the usual file';
         throw new RouteError(409, 'no-service', detail);
       }
-      const { node, main } = lastingPaths();
+      const { node, main } = installPaths();
       // First, so that nothing is copied on a machine without a service manager.
       await service.write({ node, main, env: selectVariables(await agentFolderVariables()) });
       try {

@@ -6,8 +6,8 @@ import { delimiter, isAbsolute, join } from 'node:path';
 import { isInFolder } from '@aepkit/config/folders';
 import { realPath } from '@aepkit/utils/files';
 
-/** Paths of the lasting copy. They are the same for all versions, and may not exist. */
-export interface LastingPaths {
+/** Paths of the installed copy. They are the same for all versions, and may not exist. */
+export interface InstallPaths {
   readonly folder: string;
   /** A copy of Node, or a link to the Node of the system. */
   readonly node: string;
@@ -19,7 +19,7 @@ export interface LastingPaths {
 
 /**
  * Where a program runs from: the `cache` of npx or a similar tool, a `clone` of the repository, an
- * installed `package`, or the lasting `copy`.
+ * installed `package`, or the installed `copy`.
  */
 export type Origin = 'cache' | 'clone' | 'package' | 'copy';
 
@@ -29,11 +29,11 @@ const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
 const GLOBAL_PACKAGE = '/lib/node_modules/@aepkit/cli/';
 
 /**
- * Returns the paths of the lasting copy. It is outside of the data folder, which may be hidden from
- * agents that run `aep status`. No XDG variable moves it, because a project can set the variables
- * of its agent.
+ * Returns the paths of the installed copy. It is outside of the data folder, which may be hidden
+ * from agents that run `aep status`. No XDG variable moves it, because a project can set the
+ * variables of its agent.
  */
-export function lastingPaths(): LastingPaths {
+export function installPaths(): InstallPaths {
   const folder = join(homedir(), '.local', 'lib', 'aepkit');
   const isWindows = process.platform === 'win32';
   return {
@@ -46,7 +46,7 @@ export function lastingPaths(): LastingPaths {
 
 /** Returns the origin of `bin/aep.js`. */
 export function findOrigin(main: string): Origin {
-  if (isBelow(main, lastingPaths().folder)) return 'copy';
+  if (isBelow(main, installPaths().folder)) return 'copy';
   if (CACHE.test(main)) return 'cache';
   const isInWorkspace = existsSync(join(main, '../../../../pnpm-workspace.yaml'));
   return isInWorkspace && !IN_NODE_MODULES.test(main) ? 'clone' : 'package';
