@@ -367,9 +367,9 @@ try {
   await page.mouse.move(700, 500);
   await page.mouse.wheel(0, -100);
   await pause(1000);
-  const rowInSight = () =>
+  const visibleRow = () =>
     page.evaluate(`Number(document.elementFromPoint(700, 300).closest('li')?.ariaPosInSet ?? 0)`);
-  const before = await rowInSight();
+  const before = await visibleRow();
   // Counts, bars and the overview grow, as they should. Rows must stay.
   await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
     shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('.session, .flow, .rows, .rows li, .row'))).length;
@@ -377,7 +377,7 @@ try {
   const scrolledRate = await underLoad(pause(size(5000, 250)));
   row(
     'page: rows that move under that load, one notch up',
-    (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before),
+    (await page.evaluate('shifts')) + Math.abs((await visibleRow()) - before),
     { unit: 'rows', atMost: 0, note: scrolledRate },
   );
 

@@ -59,11 +59,11 @@ export function download(name: string, type: string, parts: string[]): void {
 export function CopyButton({
   text,
   label = 'Copy',
-  look = 'text-btn',
+  className = 'text-btn',
 }: {
   text: string | (() => Promise<string>);
   label?: string;
-  look?: string;
+  className?: string;
 }) {
   const [result, setResult] = useState<string>();
   const report = (isCopied: boolean): void => {
@@ -72,7 +72,7 @@ export function CopyButton({
   };
   return (
     <button
-      class={look}
+      class={className}
       onClick={() => void copy(typeof text === 'string' ? text : text()).then(report)}
     >
       {result ?? label}
@@ -84,7 +84,7 @@ interface DialogProps {
   /** Content of the button that opens the dialog. */
   readonly label: ComponentChildren;
   /** Classes of that button. */
-  readonly look?: string;
+  readonly className?: string;
   readonly title: string;
   /** Button for the action that the dialog asks about. */
   readonly confirm?: VNode;
@@ -92,11 +92,11 @@ interface DialogProps {
 }
 
 /** A button, and the dialog that it opens. */
-export function Dialog({ label, look = 'text-btn', ...content }: DialogProps) {
+export function Dialog({ label, className = 'text-btn', ...content }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+      <button class={className} aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {label}
       </button>
       {isOpen && <Overlay {...content} onClose={() => setOpen(false)} />}

@@ -3,7 +3,7 @@ import type { Session } from '@aepkit/api';
 import type { ComponentType } from 'preact';
 import { useRef } from 'preact/hooks';
 
-import { useListener } from './keys.js';
+import { useListener } from './shortcuts.js';
 
 /** A box ignores clicks for this long after it opens: they may be the rest of a double click. */
 const SETTLE_MS = 500;

@@ -12,7 +12,7 @@ import {
   hasLoaded,
   isOutdated,
   listError,
-  needsKey,
+  needsBrowserKey,
   now,
   questions,
 } from './live.js';
@@ -20,7 +20,7 @@ import { spoken } from './notify.js';
 import { isDrawerOpen, toggleDrawer } from './requests.js';
 import { address } from './route.js';
 import { team } from './senders.js';
-import { KeysDialog } from './settings.js';
+import { ShortcutsDialog } from './settings.js';
 
 const VIEWS = [
   ['/', 'Now'],
@@ -65,7 +65,7 @@ export function Header() {
       <div class="status line apart">
         {team.value && <team.value.PersonFilter />}
         <ConnectionState />
-        <KeysDialog />
+        <ShortcutsDialog />
       </div>
     </header>
   );
@@ -99,7 +99,7 @@ export function Notices() {
           <code>{aep.value} access pair</code> prints.
         </p>
       )}
-      {listError.value !== undefined && !needsKey.value && (
+      {listError.value !== undefined && !needsBrowserKey.value && (
         <p class="notice" role="status">
           {sentence(listError.value.message)}
         </p>
@@ -131,7 +131,7 @@ export function ConnectionState() {
       </span>
     );
   }
-  if (needsKey.value) return <span>No key</span>;
+  if (needsBrowserKey.value) return <span>No key</span>;
   if (!hasLoaded.value) return <span>Connecting …</span>;
   // `now` follows the clock of the collector. `clockOffsetMs` converts a time of this browser to
   // that clock.

@@ -62,7 +62,7 @@ export const hasOlder = signal(false);
  */
 export const listError = signal<ApiError | undefined>(undefined);
 /** The collector shows nothing to a browser without a key. */
-export const needsKey = computed(() => listError.value?.status === 401);
+export const needsBrowserKey = computed(() => listError.value?.status === 401);
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 

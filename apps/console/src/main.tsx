@@ -6,15 +6,15 @@ import { browserKeyLoaded, hasBrowserKey, isCodeWaiting } from './browser-key.js
 import { copy } from './controls.js';
 import { Find } from './find/find.js';
 import { Header, Notices } from './header.js';
-import { listenToKeys } from './keys.js';
 import { lazyView } from './lazy-view.js';
-import { hasLoaded, needsKey, ordered } from './live.js';
+import { hasLoaded, needsBrowserKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
 import { address, followLinks, go, goBack, isFirstVisit } from './route.js';
 import { loadTeam } from './senders.js';
 import { applySettings, settings } from './settings.js';
+import { listenForShortcuts } from './shortcuts.js';
 import { followChanges } from './stream.js';
 
 const Pairing = lazyView(async () => (await import('./phone/pairing.js')).Pairing);
@@ -24,7 +24,7 @@ const Trends = lazyView(async () => (await import('./trends/trends.js')).Trends)
 
 function View() {
   const path = address.value.pathname;
-  if (needsKey.value || isCodeWaiting) return <Pairing />;
+  if (needsBrowserKey.value || isCodeWaiting) return <Pairing />;
   const sessionId = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (sessionId !== undefined) return <SessionPage key={sessionId} sessionId={Number(sessionId)} />;
   if (path === '/find') return <Find />;
@@ -35,7 +35,7 @@ function View() {
 
 applySettings();
 followLinks();
-listenToKeys({
+listenForShortcuts({
   1: () => go('./'),
   2: () => go('find'),
   3: () => go('trends'),

@@ -1,25 +1,25 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 
-import { useKeys, useListener } from './keys.js';
+import { useListener, useShortcuts } from './shortcuts.js';
 
 interface MenuProps {
   readonly label: string;
   /** Classes for the layout of the box. */
-  readonly look: string;
+  readonly className: string;
   /** Returns the content of the box. */
   readonly children: (close: () => void) => ComponentChildren;
 }
 
 /** A button, and the box that it opens. Escape and a click beside the box close it. */
-export function Menu({ label, look, children }: MenuProps) {
+export function Menu({ label, className, children }: MenuProps) {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
   const close = (): void => {
     setOpen(false);
     opener.current?.focus();
   };
-  useKeys({ Escape: isOpen ? close : undefined });
+  useShortcuts({ Escape: isOpen ? close : undefined });
   useListener('pointerdown', ({ target }) => {
     if ((target as Element).closest('.menu') === null) setOpen(false);
   });
@@ -28,7 +28,7 @@ export function Menu({ label, look, children }: MenuProps) {
       <button ref={opener} class="text-btn" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {label}
       </button>
-      {isOpen && <div class={`overlay box ${look}`}>{children(close)}</div>}
+      {isOpen && <div class={`overlay box ${className}`}>{children(close)}</div>}
     </div>
   );
 }

@@ -79,7 +79,7 @@ export function Now() {
         <LimitsUsed place="beside" />
         <Answered />
       </aside>
-      <SinceYouLooked />
+      <SinceLastVisit />
       <section aria-label="Sessions">
         <div class="head line">
           <Tabs
@@ -111,7 +111,7 @@ export function Now() {
 }
 
 /** News since you looked. The line is always there, so that nothing below it moves. */
-function SinceYouLooked() {
+function SinceLastVisit() {
   const { run, alert } = useAction();
   const repetition = { revision: sessions.value, pauseMs: NEWS_RELOAD_MS };
   const { data } = useLoad('GET /api/seen', {}, repetition);

@@ -10,9 +10,9 @@ import { aep } from './aep-command.js';
 import { type Payload } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
 import { describeGuardrailEnd, GuardrailQuestion } from './card/guardrail-card.js';
-import { type Part, takeBeginning, toParts } from './card/parts.js';
+import { type Part, toParts, truncateParts } from './card/parts.js';
 import { PreviewView } from './card/preview-view.js';
-import { findHindrance, Remarks } from './card/remarks.js';
+import { findDisabledReason, Remarks } from './card/remarks.js';
 import { describeAction, usePreview } from './card/use-preview.js';
 import { CopyButton } from './controls.js';
 import { DecisionForm, readItems } from './decision-form.js';
@@ -35,7 +35,7 @@ import { SessionName } from './strip.js';
 import { Text } from './text.js';
 
 /**
- * The agent words its reason freely. A long one must not push the command out of sight of the
+ * The agent words its reason freely. A long one must not push the command out of view of the
  * buttons.
  */
 const MAX_REASON_CHARS = 400;
@@ -87,12 +87,12 @@ function AgentCard({ question, onDecide }: RequestCardProps) {
   // `control` means that the agent accepts a decision from aepkit, not only from its terminal.
   const mayDecide = question.respondVia === 'control' && hasBrowserKey() && isReadable;
   const preview = usePreview(question, mayDecide);
-  const hindrance = mayDecide ? findHindrance(question, preview) : undefined;
+  const disabledReason = mayDecide ? findDisabledReason(question, preview) : undefined;
 
   const text = questionText(question);
   const blocks = question.kind === 'permission' ? findBlocks(question, preview) : undefined;
   const all = useMemo(() => toParts(blocks ?? [toBlock(text)]), [preview, text]);
-  const { parts, rest } = isOpen ? { parts: all, rest: undefined } : takeBeginning(all);
+  const { parts, rest } = isOpen ? { parts: all, rest: undefined } : truncateParts(all);
   const more = rest !== undefined && (
     <button class="more" onClick={open}>
       {rest}
@@ -115,7 +115,7 @@ function AgentCard({ question, onDecide }: RequestCardProps) {
         ) : (
           <PreviewView parts={parts}>
             {more}
-            <Remarks question={question} preview={preview} hindrance={hindrance} />
+            <Remarks question={question} preview={preview} disabledReason={disabledReason} />
           </PreviewView>
         )}
         <Context question={question} />
@@ -123,7 +123,7 @@ function AgentCard({ question, onDecide }: RequestCardProps) {
           <DecisionForm
             question={question}
             blocks={preview?.blocks}
-            mayAllow={hindrance === undefined}
+            mayAllow={disabledReason === undefined}
             onDecide={(decision) => run(() => onDecide(decision))}
             onShowRest={rest === undefined ? undefined : open}
           />
@@ -197,7 +197,7 @@ function CardHeader({
   const { sessionId, name, tool } = question;
   const session = sessions.value.get(sessionId);
   // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in
-  // sight.
+  // view.
   const wants = isNameShared(name) ? 'wants' : 'wants to use';
   const usage = tool === null ? 'asks for permission' : `${wants} ${visible(tool)}`;
   const action = describeAction(blocks) ?? usage;
@@ -249,7 +249,7 @@ function WhichSession({ session }: { session: Session }) {
 
 /**
  * Names the call that failed before this question. Its text gets one line, so that it cannot push
- * the command out of sight.
+ * the command out of view.
  */
 function FailedBefore({ tool, text, times }: NonNullable<Question['failedBefore']>) {
   return (

@@ -9,10 +9,10 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { api, type Payload } from './api.js';
 import { LazyCard } from './card/lazy-card.js';
 import { formatTime, visible } from './format.js';
-import { useListener } from './keys.js';
 import { hasLoaded, minute, now, type Question, questions, sent, settled } from './live.js';
 import { address } from './route.js';
 import { team } from './senders.js';
+import { useListener } from './shortcuts.js';
 import { SessionName } from './strip.js';
 
 /**
@@ -79,7 +79,7 @@ export function Requests({
 }
 
 /**
- * Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight.
+ * Returns the `ref` for a list that ignores clicks after it has changed, moved or come into view.
  * `cardKeys` names its cards.
  */
 function useClickGuard(cardKeys: string, heightAbove: number | undefined) {

@@ -12,7 +12,7 @@ import { useAction } from './load.js';
 interface Action {
   readonly label: string;
   /** Whether the button shows only while the row has the pointer or the focus. */
-  readonly isShy: boolean;
+  readonly isHoverOnly: boolean;
   /** Loads the content on demand, to keep the first view small. */
   readonly load: () => Promise<{ readonly RowBox: ComponentType<RowBoxProps> }>;
 }
@@ -21,11 +21,15 @@ function findAction({ agent, state, inferred, sender, phase }: Session): Action 
   if (state === 'working' && sender === 'owner' && agents.value.get(agent)?.canStop === true) {
     const isPaused = phase?.name === 'paused';
     const load = () => import('./steering/row-box.js');
-    return { label: isPaused ? 'Resume' : 'Stop', isShy: !isPaused, load };
+    return { label: isPaused ? 'Resume' : 'Stop', isHoverOnly: !isPaused, load };
   }
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
   if (isIdle && sender === 'owner' && agents.value.get(agent)?.takesReplies === true) {
-    return { label: 'Reply', isShy: state === 'quiet', load: () => import('./reply/row-box.js') };
+    return {
+      label: 'Reply',
+      isHoverOnly: state === 'quiet',
+      load: () => import('./reply/row-box.js'),
+    };
   }
   return undefined;
 }
@@ -47,7 +51,7 @@ export function RowAction({ session }: { session: Session }) {
       {action && (
         <button
           ref={button}
-          class={action.isShy ? 'act text-btn shy' : 'act text-btn'}
+          class={action.isHoverOnly ? 'act text-btn hover-only' : 'act text-btn'}
           aria-label={`${action.label}: ${visible(session.name)}`}
           aria-expanded={open !== undefined}
           onClick={({ detail }) => {

@@ -79,10 +79,10 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
 ];
 
 /** Lists all keys. */
-export function KeysDialog() {
+export function ShortcutsDialog() {
   const { keys } = settings.value;
   return (
-    <Dialog label="Shortcuts" look="help link num desktop" title="Shortcuts">
+    <Dialog label="Shortcuts" className="help link num desktop" title="Shortcuts">
       <label class="line">
         <input type="checkbox" checked={keys} onChange={() => changeSettings({ keys: !keys })} />
         Single keys

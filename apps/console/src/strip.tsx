@@ -27,7 +27,7 @@ import {
   MINUTE_MS,
   visible,
 } from './format.js';
-import { Remark } from './limits/remark.js';
+import { LimitHint } from './limits/limit-hint.js';
 import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import { RowAction } from './row-action.js';
@@ -87,14 +87,14 @@ export function Strip({ session }: { session: Session }) {
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>
-          <Remark session={session} place="tight" />
+          <LimitHint session={session} place="tight" />
         </div>
         <div class="work">
           <div class="line">
             <p class="prompt grow cut">
               {toPlainLine(turn?.prompt ?? titleWithoutPrompt(session))}
             </p>
-            <Remark session={session} place="roomy" />
+            <LimitHint session={session} place="roomy" />
           </div>
           <p class="doing cut">{describeDoing(session)}</p>
         </div>

@@ -69,7 +69,7 @@ export function sizeAfter(clicks: number, first: Size): Size {
 }
 
 /** Returns the beginning of a string, up to a size. */
-export function beginning(text: string, { lines, chars }: Size): string {
+export function truncate(text: string, { lines, chars }: Size): string {
   return text.slice(0, chars).split('\n', lines).join('\n');
 }
 
@@ -97,7 +97,7 @@ export function More({ rest, missing = 0, onClick }: MoreProps) {
 /** Input or output of a call, in pages. Lines that report an error are marked. */
 export function Output({ text }: { text: string }) {
   const [pages, setPages] = useState(0);
-  const shown = beginning(text, sizeAfter(pages, FIRST_PAGE));
+  const shown = truncate(text, sizeAfter(pages, FIRST_PAGE));
   return (
     <>
       <pre>{split(shown, ERROR_LINE, { match: errorLine, between: plainText })}</pre>

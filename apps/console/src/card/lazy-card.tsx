@@ -7,7 +7,7 @@ import type { RequestCard } from '../request-card.js';
 
 const script = signal<{ readonly Card?: typeof RequestCard; readonly error?: unknown }>({});
 
-// Load with the first question, also if its card is not in sight: a key can open and focus it.
+// Load with the first question, also if its card is not in view: a key can open and focus it.
 effect(() => {
   if (questions.value.length === 0 || script.peek().Card !== undefined) return;
   import('../request-card.js').then(

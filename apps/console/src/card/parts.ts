@@ -11,11 +11,11 @@ const FIRST_CHARS = 600;
 export interface Part {
   readonly block: Block;
   readonly lines: readonly Line[];
-  /** The beginning of `lines` that is in sight. */
+  /** The beginning of `lines` that is in view. */
   readonly shown: readonly Line[];
 }
 
-/** Returns the parts for blocks, with all their lines in sight. */
+/** Returns the parts for blocks, with all their lines in view. */
 export function toParts(blocks: readonly Block[]): Part[] {
   return blocks.map((block) => {
     const lines = toLines(block);
@@ -24,7 +24,7 @@ export function toParts(blocks: readonly Block[]): Part[] {
 }
 
 /** Returns the beginning of parts, and words for the rest: `19 more lines`. Undefined if none. */
-export function takeBeginning(parts: readonly Part[]): {
+export function truncateParts(parts: readonly Part[]): {
   readonly parts: readonly Part[];
   readonly rest: string | undefined;
 } {

@@ -13,26 +13,26 @@ import type { Question } from '../live.js';
 const IN_TERMINAL = 'You can allow this only in the terminal, where you see all of it.';
 
 /** Why a permission cannot be given here, and where it can. */
-interface Hindrance {
-  readonly reason: string;
+interface DisabledReason {
+  readonly text: string;
   readonly remedy: string;
 }
 
 /** Returns why this page cannot show all of a permission prompt. Undefined if it can. */
-export function findHindrance(
+export function findDisabledReason(
   { kind, command, question }: Question,
   preview: Preview | null | undefined,
-): Hindrance | undefined {
+): DisabledReason | undefined {
   if (kind !== 'permission') return undefined;
-  if (command === null) return { reason: 'The text was not stored.', remedy: IN_TERMINAL };
+  if (command === null) return { text: 'The text was not stored.', remedy: IN_TERMINAL };
   if (preview?.obstacle !== undefined) {
-    return { reason: describeObstacle(preview.obstacle), remedy: IN_TERMINAL };
+    return { text: describeObstacle(preview.obstacle), remedy: IN_TERMINAL };
   }
   const place = shownIn(question);
-  if (place === 'terminal') return { reason: 'A part of this is hidden.', remedy: IN_TERMINAL };
+  if (place === 'terminal') return { text: 'A part of this is hidden.', remedy: IN_TERMINAL };
   if (place !== 'preview' || preview) return undefined;
   return {
-    reason: 'This is only a part of the call.',
+    text: 'This is only a part of the call.',
     remedy: 'Allow it in its terminal, or in aepkit on the machine of the agent.',
   };
 }
@@ -40,20 +40,20 @@ export function findHindrance(
 interface RemarksProps {
   readonly question: Question;
   readonly preview: Preview | null | undefined;
-  readonly hindrance: Hindrance | undefined;
+  readonly disabledReason: DisabledReason | undefined;
 }
 
 /** The footers of a call: its warning, and what is hidden. */
-export function Remarks({ question, preview, hindrance }: RemarksProps) {
+export function Remarks({ question, preview, disabledReason }: RemarksProps) {
   return (
     <>
       {leavesSandbox(question.question) && <footer class="note warning">{SANDBOX_WARNING}</footer>}
-      {hindrance !== undefined && preview !== undefined && (
+      {disabledReason !== undefined && preview !== undefined && (
         <footer class="note">
-          <b>{hindrance.reason}</b> {hindrance.remedy}
+          <b>{disabledReason.text}</b> {disabledReason.remedy}
         </footer>
       )}
-      {hindrance === undefined && Boolean(preview?.secrets) && (
+      {disabledReason === undefined && Boolean(preview?.secrets) && (
         <footer class="note">
           {PLAIN_SECRET_NOTE}
           {preview?.blocks[0]?.type === 'command' && ' The command runs with it.'}

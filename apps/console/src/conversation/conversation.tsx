@@ -5,12 +5,12 @@ import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 
 import type { Span } from '../drawing.js';
-import { useKeys, useListener } from '../keys.js';
 import { LoadError } from '../load.js';
 import { chosenCall } from '../route.js';
 import { FollowButton, useFollow } from '../session/follow.js';
 import { FlowHead, NoText, type Tabbed } from '../session/tabs.js';
 import { rowWindow, scroller } from '../session/virtual-list.js';
+import { useListener, useShortcuts } from '../shortcuts.js';
 import { PhaseLine } from '../steering/phase-line.js';
 import { ItemView } from './item.js';
 import { MAX_ITEMS } from './items.js';
@@ -26,8 +26,8 @@ interface ConversationProps extends Tabbed {
   readonly place: Place;
   readonly onSeek: (place: Place) => void;
   /** The conversation writes here what the other columns need. */
-  readonly sight: Signal<Span | undefined>;
-  readonly turnInSight: Signal<number | undefined>;
+  readonly visibleSpan: Signal<Span | undefined>;
+  readonly visibleTurn: Signal<number | undefined>;
   readonly todos: Signal<readonly Todo[]>;
 }
 
@@ -50,22 +50,22 @@ export function Conversation(props: ConversationProps) {
     if (follow.isFollowing && isFarBehind) onSeek({});
   }, [loaded]);
   const toEnd = (): void => (isWhole ? follow.set(true) : onSeek({}));
-  useKeys({ f: toEnd });
+  useShortcuts({ f: toEnd });
 
-  const look = (): void => {
+  const measure = (): void => {
     if (list.current === null || !isCurrent || loaded.textState !== 'shown') return;
-    reportSight(list.current, loaded.items, props);
+    reportVisible(list.current, loaded.items, props);
     if (error !== undefined) return;
     const { top, bottom } = list.current.getBoundingClientRect();
     if (loaded.from > 0 && top > -NEAR_PX) load('earlier');
     if (!isWhole && bottom < innerHeight + NEAR_PX) load('later');
   };
-  useListener('scroll', look);
-  useEffect(look, [loaded]);
+  useListener('scroll', measure);
+  useEffect(measure, [loaded]);
   useEffect(() => {
     if (loaded !== undefined) todos.value = loaded.todos;
   }, [loaded]);
-  // A link in the details can choose a call that is not in sight.
+  // A link in the details can choose a call that is not in view.
   const call = chosenCall.value;
   useEffect(() => {
     const isShown = Boolean(list.current?.querySelector('[aria-current]'));
@@ -144,7 +144,7 @@ function findChildAt({ children }: Element, y: number): number {
 }
 
 /**
- * Scrolls to the item of a new place. After any other load, the first item in sight stays where it
+ * Scrolls to the item of a new place. After any other load, the first item in view stays where it
  * was. Not all browsers do that for us.
  */
 function useKeepPlace(
@@ -171,11 +171,11 @@ function useKeepPlace(
   }, [loaded?.start]);
 }
 
-/** Reports the times in sight, and the turn: the chosen one if it is in sight, else the lowest. */
-function reportSight(
+/** Reports the times in view, and the turn: the chosen one if it is in view, else the lowest. */
+function reportVisible(
   list: Element,
   items: readonly ConversationItem[],
-  { place, sight, turnInSight }: ConversationProps,
+  { place, visibleSpan, visibleTurn }: ConversationProps,
 ): void {
   const { top, bottom } = rowWindow();
   const shown = items.slice(findChildAt(list, top + 1), findChildAt(list, bottom - 1) + 1);
@@ -184,7 +184,7 @@ function reportSight(
   if (first === undefined || last === undefined) return;
 
   const span: Span = [first.time, last.time];
-  if (span.join() !== sight.peek()?.join()) sight.value = span;
+  if (span.join() !== visibleSpan.peek()?.join()) visibleSpan.value = span;
   const chosen = shown.find(({ turn }) => turn === place.turn);
-  turnInSight.value = (chosen ?? last).turn ?? undefined;
+  visibleTurn.value = (chosen ?? last).turn ?? undefined;
 }

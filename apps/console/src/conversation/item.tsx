@@ -10,7 +10,7 @@ import { LoadError, useLoad } from '../load.js';
 import { Markdown } from '../markdown/markdown.js';
 import { describeApprover } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
-import { beginning, More, sizeAfter } from '../text.js';
+import { More, sizeAfter, truncate } from '../text.js';
 import { CallLine, type FoldItem, FoldLine, isMessage, Message, TodoList } from './parts.js';
 import { CONVERSATION, FIRST_CHARS } from './window.js';
 
@@ -48,7 +48,7 @@ function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { cha
   const loaded = longer.data?.items.find(({ id }) => id === item.id);
   const text = loaded !== undefined && 'text' in loaded ? loaded.text : item.text;
   if (text === null) return null;
-  const shown = beginning(text, size);
+  const shown = truncate(text, size);
   return (
     <>
       <Markdown text={shown} />

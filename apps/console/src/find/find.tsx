@@ -212,7 +212,7 @@ function AddCondition() {
   const add = (name: Condition, value: string): void =>
     setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
   return (
-    <Menu label="Add a condition" look="wrap">
+    <Menu label="Add a condition" className="wrap">
       {(close) => (
         <>
           {menu.value.map(({ name, title, choices }) => (

@@ -26,7 +26,7 @@ function InstallFirst() {
       <p>An iPhone shows notifications only for apps there.</p>
       <ol class="box stack numbered">
         <li>
-          <CopyButton text={location.href} label="Copy this address" look="btn primary" />
+          <CopyButton text={location.href} label="Copy this address" className="btn primary" />
         </li>
         <li>Tap Share, then Add to Home Screen.</li>
         <li>Open aepkit there. If it asks for the address, paste it.</li>

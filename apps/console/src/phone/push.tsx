@@ -20,7 +20,7 @@ interface ScriptPolicy {
 const WORKER_URL = `${ROOT}service-worker.js`;
 
 /** Key of the collector, in base64url. Undefined while this browser cannot get Web Push. */
-export const pushKey = signal<string>();
+export const vapidKey = signal<string>();
 /** Why the collector sends no Web Push to this browser, as a sentence. */
 export const pushProblem = signal<string>();
 
@@ -29,13 +29,13 @@ export async function offerPush(): Promise<void> {
   if (!('PushManager' in window)) return;
   const { push } = settings.peek();
   try {
-    pushKey.value = (await api.call('GET /api/push').catch(ignoreNotFound))?.publicKey;
-    if (pushKey.value === undefined) return;
+    vapidKey.value = (await api.call('GET /api/push').catch(ignoreNotFound))?.publicKey;
+    if (vapidKey.value === undefined) return;
     if (push === 'on' && Notification.permission === 'granted') await subscribe();
     else if (push !== 'off') addedNotice.value = <PushOffer />;
   } catch (error) {
     pushProblem.value = errorText(error);
-    if (push === 'on' && pushKey.value !== undefined) addedNotice.value = <PushOffer />;
+    if (push === 'on' && vapidKey.value !== undefined) addedNotice.value = <PushOffer />;
   }
 }
 
@@ -73,7 +73,7 @@ async function subscribe(): Promise<void> {
 async function findSubscription(): Promise<PushSubscription> {
   await navigator.serviceWorker.register(trustWorkerUrl());
   const { pushManager } = await navigator.serviceWorker.ready;
-  const options = { userVisibleOnly: true, applicationServerKey: pushKey.value ?? null };
+  const options = { userVisibleOnly: true, applicationServerKey: vapidKey.value ?? null };
   try {
     return await pushManager.subscribe(options);
   } catch {

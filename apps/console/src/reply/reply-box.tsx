@@ -6,14 +6,20 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { hasBrowserKey } from '../browser-key.js';
 import { CopyButton } from '../controls.js';
 import { formatTime, visible } from '../format.js';
-import { useKeys } from '../keys.js';
 import { agentName, connection, minute } from '../live.js';
 import { useAction, useLoad } from '../load.js';
-import { TerminalButton } from '../way-back.js';
+import { useShortcuts } from '../shortcuts.js';
+import { TerminalButton } from '../terminal-buttons.js';
 import { useReply } from './use-reply.js';
 
 /** With these obstacles, a person has no reason to start writing. */
-const LASTING: readonly string[] = ['replies-off', 'unsupported', 'elsewhere', 'ended', 'no-way'];
+const PERMANENT_OBSTACLES: readonly string[] = [
+  'replies-off',
+  'unsupported',
+  'elsewhere',
+  'ended',
+  'no-way',
+];
 
 interface ReplyBoxProps {
   readonly session: Session;
@@ -37,7 +43,7 @@ export function ReplyBox({ session, takesFocus = false, remark, onArrival }: Rep
   const isInUse = hasFocus || text !== '';
   // The card of a question takes the place of an empty box.
   if (session.state === 'asks-you' && !isInUse && latest?.state !== 'queued') return null;
-  const isClosed = obstacle !== null && LASTING.includes(obstacle.code) && !isInUse;
+  const isClosed = obstacle !== null && PERMANENT_OBSTACLES.includes(obstacle.code) && !isInUse;
   return (
     <div class="reply list" aria-busy={isBusy}>
       <span class="sr-only" role="status">
@@ -85,7 +91,7 @@ function Field(props: FieldProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const id = useId();
   const focus = (): void => field.current?.focus();
-  useKeys({ r: focus });
+  useShortcuts({ r: focus });
   useLayoutEffect(() => {
     if (takesFocus) focus();
   }, []);
@@ -132,7 +138,7 @@ function Field(props: FieldProps) {
 }
 
 function Sentence({ state, agent }: { state: ReplyState; agent: string }) {
-  const [main, rest] = describeWay(state, agent);
+  const [main, rest] = describeChannel(state, agent);
   return (
     <>
       <b>{main}</b> {rest}
@@ -140,7 +146,7 @@ function Sentence({ state, agent }: { state: ReplyState; agent: string }) {
   );
 }
 
-function describeWay(
+function describeChannel(
   { channel, obstacle, latest }: ReplyState,
   agent: string,
 ): [main: string, rest?: string] {
@@ -213,7 +219,7 @@ function Ended({ session: { sessionId, since } }: { session: Session }) {
       {typeof command === 'string' && (
         <div class="line">
           <code class="well cut">{visible(command)}</code>
-          <CopyButton text={command} look="btn" />
+          <CopyButton text={command} className="btn" />
         </div>
       )}
       <p class="note">

@@ -123,7 +123,7 @@ function CallBody({ call, same, edits, start, end, turn, cost }: CallBodyProps) 
       )}
       {hasTokens && <TurnTokens turn={turn} cost={cost} />}
       <footer class="wrap">
-        <CopyButton text={link} label="Copy link" look="btn small" />
+        <CopyButton text={link} label="Copy link" className="btn small" />
         <Related call={call} edit={edits[0]} />
         <button
           class="btn small"
@@ -242,14 +242,22 @@ function Failure({ message }: { message: string }) {
   return <Part title={`Output, exit code ${exit[1]}`} text={message.slice(exit[0].length)} />;
 }
 
-function Part({ title, text, look = 'well' }: { title: string; text: string; look?: string }) {
+function Part({
+  title,
+  text,
+  className = 'well',
+}: {
+  title: string;
+  text: string;
+  className?: string;
+}) {
   return (
     <section class="list">
       <h3 class="note line">
         {title}
-        <CopyButton text={text} look="text-btn push" />
+        <CopyButton text={text} className="text-btn push" />
       </h3>
-      <div class={look}>
+      <div class={className}>
         <Output text={text} />
       </div>
     </section>

@@ -1,7 +1,7 @@
-// Keeps the end of a session in sight while its agent works.
+// Keeps the end of a session in view while its agent works.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { useListener } from '../keys.js';
+import { useListener } from '../shortcuts.js';
 import { scroller } from './virtual-list.js';
 
 /** The page counts as scrolled to its end if it is this close, in pixels. */

@@ -23,8 +23,8 @@ interface OverviewProps {
   readonly session: Session;
   readonly turns: readonly Turn[];
   /** Times of the first and the last row that are visible in the open tab. */
-  readonly sight: Signal<Span | undefined>;
-  /** Number of the turn in sight. */
+  readonly visibleSpan: Signal<Span | undefined>;
+  /** Number of the turn in view. */
   readonly turn: number | undefined;
   readonly onSeek: (time: number) => void;
   readonly onStep: (turns: number) => void;
@@ -50,9 +50,9 @@ const TURNS_BY_KEY: Readonly<Record<string, number>> = {
 
 /**
  * The whole session: calls as bars, failures below the line, waiting as blocks. A rectangle, the
- * window, marks the rows in sight. Drag it to scroll.
+ * window, marks the rows in view. Drag it to scroll.
  */
-export function Overview({ session, turns, turn = 1, sight, onSeek, onStep }: OverviewProps) {
+export function Overview({ session, turns, turn = 1, visibleSpan, onSeek, onStep }: OverviewProps) {
   const { data } = useLoad(
     'GET /api/sessions/{sessionId}/overview',
     { sessionId: session.sessionId },
@@ -91,7 +91,7 @@ export function Overview({ session, turns, turn = 1, sight, onSeek, onStep }: Ov
       class="overview sheet"
       role="slider"
       tabIndex={0}
-      aria-label="Turn in sight"
+      aria-label="Turn in view"
       aria-valuemin={1}
       aria-valuemax={session.turns}
       aria-valuenow={turn}
@@ -114,7 +114,7 @@ export function Overview({ session, turns, turn = 1, sight, onSeek, onStep }: Ov
           data-tone="pale"
           d={turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-44`).join('')}
         />
-        <SightWindow sight={sight} toX={toX} width={width} />
+        <ViewportMarker visibleSpan={visibleSpan} toX={toX} width={width} />
         <path data-tone="dark" d={bars(calls, scale)} />
         <path data-tone="waited" d={waitsPath({ isOpen: false })} />
         <path data-tone="asks" d={waitsPath({ isOpen: true })} />
@@ -130,15 +130,15 @@ export function Overview({ session, turns, turn = 1, sight, onSeek, onStep }: Ov
   );
 }
 
-interface SightWindowProps extends Pick<OverviewProps, 'sight'> {
+interface ViewportMarkerProps extends Pick<OverviewProps, 'visibleSpan'> {
   readonly toX: (time: number) => number;
   readonly width: number;
 }
 
 /** Only this part is drawn again while a person scrolls. */
-function SightWindow({ sight, toX, width }: SightWindowProps) {
-  if (sight.value === undefined) return null;
-  const [left = 0, right = 0] = sight.value.map(toX);
+function ViewportMarker({ visibleSpan, toX, width }: ViewportMarkerProps) {
+  if (visibleSpan.value === undefined) return null;
+  const [left = 0, right = 0] = visibleSpan.value.map(toX);
   return (
     <rect
       class="window"

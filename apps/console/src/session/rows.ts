@@ -41,7 +41,7 @@ export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
 }
 
 /**
- * Loads the rows that are in sight, and again when an argument changes. Meanwhile the old rows
+ * Loads the rows that are in view, and again when an argument changes. Meanwhile the old rows
  * stay. No page is ever final: an answered question or a growing fold changes rows in the middle of
  * a turn.
  *
@@ -50,9 +50,9 @@ export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
  */
 export function useRows(selection: RowSelection, open: readonly number[], revision: unknown) {
   const subject = JSON.stringify(selection);
-  // The browser window never shows more than `PAGE_ROWS` rows, so one or two pages are in sight.
+  // The browser window never shows more than `PAGE_ROWS` rows, so one or two pages are in view.
   const cache = useMemo(
-    () => ({ pages: new Map<number, Page>(), inSight: new Set([0]) }),
+    () => ({ pages: new Map<number, Page>(), visible: new Set([0]) }),
     [subject],
   );
   const { pages } = cache;
@@ -60,7 +60,7 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
 
   const evictDownTo = (size: number): void => {
     for (const number of pages.keys()) {
-      if (pages.size > size && !cache.inSight.has(number)) pages.delete(number);
+      if (pages.size > size && !cache.visible.has(number)) pages.delete(number);
     }
   };
 
@@ -88,14 +88,14 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
   };
 
   const reload = (): void => {
-    // Rows out of sight may have changed as well.
+    // Rows out of view may have changed as well.
     evictDownTo(0);
-    for (const number of cache.inSight) void load(number);
+    for (const number of cache.visible) void load(number);
   };
 
-  const setInSight = (first: number, last: number): void => {
-    cache.inSight = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
-    for (const number of cache.inSight) {
+  const setVisibleRange = (first: number, last: number): void => {
+    cache.visible = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
+    for (const number of cache.visible) {
       if (!pages.has(number)) void load(number);
     }
   };
@@ -107,5 +107,5 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
   const error = [...pages.values()].find((page) => page.error !== undefined)?.error;
   // The counts are the same for all filters, but the total is not.
   const total = totals.subject === subject ? totals.total : undefined;
-  return { total, counts: totals.counts, error, reload, at, setInSight };
+  return { total, counts: totals.counts, error, reload, at, setVisibleRange };
 }

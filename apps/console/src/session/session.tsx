@@ -10,12 +10,12 @@ import { Tabs } from '../controls.js';
 import { Conversation } from '../conversation/conversation.js';
 import type { Place } from '../conversation/window.js';
 import type { Span } from '../drawing.js';
-import { useKeys } from '../keys.js';
 import { deletions, now, sessions } from '../live.js';
 import { LoadError, useCosts, useLoad } from '../load.js';
 import { ReplyBox } from '../reply/reply-box.js';
 import { isDrawerOpen, Requests } from '../requests.js';
 import { address, chosenCall, setQuery } from '../route.js';
+import { useShortcuts } from '../shortcuts.js';
 import { CallDetails } from './call-details.js';
 import { Overview, turnAt } from './overview.js';
 import { Side } from './side.js';
@@ -80,9 +80,9 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const tab = findTab(turns);
   const call = chosenCall.value;
   // The open tab sets these for the other parts. Signals spare it a render while it scrolls.
-  const sight = useSignal<Span | undefined>(undefined);
+  const visibleSpan = useSignal<Span | undefined>(undefined);
   const todos = useSignal<readonly Todo[]>([]);
-  const { place, seek, turnInSight, number } = usePlace(tab, turns);
+  const { place, seek, visibleTurn, number } = usePlace(tab, turns);
   const turn = useTurn(session, turns, number);
 
   const onlyTurn = findOnlyTurn(tab, number);
@@ -104,9 +104,9 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const showTab = (wanted: Tab): void =>
     openTab(wanted, number === turns[0]?.number ? null : number);
   useLayoutEffect(() => {
-    sight.value = undefined;
+    visibleSpan.value = undefined;
   }, [tab]);
-  useKeys({
+  useShortcuts({
     '[': () => stepBy(-1),
     ']': () => stepBy(1),
     v: () => showTab(NEXT_TABS[tab]),
@@ -127,10 +127,10 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   );
   const contents = {
     conversation: (
-      <Conversation {...{ tabs, session, place, sight, turnInSight, todos }} onSeek={seek} />
+      <Conversation {...{ tabs, session, place, visibleSpan, visibleTurn, todos }} onSeek={seek} />
     ),
     calls: turn ? (
-      <TurnFlow key={turn.number} {...{ tabs, session, turn, sight }} seekTime={place.time} />
+      <TurnFlow key={turn.number} {...{ tabs, session, turn, visibleSpan }} seekTime={place.time} />
     ) : (
       <NoTurn tabs={tabs} />
     ),
@@ -143,7 +143,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
         session={session}
         turns={turns}
         turn={number}
-        sight={sight}
+        visibleSpan={visibleSpan}
         onSeek={(time) => seek({ time: Math.round(time) }, turnAt(turns, time)?.number)}
         onStep={stepBy}
       />
@@ -208,10 +208,10 @@ function readPlace(): Place {
 
 /**
  * Returns the place that the open tab goes to, and the `number` of the current turn. In the
- * conversation that is the turn in sight. Otherwise the address names it, or it is the latest.
+ * conversation that is the turn in view. Otherwise the address names it, or it is the latest.
  */
 function usePlace(tab: Tab, turns: readonly Turn[]) {
-  const turnInSight = useSignal<number | undefined>(undefined);
+  const visibleTurn = useSignal<number | undefined>(undefined);
   const [, redraw] = useState({});
   // A tab starts at the place in the address. Later, only `seek` moves it.
   const state = useMemo(() => ({ place: readPlace() }), [tab]);
@@ -224,12 +224,12 @@ function usePlace(tab: Tab, turns: readonly Turn[]) {
     [state],
   );
   useLayoutEffect(() => {
-    turnInSight.value = undefined;
+    visibleTurn.value = undefined;
   }, [tab]);
 
-  const inSight = tab === 'conversation' ? turnInSight.value : undefined;
-  const number = inSight ?? (Number(readQuery('turn')) || turns[0]?.number);
-  return { place: state.place, seek, turnInSight, number };
+  const shownTurn = tab === 'conversation' ? visibleTurn.value : undefined;
+  const number = shownTurn ?? (Number(readQuery('turn')) || turns[0]?.number);
+  return { place: state.place, seek, visibleTurn, number };
 }
 
 /** Returns a turn by its number. A long session comes with its latest turns only. */
@@ -256,7 +256,7 @@ function NoTurn({ tabs }: Tabbed) {
   );
 }
 
-/** The end of the middle column, in every tab. It stays in sight while the tab scrolls. */
+/** The end of the middle column, in every tab. It stays in view while the tab scrolls. */
 function Questions({ sessionId }: { sessionId: number }) {
   const gap = useRef<HTMLDivElement>(null);
   const [heightAbove, setHeightAbove] = useState(0);

@@ -12,7 +12,7 @@ const MAX_FILES = 20;
 
 interface SideProps {
   readonly session: Session;
-  /** Number of the turn in sight. */
+  /** Number of the turn in view. */
   readonly turn: number | undefined;
   readonly todos: Signal<readonly Todo[]>;
   /** Whether any turn changed a file. The column then stays, so that scrolling changes no width. */

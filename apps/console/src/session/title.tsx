@@ -18,7 +18,7 @@ import { Menu } from '../menu.js';
 import { go } from '../route.js';
 import { PauseButton, StopButton } from '../steering/buttons.js';
 import { useSteering } from '../steering/use-steering.js';
-import { SessionPlace, WayBack } from '../way-back.js';
+import { SessionPlace, TerminalButtons } from '../terminal-buttons.js';
 import { CopyMarkdown, SaveAs } from './export.js';
 
 interface TitleProps {
@@ -47,7 +47,7 @@ export function Title({ session, cost, onChange }: TitleProps) {
   // A narrow window has these in the menu.
   const links = (
     <>
-      <WayBack session={session} />
+      <TerminalButtons session={session} />
       <CopyMarkdown session={session} />
       <PauseButton session={session} steering={steering} />
     </>
@@ -90,7 +90,7 @@ export function Title({ session, cost, onChange }: TitleProps) {
         {alert}
         {steering.alert}
         <div class="links line apart">{links}</div>
-        <Menu label="More" look="list">
+        <Menu label="More" className="list">
           {(close) => (
             <>
               <div class="links list">{links}</div>

@@ -9,10 +9,10 @@ import { hasBrowserKey } from '../browser-key.js';
 import { Tabs } from '../controls.js';
 import { Icon, type Span } from '../drawing.js';
 import { formatDuration, timeWithSeconds } from '../format.js';
-import { useKeys } from '../keys.js';
 import { now, questions } from '../live.js';
 import { LoadError } from '../load.js';
 import { callAddress, chosenCall, go } from '../route.js';
+import { useShortcuts } from '../shortcuts.js';
 import { toPlainLine } from '../text.js';
 import { FollowButton, useFollow } from './follow.js';
 import { RowView } from './row.js';
@@ -37,12 +37,12 @@ interface TurnFlowProps extends Tabbed {
   readonly turn: Turn;
   /** Scrolls to the rows of this time when it changes. */
   readonly seekTime: number | undefined;
-  /** `TurnFlow` writes the time span of the rows in sight here. */
-  readonly sight: Signal<Span | undefined>;
+  /** `TurnFlow` writes the time span of the rows in view here. */
+  readonly visibleSpan: Signal<Span | undefined>;
 }
 
 /** One turn: its prompt and its calls. */
-export function TurnFlow({ tabs, session, turn, seekTime, sight }: TurnFlowProps) {
+export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlowProps) {
   const [filter, setFilter] = useState<Filter>();
   // A fold is one row for several similar calls. The number of its first call identifies it.
   const openFolds = useSignal<readonly number[]>([]);
@@ -56,7 +56,7 @@ export function TurnFlow({ tabs, session, turn, seekTime, sight }: TurnFlowProps
   const toEnd = (): void => follow.set(true);
   const seenCalls = useRef(turn.calls);
   if (follow.isFollowing) seenCalls.current = turn.calls;
-  useKeys({
+  useShortcuts({
     e: () => void goToFailure(selection, 'next'),
     E: () => void goToFailure(selection, 'previous'),
     f: toEnd,
@@ -65,10 +65,10 @@ export function TurnFlow({ tabs, session, turn, seekTime, sight }: TurnFlowProps
   // While the agent waits for a decision, the bars stand still.
   const askedAt = findAskedAt(turn);
   const end = turn.endedAt ?? Math.max(turn.startedAt, askedAt ?? now.value);
-  const onSight = (first: number, last: number): void => {
-    rows.setInSight(first, last);
+  const onVisibleRange = (first: number, last: number): void => {
+    rows.setVisibleRange(first, last);
     const span: Span = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];
-    if (span.join() !== sight.peek()?.join()) sight.value = span;
+    if (span.join() !== visibleSpan.peek()?.join()) visibleSpan.value = span;
   };
   const rowAt = (index: number) => {
     const row = rows.at(index);
@@ -104,7 +104,12 @@ export function TurnFlow({ tabs, session, turn, seekTime, sight }: TurnFlowProps
       {rows.total === 0 && filter !== undefined && (
         <p class="nothing">No call of this turn is {filter}.</p>
       )}
-      <VirtualList total={rows.total ?? 0} target={targetRow} onSight={onSight} row={rowAt} />
+      <VirtualList
+        total={rows.total ?? 0}
+        target={targetRow}
+        onVisibleRange={onVisibleRange}
+        row={rowAt}
+      />
       {isWorking && <NewCalls count={turn.calls - seenCalls.current} onClick={toEnd} />}
     </>
   );

@@ -10,7 +10,7 @@ interface TurnsProps {
   readonly session: Session;
   readonly turns: readonly Turn[];
   readonly costs: ReadonlyMap<number | undefined, Cost>;
-  /** Number of the turn in sight. */
+  /** Number of the turn in view. */
   readonly chosen: number | undefined;
   readonly onChoose: (turn: number) => void;
 }
@@ -52,7 +52,7 @@ function TurnButton({ turn, usd, isChosen, onChoose }: TurnButtonProps) {
     <li>
       <button
         class="choice"
-        ref={isChosen ? bringIntoSight : null}
+        ref={isChosen ? scrollIntoView : null}
         aria-current={isChosen}
         onClick={() => onChoose(turn.number)}
       >
@@ -69,7 +69,7 @@ function TurnButton({ turn, usd, isChosen, onChoose }: TurnButtonProps) {
   );
 }
 
-function bringIntoSight(element: Element | null): void {
+function scrollIntoView(element: Element | null): void {
   element?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 }
 

@@ -1,10 +1,10 @@
-// A list that can have millions of rows, because it renders only those in sight.
+// A list that can have millions of rows, because it renders only those in view.
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { clamp, type Span } from '../drawing.js';
-import { useListener } from '../keys.js';
+import { useListener } from '../shortcuts.js';
 
 /**
  * Number of rows that are rendered above and below the visible ones, so that a short scroll needs
@@ -28,13 +28,13 @@ interface VirtualListProps {
   /** Returns the row, or a placeholder if it is not loaded. */
   readonly row: (index: number) => VNode;
   /** Called with the first and last row in the window. */
-  readonly onSight: (first: number, last: number) => void;
-  /** Index of a row. When the index changes, the list scrolls that row into sight. */
+  readonly onVisibleRange: (first: number, last: number) => void;
+  /** Index of a row. When the index changes, the list scrolls that row into view. */
   readonly target: number | undefined;
 }
 
-/** A list in the page of which only rows in sight exist. All rows have the height `--row`. */
-export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
+/** A list in the page of which only rows in view exist. All rows have the height `--row`. */
+export function VirtualList({ total, row, onVisibleRange, target }: VirtualListProps) {
   const list = useRef<HTMLOListElement>(null);
   const [[first, last], setRange] = useState<Span>([0, 2 * OVERSCAN]);
   const [focused, setFocused] = useState<number>();
@@ -47,16 +47,16 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
   const measure = (): void => {
     if (list.current === null) return;
     const listTop = list.current.getBoundingClientRect().top;
-    const sight = rowWindow();
-    const skipped = Math.min(excessPx, Math.round(Math.max(0, sight.top - listTop) * skipRate));
+    const viewport = rowWindow();
+    const skipped = Math.min(excessPx, Math.round(Math.max(0, viewport.top - listTop) * skipRate));
     const top = listTop - skipped;
     setSkippedPx(skipped);
 
-    const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
-    const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
-    onSight(from, to);
+    const from = clamp(Math.floor((viewport.top - top) / height), 0, total - 1);
+    const to = clamp(Math.floor((viewport.bottom - top) / height), from, total - 1);
+    onVisibleRange(from, to);
     // The rendered range stays as long as it has neither too few nor too many rows around those in
-    // sight.
+    // view.
     const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
     setRange((range) =>
       isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to)
@@ -70,10 +70,10 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
   useListener('scroll', measure);
   useLayoutEffect(() => {
     if (target === undefined || list.current === null) return;
-    const sight = rowWindow();
+    const viewport = rowWindow();
     const top = list.current.getBoundingClientRect().top + target * height - skippedPx;
-    if (top < sight.top || top > sight.bottom - height) {
-      scroller().scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
+    if (top < viewport.top || top > viewport.bottom - height) {
+      scroller().scrollBy(0, (top - (viewport.top + viewport.bottom) / 2) / (1 + skipRate));
     }
   }, [target]);
 

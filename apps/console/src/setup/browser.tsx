@@ -1,7 +1,7 @@
 // The step with the settings that this browser stores.
 import { Tabs } from '../controls.js';
 import { useAction } from '../load.js';
-import { pushKey, pushProblem, turnPushOff, turnPushOn } from '../phone/push.js';
+import { pushProblem, turnPushOff, turnPushOn, vapidKey } from '../phone/push.js';
 import { changeSettings, type Settings, settings } from '../settings.js';
 import { Option, Step } from './steps.js';
 
@@ -19,7 +19,7 @@ const DENSITIES = [
 export function ThisBrowser() {
   return (
     <Step id="browser" title="This browser" text="These choices count only here.">
-      {pushKey.value === undefined ? <TabNotifications /> : <PushNotifications />}
+      {vapidKey.value === undefined ? <TabNotifications /> : <PushNotifications />}
       {pushProblem.value !== undefined && <p class="note">{pushProblem.value}</p>}
       <Choice name="theme" label="Colours" choices={THEMES} />
       <Choice name="density" label="Rows" choices={DENSITIES} />

@@ -1,4 +1,4 @@
-// The step that sets up and tests each way to notify, and says when.
+// The step that sets up and tests each notification channel, and says when.
 import { CodedError } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
@@ -9,25 +9,25 @@ import { Field, Switch } from './fields.js';
 import { Step } from './steps.js';
 import { saveSettings, useSetting } from './values.js';
 
-/** A way to notify. It is on if `setting` is set. */
-interface Way {
+/** A notification channel. It is on if `setting` is set. */
+interface ChannelInfo {
   readonly channel: string;
   readonly title: string;
   readonly setting: string;
   /** How to get the values of the fields. */
   readonly advice?: string;
   /** Without fields, `setting` is true or false. */
-  readonly fields: readonly WayField[];
+  readonly fields: readonly ChannelField[];
 }
 
-interface WayField {
+interface ChannelField {
   readonly setting: string;
   readonly label: string;
   readonly isOptional?: true;
   readonly suggest?: () => string;
 }
 
-const WAYS: readonly Way[] = [
+const CHANNELS: readonly ChannelInfo[] = [
   { channel: 'desktop', title: 'This desktop', setting: 'notify-desktop', fields: [] },
   {
     channel: 'ntfy',
@@ -84,7 +84,7 @@ const DELAYS = [
   [300_000, '5 min'],
 ] as const;
 
-/** All ways to notify besides Web Push, and the settings that count for all. */
+/** All notification channels besides Web Push, and the settings that count for all. */
 export function Notifications() {
   return (
     <Step
@@ -93,8 +93,8 @@ export function Notifications() {
       text="They name the session, the agent and the tool. If you answer during the wait, none is sent."
     >
       <ul class="list">
-        {WAYS.map((way) => (
-          <WayRow key={way.channel} way={way} />
+        {CHANNELS.map((info) => (
+          <ChannelRow key={info.channel} info={info} />
         ))}
       </ul>
       <Switch
@@ -116,7 +116,9 @@ export function Notifications() {
 async function sendTest(channel: string): Promise<void> {
   const { results } = await api.call('POST /api/notifications/test', { channel });
   const problem =
-    results.length === 0 ? 'this way is off' : results.find(({ error }) => error !== null)?.error;
+    results.length === 0
+      ? 'this channel is off'
+      : results.find(({ error }) => error !== null)?.error;
   if (typeof problem !== 'string') return;
   throw new CodedError('not-sent', `the test has failed: ${problem}`);
 }
@@ -138,7 +140,7 @@ function useTest() {
 }
 
 /** A button that sends a test, and its result. */
-export function TestButton({ channel, title }: Pick<Way, 'channel' | 'title'>) {
+export function TestButton({ channel, title }: Pick<ChannelInfo, 'channel' | 'title'>) {
   const { test, isBusy, result } = useTest();
   return (
     <>
@@ -150,8 +152,8 @@ export function TestButton({ channel, title }: Pick<Way, 'channel' | 'title'>) {
   );
 }
 
-function WayRow({ way }: { way: Way }) {
-  const { channel, title, setting, fields } = way;
+function ChannelRow({ info }: { info: ChannelInfo }) {
+  const { channel, title, setting, fields } = info;
   const state = useSetting(setting);
   const [isOpen, setOpen] = useState(false);
   const { test, isBusy, result } = useTest();
@@ -191,7 +193,7 @@ function WayRow({ way }: { way: Way }) {
           {name}
         </button>
       )}
-      {isOpen && <WayForm way={way} onSave={turnOn} />}
+      {isOpen && <ChannelForm info={info} onSave={turnOn} />}
       {(isOn || isOpen || fields.length === 0) && result}
       {off.alert}
     </li>
@@ -199,14 +201,14 @@ function WayRow({ way }: { way: Way }) {
 }
 
 /** It saves all fields, so that an old token never goes to a new server. */
-function WayForm({
-  way,
+function ChannelForm({
+  info,
   onSave,
 }: {
-  way: Way;
+  info: ChannelInfo;
   onSave: (values: Record<string, string | null>) => void;
 }) {
-  const [suggestions] = useState(() => way.fields.map(({ suggest }) => suggest?.() ?? ''));
+  const [suggestions] = useState(() => info.fields.map(({ suggest }) => suggest?.() ?? ''));
   const save = withValues((form) => {
     const entries = [...form].map(
       ([key, value]) => [key, (value as string).trim() || null] as const,
@@ -215,8 +217,8 @@ function WayForm({
   });
   return (
     <form class="stack" onSubmit={save}>
-      <p class="note">{way.advice}</p>
-      {way.fields.map(({ setting, label, isOptional }, index) => (
+      <p class="note">{info.advice}</p>
+      {info.fields.map(({ setting, label, isOptional }, index) => (
         <label key={setting} class="value wrap">
           <span>{label}</span>
           <input

@@ -166,7 +166,7 @@ function PairingCode({ code: { address, expiresAt } }: { code: Code }) {
           It works once, until {formatClock(expiresAt)}. Whoever scans it can read and answer your
           agents, so keep it private.
         </p>
-        <CopyButton text={address} label="Copy the address" look="btn small" />
+        <CopyButton text={address} label="Copy the address" className="btn small" />
       </div>
     </div>
   );

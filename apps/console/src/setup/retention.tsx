@@ -48,7 +48,7 @@ export function Retention() {
         <div class="wrap">
           <Dialog
             label="Apply the limits now"
-            look="btn small"
+            className="btn small"
             title="Delete old sessions?"
             confirm={confirm}
           >

@@ -8,10 +8,10 @@ import { hasBrowserKey } from '../browser-key.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatTime } from '../format.js';
-import { useListener } from '../keys.js';
 import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
 import { address, isFirstVisit } from '../route.js';
+import { useListener } from '../shortcuts.js';
 import { Strip, useHour } from '../strip.js';
 import { AddCommand } from './add-command.js';
 import { Agents } from './agents.js';
@@ -19,7 +19,7 @@ import { ThisBrowser } from './browser.js';
 import { CaptureLevel } from './capture.js';
 import { Changes } from './changes.js';
 import { Guardrails } from './guardrails.js';
-import { ImportPast } from './import-past.js';
+import { ImportHistory } from './import-history.js';
 import { KeepRunning } from './keep-running.js';
 import { Notifications } from './notifications.js';
 import { Phone } from './phone.js';
@@ -99,7 +99,7 @@ function OwnerSteps({
     <>
       <Agents all={agents} onChange={onChange} />
       {capture && <CaptureLevel choice={capture} />}
-      <ImportPast mayStart={capture?.origin !== 'default'} />
+      <ImportHistory mayStart={capture?.origin !== 'default'} />
       <FirstSession />
       <Phone />
       {canNotify && <Notifications />}
@@ -190,7 +190,7 @@ function Command({ text, children }: { text: string; children: string }) {
     <p class="wrap">
       <span class="quiet">{children}</span>
       <code>{text}</code>
-      <CopyButton text={text} look="btn small" />
+      <CopyButton text={text} className="btn small" />
     </p>
   );
 }

@@ -16,7 +16,7 @@ interface ButtonProps {
 
 /** Stop in the title. It takes one click, except on a phone. Absent if it cannot work. */
 export function StopButton({ session, steering }: ButtonProps) {
-  const { abilities, openTurn, hindrance, send } = steering;
+  const { abilities, openTurn, disabledReason, send } = steering;
   /** The turn that the dialog asks about. */
   const [asked, setAsked] = useState<number>();
   if (abilities === undefined || abilities.stop === null) return null;
@@ -45,8 +45,8 @@ export function StopButton({ session, steering }: ButtonProps) {
         class="btn"
         aria-live="polite"
         aria-disabled={isStopping}
-        disabled={hindrance !== undefined}
-        title={hindrance}
+        disabled={disabledReason !== undefined}
+        title={disabledReason}
         onClick={onClick}
       >
         {isStopping ? (
@@ -71,9 +71,9 @@ export function StopButton({ session, steering }: ButtonProps) {
 }
 
 /** Pause, or Resume during a pause. Absent if it cannot work now. */
-export function PauseButton(props: ButtonProps & { look?: string; onSent?: () => void }) {
-  const { session, steering, look = 'text-btn', onSent } = props;
-  const { abilities, openTurn, hindrance, send } = steering;
+export function PauseButton(props: ButtonProps & { className?: string; onSent?: () => void }) {
+  const { session, steering, className = 'text-btn', onSent } = props;
+  const { abilities, openTurn, disabledReason, send } = steering;
   const phase = session.phase?.name;
   if (abilities?.pause !== true || openTurn === undefined || phase === 'cancelling') return null;
   const onClick = ({ detail }: MouseEvent): void => {
@@ -81,7 +81,12 @@ export function PauseButton(props: ButtonProps & { look?: string; onSent?: () =>
     if (detail <= 1) send(phase === undefined ? 'pause' : 'resume', openTurn, onSent);
   };
   return (
-    <button class={look} disabled={hindrance !== undefined} title={hindrance} onClick={onClick}>
+    <button
+      class={className}
+      disabled={disabledReason !== undefined}
+      title={disabledReason}
+      onClick={onClick}
+    >
       {phase === undefined ? 'Pause' : 'Resume'}
     </button>
   );

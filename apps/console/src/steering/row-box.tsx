@@ -6,20 +6,20 @@ import { PauseButton } from './buttons.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 
 /** The question, and the classes of the buttons. The primary one is the one that opened the box. */
-const WHILE_WORKING = { verb: 'Stop', stopLook: 'btn primary', pauseLook: 'btn' };
-const WHILE_PAUSED = { verb: 'Resume or stop', stopLook: 'btn', pauseLook: 'btn primary' };
+const WHILE_WORKING = { verb: 'Stop', stopClass: 'btn primary', pauseClass: 'btn' };
+const WHILE_PAUSED = { verb: 'Resume or stop', stopClass: 'btn', pauseClass: 'btn primary' };
 
 /** The box of a row that asks whether to stop or resume a turn. The focus starts on Cancel. */
 export function RowBox({ session, onClose }: RowBoxProps) {
   const steering = useSteering(session);
-  const { abilities, openTurn, hindrance, send, alert } = steering;
+  const { abilities, openTurn, disabledReason, send, alert } = steering;
   // The box stays open if the next turn starts, but is not about that one.
   const [turn] = useState(openTurn);
   const isOpen = turn !== undefined && turn === openTurn;
   const canStop = isOpen && abilities !== undefined && abilities.stop !== null;
 
   const isPaused = session.phase?.name === 'paused';
-  const { verb, stopLook, pauseLook } = isPaused ? WHILE_PAUSED : WHILE_WORKING;
+  const { verb, stopClass, pauseClass } = isPaused ? WHILE_PAUSED : WHILE_WORKING;
   const question = `${verb} this turn of ${visible(session.name)}?`;
 
   let explanation = abilities?.stop === null ? 'Only its terminal can stop this session.' : '';
@@ -32,15 +32,20 @@ export function RowBox({ session, onClose }: RowBoxProps) {
       </p>
       <div class="wrap">
         <button
-          class={stopLook}
-          disabled={!canStop || hindrance !== undefined}
-          title={hindrance}
+          class={stopClass}
+          disabled={!canStop || disabledReason !== undefined}
+          title={disabledReason}
           onClick={() => canStop && send('stop', turn, onClose)}
         >
           {canStop && waitsForCall(session, abilities) ? 'Stop after this call' : 'Stop'}
         </button>
         {isOpen && (
-          <PauseButton session={session} steering={steering} look={pauseLook} onSent={onClose} />
+          <PauseButton
+            session={session}
+            steering={steering}
+            className={pauseClass}
+            onSent={onClose}
+          />
         )}
         <button class="btn" ref={focus} onClick={onClose}>
           Cancel

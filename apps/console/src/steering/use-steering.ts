@@ -30,10 +30,10 @@ export function useSteering(session: Session) {
     });
 
   const openTurn = turn?.outcome === 'working' ? turn.number : undefined;
-  let hindrance: string | undefined;
-  if (openTurn === undefined) hindrance = 'The agent is not working.';
-  if (!connection.value.live) hindrance = 'Not connected.';
-  return { abilities: input && data, openTurn, hindrance, send, isBusy, alert };
+  let disabledReason: string | undefined;
+  if (openTurn === undefined) disabledReason = 'The agent is not working.';
+  if (!connection.value.live) disabledReason = 'Not connected.';
+  return { abilities: input && data, openTurn, disabledReason, send, isBusy, alert };
 }
 
 /** Returns whether a stop has to wait for the call that runs. */

@@ -78,7 +78,7 @@ it('the page shows kind, duration and repetition of calls if only names and numb
   expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
 });
 
-it('the page does not move rows in sight when others arrive', async ({ collector, open, page }) => {
+it('the page does not move rows in view when others arrive', async ({ collector, open, page }) => {
   await collector.import(countUp(0, 40));
   await open(`/s/${await collector.idOf('long')}?tab=calls`);
   await page.getByText('step 39', { exact: true }).waitFor();

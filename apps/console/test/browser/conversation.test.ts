@@ -74,7 +74,7 @@ async function importSteps(
 
 const findTop = async (page: Page, text: string): Promise<number> =>
   (await page.getByText(text, { exact: true }).last().boundingBox())?.y ?? NaN;
-const expectInSight = (page: Page, text: string): Promise<void> =>
+const expectVisible = (page: Page, text: string): Promise<void> =>
   expect.poll(() => findTop(page, text)).toSatisfy((top: number) => top > 200 && top < 900);
 
 it('the conversation shows hostile and huge texts as text, in pages, and is accessible', async ({
@@ -150,10 +150,10 @@ it('the conversation opens at its end, follows, and keeps its place when other i
 }) => {
   const long = await importSteps(collector, 'long', LONG);
   await open(long);
-  await expectInSight(page, 'Remark 4.100');
+  await expectVisible(page, 'Remark 4.100');
   const steps = [...LONG, say('Followed'), say('Not followed')];
   await collector.import(toEvents('long', steps.slice(0, -1), LONG.length));
-  await expectInSight(page, 'Followed');
+  await expectVisible(page, 'Followed');
 
   // The page has no time to load anything between these two statements.
   const [first, top] = await page.evaluate<[string, number]>(`{
@@ -175,13 +175,13 @@ it('a turn, a search and the key v lead to their places in a long conversation',
   const long = await importSteps(collector, 'long', LONG);
   await open(long);
   await button(page, /Task 1/).click();
-  await expectInSight(page, 'Remark 1.1');
+  await expectVisible(page, 'Remark 1.1');
   await button(page, '↓ Latest').click();
-  await expectInSight(page, 'Remark 4.100');
+  await expectVisible(page, 'Remark 4.100');
 
   await navigate(page, '/find?text="Remark 2.50"');
   await link(page, /Remark 2\.50/).click();
-  await expectInSight(page, 'Remark 2.50');
+  await expectVisible(page, 'Remark 2.50');
   await page.locator('.turns [aria-current=true]', { hasText: 'Task 2' }).waitFor();
   await page.keyboard.press('v');
   await page.locator('.turn-start', { hasText: 'Task 2' }).waitFor();

@@ -18,7 +18,7 @@ function recordDecisions(page: Page): unknown[] {
  * Clicks a button in the first frame that shows a given string, like a person who aimed at
  * something else.
  */
-const clickOnSight = (page: Page, text: string, name: string): Promise<unknown> =>
+const clickWhenShown = (page: Page, text: string, name: string): Promise<unknown> =>
   page.evaluate(`new MutationObserver((_, observer) => {
     const list = document.querySelector('.requests');
     if (!list.textContent.includes(${JSON.stringify(text)})) return;
@@ -42,7 +42,7 @@ it('a click on a card that has just arrived sends nothing, and a later one lets 
   page,
 }) => {
   const sent = recordDecisions(page);
-  await clickOnSight(page, 'rm -r build', 'Deny');
+  await clickWhenShown(page, 'rm -r build', 'Deny');
   const agent = collector.ask('ask', 'rm -r build');
   await page.getByText('Also asked in its terminal').waitFor();
   await button(page, 'Allow').click();
@@ -107,7 +107,7 @@ it.for([
     const agent = collector.ask('long', command);
     await button(page, rest).waitFor();
     expect(await button(page, 'Allow').count()).toBe(0);
-    await clickOnSight(page, 'rm -r work', 'Allow');
+    await clickWhenShown(page, 'rm -r work', 'Allow');
     await button(page, 'Show the rest').click();
     await button(page, 'Deny').click();
     expect(await agent).toContain('deny');

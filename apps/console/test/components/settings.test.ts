@@ -8,7 +8,7 @@ import { now } from '../../src/live.js';
 import { AddCommand } from '../../src/setup/add-command.js';
 import { CaptureLevel } from '../../src/setup/capture.js';
 import { Guardrails } from '../../src/setup/guardrails.js';
-import { ImportPast } from '../../src/setup/import-past.js';
+import { ImportHistory } from '../../src/setup/import-past.js';
 import { KeepRunning } from '../../src/setup/keep-running.js';
 import { Notifications } from '../../src/setup/notifications.js';
 import { Phone } from '../../src/setup/phone.js';
@@ -184,7 +184,7 @@ describe('the history', () => {
     [/^Everything/, {}],
   ] as const)('an import of %s asks for %j', async ([label, body], { collector }) => {
     collector.respond('GET /api/transcripts', TRANSCRIPTS);
-    await show(ImportPast, { mayStart: true });
+    await show(ImportHistory, { mayStart: true });
     await click(radio(label));
     await click('Bring them in');
     expect(collector.writes).toEqual([['POST /api/import', { body }]]);
@@ -208,7 +208,7 @@ describe('the history', () => {
     collector.respond('GET /api/import', {
       import: { state: 'running', bytes: 2, bytesDone: 1, files: 2, filesDone: 1, sessions: 1 },
     });
-    await show(ImportPast, { mayStart: true });
+    await show(ImportHistory, { mayStart: true });
     await click('Stop');
     expect(collector.writes).toEqual([['DELETE /api/import', undefined]]);
   });

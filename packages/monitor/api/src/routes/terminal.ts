@@ -1,4 +1,4 @@
-// The way back to a session: its terminal, or the command that continues it.
+// Getting back to a session: its terminal, or the command that continues it.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';

@@ -1,4 +1,4 @@
-// The rows of a turn in the page. Only the rows in sight get their whole calls.
+// The rows of a turn in the page. Only the rows in view get their whole calls.
 import { type SessionStatus, viewCall } from '@aepkit/activity';
 import type { Request, RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
@@ -178,7 +178,7 @@ function toFoldRow(first: CallOutline, similar: readonly CallOutline[]): TurnRow
     different: inputs.size,
     ms: similar.reduce((sum, call) => sum + (call.ms ?? 0), 0),
     until: similar.at(-1)?.endedAt ?? first.startedAt,
-    // `withCalls` adds the calls, for the rows in sight only.
+    // `withCalls` adds the calls, for the rows in view only.
     calls: [],
   };
 }

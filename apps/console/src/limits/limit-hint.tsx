@@ -14,7 +14,7 @@ import { findGauges, Gauge } from './gauges.js';
  * The one remark in the row of a session: the end of its cache, or else its context. The width of
  * the window decides which `place` is shown.
  */
-export function Remark({ session, place }: { session: Session; place: 'roomy' | 'tight' }) {
+export function LimitHint({ session, place }: { session: Session; place: 'roomy' | 'tight' }) {
   const { cache = null, contextPercent = null } = findGauges(session) ?? {};
   if (session.state === 'ended') return null;
   if (cache !== null && session.state !== 'working' && isCacheEnding(cache, now.value)) {

@@ -22,7 +22,7 @@ async function waitForServer(t) {
   });
 }
 
-/** The way back to a session, for a person and for an agent. */
+/** Getting back to a session, for a person and for an agent. */
 export const scenarios = [
   {
     name: 'terminal-and-resume',

@@ -18,7 +18,7 @@ const REFRESH_MS = 500;
  * Imports past sessions. An import stores only what the capture level allows, so `mayStart` is
  * false until that level is chosen.
  */
-export function ImportPast({ mayStart }: { mayStart: boolean }) {
+export function ImportHistory({ mayStart }: { mayStart: boolean }) {
   const [monthAgo] = useState(Date.now() - MONTH_MS);
   const [wantsAll, setWantsAll] = useState(false);
   const { run, alert } = useAction();

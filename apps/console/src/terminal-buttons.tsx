@@ -1,4 +1,4 @@
-// The way from a session in the page back to its agent.
+// Buttons that take you from a session in the page back to its agent.
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
@@ -10,7 +10,7 @@ import { useAction, useLoad } from './load.js';
 const SHOWN_MS = 3000;
 
 /** The buttons "Go to terminal" and "Copy resume command", each only if it can work. */
-export function WayBack({ session: { sessionId, state, folder } }: { session: Session }) {
+export function TerminalButtons({ session: { sessionId, state, folder } }: { session: Session }) {
   const repetition = { revision: `${state} ${folder}`, pauseMs: 1000 };
   const { data } = useLoad('GET /api/sessions/{sessionId}/terminal', { sessionId }, repetition);
   if (data === undefined) return null;
@@ -53,7 +53,7 @@ function GoToTerminal({ sessionId, name }: { sessionId: number; name: string }) 
       {command !== undefined && (
         <Overlay
           title="No terminal is attached to tmux"
-          confirm={<CopyButton text={command} look="btn primary" />}
+          confirm={<CopyButton text={command} className="btn primary" />}
           onClose={() => setCommand(undefined)}
         >
           <p>The agent runs in the pane {visible(name)}. To see it, run this in a terminal:</p>

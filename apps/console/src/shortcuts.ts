@@ -5,7 +5,7 @@ import { clamp } from './drawing.js';
 import { settings } from './settings.js';
 
 /** Functions of keys, by their `key` in keyboard events. */
-export type Keys = Readonly<Record<string, (() => void) | undefined>>;
+export type Shortcuts = Readonly<Record<string, (() => void) | undefined>>;
 
 /** The header and the tabs of a list cover the window down to here, in pixels. */
 const COVERED_PX = 140;
@@ -31,12 +31,12 @@ export function useListener<Type extends keyof DocumentEventMap>(
 }
 
 /** Adds shortcuts while a component is shown. They override those of the whole page. */
-export function useKeys(keys: Keys): void {
+export function useShortcuts(shortcuts: Shortcuts): void {
   useListener('keydown', (event) => runKey(keys, event));
 }
 
 /** Listens to the keys of the whole page, and to those that move among rows. */
-export function listenToKeys(keys: Keys): void {
+export function listenForShortcuts(shortcuts: Shortcuts): void {
   const next = (): void => moveFocus(1);
   const previous = (): void => moveFocus(-1);
 
@@ -65,14 +65,14 @@ export function listenToKeys(keys: Keys): void {
  * Runs the function of a key. Keys in input fields and dialogs, and those with Ctrl, Alt or Meta,
  * belong to the browser.
  */
-function runKey(keys: Keys, event: KeyboardEvent): void {
-  const action = keys[event.key];
+function runKey(shortcuts: Shortcuts, event: KeyboardEvent): void {
+  const action = shortcuts[event.key];
   const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
   if (action === undefined || event.defaultPrevented || hasModifier || event.isComposing) return;
   if (document.querySelector(TAKES_KEYS) !== null) return;
   // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the
   // arrows always work.
-  if (event.key.length === 1 && !settings.value.keys) return;
+  if (event.key.length === 1 && !settings.value.shortcuts) return;
   event.preventDefault();
   action();
 }
@@ -82,16 +82,16 @@ function rowsIn(parent: ParentNode | null): HTMLElement[] {
 }
 
 /**
- * Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in sight.
+ * Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in view.
  */
 function moveFocus(step: 1 | -1): void {
   const rows = rowsIn(document);
   const focused = rows.findIndex((row) => row === document.activeElement);
   const chosen = rows.find((row) => row.ariaCurrent === 'true');
-  const isInSight = (row: Element): boolean => row.getBoundingClientRect().bottom > COVERED_PX;
+  const isVisible = (row: Element): boolean => row.getBoundingClientRect().bottom > COVERED_PX;
   const next =
     focused < 0
-      ? (chosen ?? rows.find(isInSight))
+      ? (chosen ?? rows.find(isVisible))
       : rows[clamp(focused + step, 0, rows.length - 1)];
   next?.focus({ preventScroll: true });
   next?.scrollIntoView({ block: 'nearest' });
