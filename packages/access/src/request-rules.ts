@@ -30,11 +30,11 @@ const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'fastly-client-ip',
 ]);
 
-/** {@link rememberLast} does not remember longer strings. */
+/** {@link memoizeLast} does not remember longer strings. */
 const MAX_CHARS = 512;
 
-const parseHostCached: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
-const isLocalPeer: (address: string) => boolean = rememberLast(isLoopbackHost);
+const parseHostCached: (text: string) => ParsedHost | undefined = memoizeLast(parseHost);
+const isLocalPeer: (address: string) => boolean = memoizeLast(isLoopbackHost);
 
 /** Returns the value of a header. Undefined if the request does not have it. */
 export function headerOf(request: RequestInfo, name: string): string | undefined {
@@ -144,7 +144,7 @@ function checkFetchSite(request: RequestInfo): void {
  * Returns a function that remembers the last result of `compute`. Successive requests of a client
  * have the same `Host`. Callers must not change the result.
  */
-export function rememberLast<T>(compute: (text: string) => T): (text: string) => T {
+export function memoizeLast<T>(compute: (text: string) => T): (text: string) => T {
   let last: { readonly text: string; readonly result: T } | undefined;
   return (text) => {
     if (last?.text === text) return last.result;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 
-import { rememberLast } from '../src/request-rules.js';
+import { memoizeLast } from '../src/request-rules.js';
 
-describe('rememberLast', () => {
+describe('memoizeLast', () => {
   it('computes the result of a repeated string once, and again after another string', () => {
     const asked: string[] = [];
-    const upper = rememberLast((text) => {
+    const upper = memoizeLast((text) => {
       asked.push(text);
       return text.toUpperCase();
     });
@@ -15,7 +15,7 @@ describe('rememberLast', () => {
 
   it('remembers an undefined result, but not that of a long string', () => {
     let asked = 0;
-    const nothing = rememberLast(() => void (asked += 1));
+    const nothing = memoizeLast(() => void (asked += 1));
     nothing('a');
     nothing('a');
     expect(asked).toBe(1);

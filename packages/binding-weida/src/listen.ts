@@ -13,7 +13,7 @@ import {
   unixAddress,
 } from '@aepkit/weida';
 
-import { findKeyFile, isQuic, type WeidaValues } from './settings.js';
+import { findServerKeyFile, isQuic, type WeidaValues } from './settings.js';
 import { weidaBinding } from './weida-binding.js';
 
 /**
@@ -31,7 +31,7 @@ export async function checkSettings(values: WeidaValues): Promise<void> {
 }
 
 /** Yields the fingerprint that clients need. */
-export async function* describeKey(values: WeidaValues): AsyncGenerator<Finding> {
+export async function* describeServerKey(values: WeidaValues): AsyncGenerator<Finding> {
   const identity = await readKey(values);
   if (identity === undefined) return;
   yield { level: 'ok', text: `weida:// clients know this server as ${identity.fingerprint}` };
@@ -40,7 +40,7 @@ export async function* describeKey(values: WeidaValues): AsyncGenerator<Finding>
 /** Starts the server of an endpoint. */
 export async function listen(host: Host, values: WeidaValues): Promise<Server> {
   const { hub, access, log } = host;
-  const keyFile = findKeyFile(values);
+  const keyFile = findServerKeyFile(values);
   const server = await serve(toAddresses(values), {
     identity: keyFile === undefined ? undefined : await loadIdentity(keyFile, { create: true }),
     // An unknown key fails in the handshake, so that it cannot occupy a connection.
@@ -76,7 +76,7 @@ function toAddresses({ weida }: WeidaValues): string[] {
 
 /** Throws if other users can read the key, because they could then pose as this server. */
 async function readKey(values: WeidaValues): Promise<Identity | undefined> {
-  const file = findKeyFile(values);
+  const file = findServerKeyFile(values);
   if (file === undefined || !existsSync(file)) return undefined;
   return createIdentity(await readPrivateFile(file));
 }

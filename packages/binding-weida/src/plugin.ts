@@ -29,8 +29,8 @@ export const weidaPlugin: Plugin<WeidaSettings> = {
   },
   async *doctor(values) {
     if (values.weida.length === 0) return;
-    const { describeKey } = await import('./listen.js');
-    yield* describeKey(values);
+    const { describeServerKey } = await import('./listen.js');
+    yield* describeServerKey(values);
   },
 };
 

@@ -25,7 +25,11 @@ export const settings: WeidaSettings = {
 export const isQuic = (address: string): boolean => address.startsWith('weida://');
 
 /** Returns the file with the key of the server. Undefined if no address needs a key. */
-export function findKeyFile({ weida, 'weida-key': file, data }: WeidaValues): string | undefined {
+export function findServerKeyFile({
+  weida,
+  'weida-key': file,
+  data,
+}: WeidaValues): string | undefined {
   if (!weida.some(isQuic)) return undefined;
   if (file !== undefined) return file;
   if (data !== undefined) return join(data, 'weida-key.pem');

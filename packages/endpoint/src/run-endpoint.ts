@@ -7,7 +7,7 @@ import { definePlugin, json, type Plugin } from '@aepkit/plugin';
 import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
 import { errorMessage } from './errors.js';
-import { type Endpoint, RELOADED_KEYS, startConfigured } from './start-endpoint.js';
+import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpoint.js';
 
 /** Exit code of a program that Ctrl-C has ended. */
 const INTERRUPTED = 130;
@@ -110,7 +110,7 @@ function createStopPlugin(stop: () => void): Plugin {
 
 /** Returns the message after a reload. It names the changes that need a restart. */
 function describeReload({ settings, values }: Configuration, next: Resolved<Settings>): string {
-  const reloaded: readonly string[] = ['log-level', ...RELOADED_KEYS];
+  const reloaded: readonly string[] = ['log-level', ...RELOADED_SETTINGS];
   const waiting = Object.keys(settings)
     .filter((key) => settings[key]?.live !== true && !reloaded.includes(key))
     .filter((key) => !isDeepStrictEqual(next.values[key], values[key]));

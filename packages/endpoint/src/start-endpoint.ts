@@ -10,6 +10,7 @@ import { type Configuration, loadConfiguration, prepare, type Prepared } from '.
 import type { EndpointOptions, OpenStore } from './definition.js';
 import { EndpointHub } from './endpoint-hub.js';
 import { wrapErrors } from './errors.js';
+import { createHousekeeping } from './housekeeping.js';
 import { listen, type Listening } from './listen.js';
 import { LiveSettings } from './live-settings.js';
 import { SILENT_LOG } from './log.js';
@@ -17,13 +18,12 @@ import { Metrics } from './metrics.js';
 import { addWriteProofRoute } from './owner.js';
 import { PluginRunner } from './plugin-runner.js';
 import { addHealthRoutes, Router } from './router.js';
-import { createUpkeep } from './upkeep.js';
 
-/** Time between two runs of the work in `upkeep.ts`, in milliseconds. */
+/** Time between two runs of the work in `housekeeping.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
 
 /** Settings that {@link Endpoint.reload} applies, besides those with `live: true`. */
-export const RELOADED_KEYS = ['token', 'rate-limit', 'max-memory-mb', 'min-free-mb'] as const;
+export const RELOADED_SETTINGS = ['token', 'rate-limit', 'max-memory-mb', 'min-free-mb'] as const;
 
 /** An endpoint that serves. */
 export interface Endpoint {
@@ -98,7 +98,7 @@ class Server {
   readonly #router: Router;
   readonly #plugins: PluginRunner;
   readonly #settings: LiveSettings;
-  readonly #upkeep: () => Promise<readonly string[]>;
+  readonly #housekeeping: () => Promise<readonly string[]>;
   #listening: Listening | undefined;
   #upkeepTimer: NodeJS.Timeout | undefined;
   #unwatch: (() => void) | undefined;
@@ -121,7 +121,11 @@ class Server {
     this.#router = new Router(access, this.#onError);
     this.#plugins = new PluginRunner(store.services ?? {}, log);
     this.#settings = new LiveSettings(configuration, this.#plugins, access, log);
-    this.#upkeep = createUpkeep({ ...parts, hub: this.#hub, listening: () => this.#listening });
+    this.#housekeeping = createHousekeeping({
+      ...parts,
+      hub: this.#hub,
+      listening: () => this.#listening,
+    });
   }
 
   async start(signal: AbortSignal | undefined): Promise<Endpoint> {
@@ -170,7 +174,7 @@ class Server {
 
     addHealthRoutes(this.#router, { check: store.checkHealth, problem: () => hub.problem });
     route('/metrics', ['GET'], 'metrics', () => metrics.respond());
-    route('/reload', ['POST'], 'owner', async () => json({ problems: await this.#upkeep() }));
+    route('/reload', ['POST'], 'owner', async () => json({ problems: await this.#housekeeping() }));
     if (owner !== undefined) addWriteProofRoute(this.#router, owner);
 
     return {
@@ -216,7 +220,7 @@ class Server {
       isOwnWorker: (request) => this.#router.servesWorker(request),
       onForeignWorker: (request) => this.#onForeignWorker(request),
     });
-    this.#upkeepTimer = setInterval(() => void this.#upkeep(), UPKEEP_MS).unref();
+    this.#upkeepTimer = setInterval(() => void this.#housekeeping(), UPKEEP_MS).unref();
     return this.#listening;
   }
 
@@ -246,8 +250,8 @@ class Server {
 
   async #reload(): Promise<void> {
     const read = await this.#settings.reload();
-    for (const key of RELOADED_KEYS) Object.assign(this.#parts.values, { [key]: read[key] });
-    await this.#upkeep();
+    for (const key of RELOADED_SETTINGS) Object.assign(this.#parts.values, { [key]: read[key] });
+    await this.#housekeeping();
   }
 
   async #shutDown(): Promise<void> {

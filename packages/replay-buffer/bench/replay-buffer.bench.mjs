@@ -84,7 +84,7 @@ const shuffled = [...events].sort(
 );
 const full = fill(events);
 const small = fill(events.slice(0, 200));
-const LOOKS = size(2000, 10);
+const RESUMES = size(2000, 10);
 const position = (seq) => ({ type: 'positions', positions: [{ session: 's', epoch: 0, seq }] });
 
 compare(
@@ -119,9 +119,9 @@ for (const [name, buffer, last] of [
   ['20,000 held', full, COUNT - 2],
 ]) {
   const start = performance.now();
-  for (let i = 0; i < LOOKS; i++) drain(buffer, position(last));
+  for (let i = 0; i < RESUMES; i++) drain(buffer, position(last));
   say(
-    `resume one Event behind, ${name.padEnd(12)} ${(((performance.now() - start) * 1000) / LOOKS).toFixed(1)} µs`,
+    `resume one Event behind, ${name.padEnd(12)} ${(((performance.now() - start) * 1000) / RESUMES).toFixed(1)} µs`,
   );
 }
 done();

@@ -17,7 +17,9 @@ function describeExports(module) {
   return Object.fromEntries(names.map((name) => [name, describeValue(module[name])]));
 }
 
-/** Imports all entries and the programs of the README, and runs the driver. Returns a `Tried`. */
+/**
+ * Imports all entries and the programs of the README, and runs the driver. Returns a `TrialResult`.
+ */
 export async function tryPackage(context, loaders) {
   const logged = [];
   console.log = (...values) => {

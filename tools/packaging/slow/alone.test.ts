@@ -1,12 +1,12 @@
 import { hasQuic } from '@aepkit/testkit/quic';
 import { describe, expect, inject, it } from 'vitest';
 
-import { type Tried, tryOn } from '../src/try.js';
+import { type TrialResult, tryOn } from '../src/try.js';
 import { specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
 const packages = inject('packages');
-const firstResults = new Map<string, Tried>();
+const firstResults = new Map<string, TrialResult>();
 
 describe.each(inject('nodes'))('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } fro
 
 import { bundleForBrowser } from '../src/bundle.js';
 import { projectFolder } from '../src/lab-paths.js';
-import { type Tried, tryOn } from '../src/try.js';
+import { type TrialResult, tryOn } from '../src/try.js';
 import { type Published, specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
@@ -39,7 +39,7 @@ describe.skipIf(!hasChromium)('packages in headless Chromium', () => {
     const context = await startServer(each, page.origin);
     const code = await bundleForBrowser('./main.browser.js', folder);
 
-    const inPage = (await page.run(code, context)) as Tried;
+    const inPage = (await page.run(code, context)) as TrialResult;
     const onNode = await tryOn(lab, each, { program: './main.browser.js', context });
 
     expect(Object.keys(inPage.entries)).toEqual(

@@ -7,7 +7,7 @@ import { plainEnvironment } from './nodes.js';
 import type { Published } from './workspace.js';
 
 /** Result of testing a package. */
-export interface Tried {
+export interface TrialResult {
   /**
    * Exports of each entry by name: the value of a constant as JSON, and the kind of anything else.
    */
@@ -35,7 +35,7 @@ export async function tryOn(
   lab: string,
   each: Published,
   { node = process.execPath, flags = [], program = './main.js', context = {} }: TryOptions,
-): Promise<Tried> {
+): Promise<TrialResult> {
   mkdirSync(join(lab, 'runs'), { recursive: true });
   const cwd = mkdtempSync(join(lab, 'runs', `${each.short}-`));
   try {
@@ -43,7 +43,7 @@ export async function tryOn(
     const env = plainEnvironment(node, cwd);
     return JSON.parse(
       await succeed(node, [...flags, ...args], { cwd, env, timeoutMs: 60_000 }),
-    ) as Tried;
+    ) as TrialResult;
   } finally {
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -333,13 +333,13 @@ describe('HttpUploader', () => {
   });
 
   it('HttpUploader stops when the caller aborts: during a request, a delay, in the queue, or before the start', async () => {
-    const onItsWay = setup(['hang']);
+    const inFlight = setup(['hang']);
     const controller = new AbortController();
-    const failed = failure(onItsWay.emitter.send(buildWire(), { signal: controller.signal }));
+    const failed = failure(inFlight.emitter.send(buildWire(), { signal: controller.signal }));
     await tick();
     controller.abort('enough');
     expect(await failed).toMatchObject({ code: 'aborted', cause: 'enough', attempts: 1 });
-    expect(onItsWay.clock.pending()).toBe(0);
+    expect(inFlight.clock.pending()).toBe(0);
 
     const inPause = setup([says(503)]);
     const second = new AbortController();

@@ -20,7 +20,7 @@ function read(chunks: readonly Uint8Array[], max = 1_000_000): SseStep[] {
 }
 
 /** Checks the same stream whole, at every split point, and byte by byte. */
-function everyWay(bytes: Uint8Array, max?: number): SseStep[] {
+function readAtEverySplit(bytes: Uint8Array, max?: number): SseStep[] {
   const whole = read([bytes], max);
   for (let at = 0; at <= bytes.length; at += 1) {
     expect(read([bytes.subarray(0, at), bytes.subarray(at)], max), `split at ${at}`).toEqual(whole);
@@ -82,21 +82,25 @@ describe('sseReader', () => {
       [text('hello'), text('next')],
     ],
   ])('sseReader reads %s, cut anywhere', (_, stream, steps) => {
-    expect(everyWay(utf8.encode(stream))).toEqual(steps);
+    expect(readAtEverySplit(utf8.encode(stream))).toEqual(steps);
   });
 
   it('sseReader reports a message that is not UTF-8', () => {
-    const steps = everyWay(join('data: 1\n\ndata: a', [0xff, 0xc3], 'b\nid: s:0:2\n\ndata: 3\n\n'));
+    const steps = readAtEverySplit(
+      join('data: 1\n\ndata: a', [0xff, 0xc3], 'b\nid: s:0:2\n\ndata: 3\n\n'),
+    );
     expect(steps).toEqual([text('1'), { type: 'damaged', code: 'invalid-utf8' }, text('3')]);
   });
 
   it('sseReader reports it also if other lines of the message are valid, and with CRLF', () => {
-    const steps = everyWay(join('data: 1\r\ndata: ', [0x80], '\r\ndata: 2\r\n\r\ndata: 3\r\n\r\n'));
+    const steps = readAtEverySplit(
+      join('data: 1\r\ndata: ', [0x80], '\r\ndata: 2\r\n\r\ndata: 3\r\n\r\n'),
+    );
     expect(steps).toEqual([{ type: 'damaged', code: 'invalid-utf8' }, text('3')]);
   });
 
   it('sseReader accepts invalid UTF-8 in a comment', () => {
-    expect(everyWay(join(': ', [0xff], '\n\ndata: 1\n\n'))).toEqual([
+    expect(readAtEverySplit(join(': ', [0xff], '\n\ndata: 1\n\n'))).toEqual([
       { type: 'comment', text: '\ufffd' },
       text('1'),
     ]);
@@ -109,10 +113,13 @@ describe('sseReader', () => {
         utf8.encode(
           `data: ${'x'.repeat(length - 6)}${end}id: s:0:1${end}${end}data: 2${end}${end}`,
         );
-      expect(everyWay(stream(29), 30)).toEqual([text('x'.repeat(23)), text('2')]);
-      expect(everyWay(stream(30), 30)).toEqual([text('x'.repeat(24)), text('2')]);
-      expect(everyWay(stream(31), 30)).toEqual([{ type: 'damaged', code: 'too-large' }, text('2')]);
-      expect(everyWay(stream(200), 30)).toEqual([
+      expect(readAtEverySplit(stream(29), 30)).toEqual([text('x'.repeat(23)), text('2')]);
+      expect(readAtEverySplit(stream(30), 30)).toEqual([text('x'.repeat(24)), text('2')]);
+      expect(readAtEverySplit(stream(31), 30)).toEqual([
+        { type: 'damaged', code: 'too-large' },
+        text('2'),
+      ]);
+      expect(readAtEverySplit(stream(200), 30)).toEqual([
         { type: 'damaged', code: 'too-large' },
         text('2'),
       ]);
@@ -120,7 +127,7 @@ describe('sseReader', () => {
   );
 
   it('sseReader skips another line that is too long silently', () => {
-    const steps = everyWay(
+    const steps = readAtEverySplit(
       utf8.encode(`: ${'x'.repeat(50)}\nevent: ${'y'.repeat(50)}\ndata: 1\n\n`),
       30,
     );
@@ -175,7 +182,7 @@ describe('sseReader', () => {
     );
     fc.assert(
       fc.property(fc.array(raw, { maxLength: 12 }), (parts) => {
-        everyWay(Buffer.concat(parts));
+        readAtEverySplit(Buffer.concat(parts));
       }),
       { numRuns: 150 },
     );

@@ -19,7 +19,7 @@ import type { Context } from '../context.js';
 import { Destination } from './destination.js';
 import { EventLines } from './event-lines.js';
 import { eventIssues, issueText, unknownMembers } from './event-text.js';
-import { EVENTS_URL_HELP, KEY_FLAG } from './weida-endpoint.js';
+import { EVENTS_URL_HELP, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
 /** `aep emit`. */
 export function emitCommand(context: Context) {
@@ -45,7 +45,7 @@ export function emitCommand(context: Context) {
     )
     .option('--dry-run', 'Print the Events instead of sending them')
     .option(URL_FLAG[0], EVENTS_URL_HELP)
-    .option(...KEY_FLAG)
+    .option(...WEIDA_KEY_FLAG)
     .addHelpText(
       'after',
       '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',

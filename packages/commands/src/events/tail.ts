@@ -30,7 +30,7 @@ import { eventLine, issueText } from './event-text.js';
 import { createMatcher, MAX_LINE_BYTES } from './log-input.js';
 import { defaultPositionFile, logPositions, type PositionFile } from './position-file.js';
 import { subscribe } from './subscribe.js';
-import { EVENTS_URL_HELP, findEventsEndpoint, isWeida, KEY_FLAG } from './weida-endpoint.js';
+import { EVENTS_URL_HELP, findEventsEndpoint, isWeida, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
 /** `aep tail`. */
 export function tailCommand(context: Context) {
@@ -61,7 +61,7 @@ export function tailCommand(context: Context) {
         'Read by the subscription model, in this mode. The collector needs --subscriptions',
       ).choices(['best_effort', 'at_least_once', 'replayable'] as const),
     )
-    .option(...KEY_FLAG)
+    .option(...WEIDA_KEY_FLAG)
     .option('--count <n>', 'Stop after N Events', positive)
     .option('--json', 'Print each Event as it was received, one per line')
     .addHelpText(

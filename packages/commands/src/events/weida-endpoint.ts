@@ -12,7 +12,7 @@ import { type Endpoint, findEndpoint } from '../endpoint.js';
 export const EVENTS_URL_HELP =
   'URL of the collector, its weida:// address, or its weida socket (default: AEP_URL, or your own collector)';
 /** Flag that selects a key. */
-export const KEY_FLAG = [
+export const WEIDA_KEY_FLAG = [
   '--key <file>',
   'Your key for a weida:// address, from aep weida key',
 ] as const;

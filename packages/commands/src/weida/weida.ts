@@ -34,7 +34,10 @@ const ADDRESS = [
 ] as const;
 const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
 const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
-const KEY_FLAG = ['--key <file>', 'Prove this key to a weida:// server (default: none)'] as const;
+const WEIDA_KEY_FLAG = [
+  '--key <file>',
+  'Prove this key to a weida:// server (default: none)',
+] as const;
 /** The largest message that a publisher or queue sends by default. */
 const MAX_PRINTED_BYTES = 8_388_608;
 
@@ -54,7 +57,7 @@ function sendCommand(name: string) {
     .argument('[data]', 'Payload, or - for standard input (default: empty)')
     .option('--topic <topic>', 'Topic of the message, for a queue')
     .option('--content-type <type>', 'Media type of the payload')
-    .option(...KEY_FLAG)
+    .option(...WEIDA_KEY_FLAG)
     .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
 }
 
@@ -89,7 +92,7 @@ function subCommand() {
     .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
     .option('--queue', 'The path is a queue. Removes each message after printing it')
     .option('--count <n>', 'Stop after N messages', positive)
-    .option(...KEY_FLAG)
+    .option(...WEIDA_KEY_FLAG)
     .option(...JSON_FLAG);
 }
 

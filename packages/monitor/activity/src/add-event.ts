@@ -11,7 +11,7 @@ import {
   stringAt,
 } from './activity.js';
 import { correctCall, endCall, startCall } from './calls.js';
-import { limitTime, turnBackClock } from './clock.js';
+import { limitTime, rewindClock } from './clock.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { setPhase } from './phase.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
@@ -62,7 +62,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   }
   const statedTime = timeMs(event.time);
   const time = limitTime(statedTime, arrivedAt ?? Infinity);
-  turnBackClock(activity, arrivedAt ?? Infinity);
+  rewindClock(activity, arrivedAt ?? Infinity);
   activity.clockAheadMs = statedTime - time;
   activity.last = orderOf(event);
   activity.agent = event.agent;

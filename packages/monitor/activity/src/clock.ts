@@ -19,7 +19,7 @@ export function limitTime(time: number, arrivedAt: number): number {
  * Moves the times back that decide the state of a session, if they are after the arrival of its
  * latest Event. Then our own clock was ahead, and has been corrected.
  */
-export function turnBackClock(activity: SessionActivity, arrivedAt: number): void {
+export function rewindClock(activity: SessionActivity, arrivedAt: number): void {
   if (activity.lastAt <= arrivedAt + MAX_CLOCK_SKEW_MS) return;
   // The Event may have happened a little before its arrival, and still has to count as later.
   const limit = (time: number): number => Math.min(time, arrivedAt - MAX_CLOCK_SKEW_MS);

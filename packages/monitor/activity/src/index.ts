@@ -10,7 +10,7 @@ export {
   NEARLY_FULL_PERCENT,
   NOTABLE_CONTEXT_PERCENT,
   roundPercent,
-} from './limit-words.js';
+} from './format-limits.js';
 export {
   describeState,
   formatCallDuration,
@@ -18,7 +18,7 @@ export {
   formatDuration,
   STATE_NAMES,
   visibleText,
-} from './words.js';
+} from './format.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission, readRequestText } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';

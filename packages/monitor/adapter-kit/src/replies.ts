@@ -43,7 +43,7 @@ export interface Screen {
 export interface Cell {
   readonly char: string;
   /** `faint` is dim or grey. `inverse` wins against the others. */
-  readonly look: 'plain' | 'faint' | 'coloured' | 'inverse';
+  readonly appearance: 'plain' | 'faint' | 'coloured' | 'inverse';
 }
 
 /**

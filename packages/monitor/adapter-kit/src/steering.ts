@@ -24,7 +24,7 @@ export interface Steering {
    */
   readonly plugin?: boolean;
   /** Key that ends a turn in the terminal, by its name in tmux. Default: none is safe. */
-  readonly stopKey?: string;
+  readonly stopKeystroke?: string;
   /** A server of the agent that can end the turns that it runs. Default: none. */
   readonly server?: AgentServer;
 }

@@ -172,12 +172,12 @@ function actions(agent: RecordedAgent): string {
 }
 
 function describeStop({ steering = {} }: RecordedAgent): string {
-  const { plugin, server, stopKey, pausePoints = {} } = steering;
+  const { plugin, server, stopKeystroke, pausePoints = {} } = steering;
   if (plugin === true) return 'immediately';
   const later = Object.values(pausePoints).some(({ stop }) => stop)
     ? 'after the running call'
     : 'no';
-  const places = [server && 'with its shared server', stopKey && 'in tmux'].filter(Boolean);
+  const places = [server && 'with its shared server', stopKeystroke && 'in tmux'].filter(Boolean);
   return places.length === 0 ? later : `immediately ${places.join(' or ')}, otherwise ${later}`;
 }
 

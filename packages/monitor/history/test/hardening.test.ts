@@ -167,7 +167,7 @@ it('the write-ahead file stays small over 120 MB of Events, even with a constant
     return rounds;
   })();
   const BATCH = 50;
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
   for (let first = 0; first < 16_000; first += BATCH) {
     const appended: Promise<unknown> = history
       .append(
@@ -176,11 +176,11 @@ it('the write-ahead file stays small over 120 MB of Events, even with a constant
           data: { padding: 'x'.repeat(7500) },
         }),
       )
-      .finally(() => underWay.delete(appended));
-    underWay.add(appended);
-    if (underWay.size >= 4) await Promise.race(underWay);
+      .finally(() => inFlight.delete(appended));
+    inFlight.add(appended);
+    if (inFlight.size >= 4) await Promise.race(inFlight);
   }
-  await Promise.all(underWay);
+  await Promise.all(inFlight);
   writing.abort();
   expect(await reading).toBeGreaterThan(1);
   expect(largest).toBeGreaterThan(4 * MIB);

@@ -19,7 +19,7 @@ import {
 } from './environment.js';
 import type { CaptureSettings } from './protocol/capture-options.js';
 import { type CommandSettings, readCommandSettings } from './protocol/command-settings.js';
-import { folderKeyFile, hookKeyFile } from './protocol/proof.js';
+import { folderHookKeyFile, hookKeyFile } from './protocol/proof.js';
 
 /**
  * Default for `AEP_URL`. With a socket, it only supplies path and Host header, so the collector can
@@ -169,7 +169,7 @@ function findInstalledFolder(): string | undefined {
 async function findCollectorIn(folder: string | undefined): Promise<HookTarget['collector']> {
   if (folder === undefined) return undefined;
   const socket = join(folder, 'socket');
-  return existsSync(socket) ? { socket } : await readOwnerToken(folderKeyFile(folder));
+  return existsSync(socket) ? { socket } : await readOwnerToken(folderHookKeyFile(folder));
 }
 
 function findBase(url: string | undefined, collector: HookTarget['collector']): URL {

@@ -21,7 +21,7 @@ export {
 export { EXPECTS_JSON_HEADER } from './protocol/output.js';
 export {
   createProofNonce,
-  folderKeyFile,
+  folderHookKeyFile,
   hookKeyFile,
   type HookProof,
   createHookProof,

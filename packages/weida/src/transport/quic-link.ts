@@ -15,7 +15,7 @@ import type { Cancellation } from '../waiting.js';
 import { CONTROL_FRAME, Link, type LinkHandler, type StreamKind, type StreamUse } from './link.js';
 import { OpenQueue } from './open-queue.js';
 import { QuicLinkStream, type StreamContext } from './quic-stream.js';
-import { SendLine } from './send-line.js';
+import { SendQueue } from './send-queue.js';
 import type { Stream } from './stream.js';
 
 /** Errors of QUIC that have a code of their own here. All others are `connection-lost`. */
@@ -47,7 +47,7 @@ export class QuicLink extends Link {
   protected override readonly graceMs: number = Infinity;
   readonly #connection: QuicConnection;
   readonly #context: StreamContext;
-  readonly #line = new SendLine(this.settings, () => this.#updateSoon());
+  readonly #line = new SendQueue(this.settings, () => this.#updateSoon());
   readonly #waiting = { uni: new OpenQueue(), bidi: new OpenQueue() };
   readonly #maxStreams = {
     uni: this.settings.maxConcurrentUniStreams,

@@ -2,7 +2,7 @@ import type { QuicConnection, QuicError, QuicStream } from '@aepkit/quic';
 import { APPLICATION_CODE, type StreamRole } from '@aepkit/weida-codec';
 
 import { type Failure, WeidaError } from '../errors.js';
-import type { Place } from './send-line.js';
+import type { Place } from './send-queue.js';
 import { type Next, Stream, WINDOW_BYTES } from './stream.js';
 
 /** The first read from a stream of the other side, in bytes. It has room for most headers. */

@@ -44,13 +44,13 @@ function readInput({ lines, cursorLine }: Screen): InputState {
 
   const [marker, ...cells] = lines.slice(top + 1, bottom).flat();
   // The list of agents has a grey marker, and its input starts another session.
-  if (marker?.char !== MARKER || marker.look !== 'plain') return 'hidden';
+  if (marker?.char !== MARKER || marker.appearance !== 'plain') return 'hidden';
   const written = cells.filter(({ char }) => char.trim() !== '');
   return written.length === 0 || isSuggestion(written) ? 'empty' : 'filled';
 }
 
 /** An empty input can show a faint suggestion, with the cursor on its first character. */
 function isSuggestion(cells: readonly Cell[]): boolean {
-  const rest = cells[0]?.look === 'inverse' ? cells.slice(1) : cells;
-  return rest.length > 0 && rest.every(({ look }) => look === 'faint');
+  const rest = cells[0]?.appearance === 'inverse' ? cells.slice(1) : cells;
+  return rest.length > 0 && rest.every(({ appearance }) => appearance === 'faint');
 }

@@ -9,5 +9,5 @@ export const steering: Steering = {
     PostToolBatch: { stop: END_TURN },
   },
   // SIGINT would end the whole session.
-  stopKey: 'Escape',
+  stopKeystroke: 'Escape',
 };

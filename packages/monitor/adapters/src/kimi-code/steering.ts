@@ -5,5 +5,5 @@ export const steering: Steering = {
   // No output of a hook ends a turn. A timeout as long as a pause would turn all hooks off.
   pausePoints: { PreToolUse: { deny: DENY_CALL } },
   // At a permission prompt, it only denies the call. The pause point then denies the next ones.
-  stopKey: 'Escape',
+  stopKeystroke: 'Escape',
 };

@@ -16,7 +16,7 @@ import { defined } from '@aepkit/utils';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { controlCommand, type IsAwaited, sendCommand } from './send-command.js';
-import { closesRequest, ENDED_OTHERWISE } from './sent-answers.js';
+import { closesRequest, ENDED_ELSEWHERE } from './sent-answers.js';
 
 const requestCommand = (name: string) =>
   controlCommand(name)
@@ -100,7 +100,7 @@ async function respond(
   };
   const isAwaited: IsAwaited = (event) => event.subject === request && closesRequest(event);
   const isResult = await sendCommand(context, session, create, { flags, isAwaited });
-  if (isResult === false) throw new CliError(ENDED_OTHERWISE, EXIT.rejected);
+  if (isResult === false) throw new CliError(ENDED_ELSEWHERE, EXIT.rejected);
 }
 
 function readAnswer({ option, text, values }: RespondFlags): JsonObject {

@@ -5,7 +5,7 @@ import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 import { after, backgroundTimers } from '@aepkit/utils';
 
 /** Says that a question has ended in another way than by our answer. */
-export const ENDED_OTHERWISE =
+export const ENDED_ELSEWHERE =
   'not confirmed: the question was answered in the terminal, or has ended';
 const NO_SIGN = `not confirmed after ${CONFIRM_WITHIN_MS / 1000} s. Check the terminal of the agent`;
 
@@ -46,7 +46,7 @@ export class SentAnswers {
   push(event: AepEvent, isResult: boolean): void {
     if (!closesRequest(event)) return;
     const key = dedupeKey({ source: event.source, id: event.subject ?? '' });
-    this.#settle(key, isResult ? 'confirmed' : ENDED_OTHERWISE);
+    this.#settle(key, isResult ? 'confirmed' : ENDED_ELSEWHERE);
   }
 
   /** Returns a line for each result since the last call. */

@@ -7,7 +7,7 @@ import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import { importPast } from './import-past.js';
+import { importHistory } from './import-history.js';
 import { readCloudEvents } from './read-cloud-events.js';
 import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
 
@@ -72,7 +72,7 @@ async function importEvents(
       EXIT.usage,
     );
   }
-  if ((await importPast(context, flags)) === 'stopped') context.exitCode = EXIT.interrupted;
+  if ((await importHistory(context, flags)) === 'stopped') context.exitCode = EXIT.interrupted;
 }
 
 async function importLogs(

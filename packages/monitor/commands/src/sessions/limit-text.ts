@@ -46,7 +46,7 @@ export function findGauges(
 }
 
 /** Returns a line for each session whose context is filling up, or whose cache ends soon. */
-export function remarkLines(limits: Limits, sessions: readonly Session[]): string[] {
+export function limitHintLines(limits: Limits, sessions: readonly Session[]): string[] {
   const lines = sessions.flatMap((session) => {
     const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);
     const remarks = gauges === undefined ? [] : describeGauges(gauges, session, limits.now);

@@ -9,7 +9,7 @@ import { delay, formatCount, systemTimers } from '@aepkit/utils';
 import { connect, RequestError } from '../client/api.js';
 import { describeOffline, HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
-import { findGauges, limitLines, remarkLines } from './limit-text.js';
+import { findGauges, limitHintLines, limitLines } from './limit-text.js';
 import { sessionLines } from './session-text.js';
 
 /** `aep status`. */
@@ -88,7 +88,7 @@ async function loadLines(
   if (json === true) {
     return current.map((session) => exactJson({ ...session, ...findGauges(limits, session) }));
   }
-  const notes = [...remarkLines(limits, current), ...limitLines(limits)];
+  const notes = [...limitHintLines(limits, current), ...limitLines(limits)];
   return [
     ...statusLines(context, current, history.now, { seen, noteRows: notes.length }),
     ...notes,

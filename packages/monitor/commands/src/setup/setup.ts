@@ -18,7 +18,7 @@ import { findAgents, paintedDiff } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
 import { startInBackground } from '../collector/start.js';
 import type { MonitorContext } from '../context.js';
-import { importPast } from '../history/import-past.js';
+import { importHistory } from '../history/import-history.js';
 import { choose } from '../prompts.js';
 
 /** `aep setup`. */
@@ -195,5 +195,6 @@ async function offerImport(context: MonitorContext): Promise<void> {
     { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' },
     '1',
   );
-  if (period !== '3') await importPast(context, period === '1' ? { since: pastTime('30d') } : {});
+  if (period !== '3')
+    await importHistory(context, period === '1' ? { since: pastTime('30d') } : {});
 }

@@ -10,7 +10,7 @@ import { tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { expect, it } from 'vitest';
 
-import { importPast, resultLines } from '../../src/history/import-past.js';
+import { importHistory, resultLines } from '../../src/history/import-past.js';
 import { aepIn, createContext, startCollector } from '../support.js';
 
 const STOPPED = {
@@ -116,7 +116,7 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
   );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const host = createTestHost({ env: { HOME: home.path }, terminal: true });
-  await importPast(createContext(host), {
+  await importHistory(createContext(host), {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
   expect(host.written.stderr.split('\r\u001b[K').slice(1)).toEqual([

@@ -75,6 +75,6 @@ export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironme
  * Returns the file that takes the place of the socket in a hook folder, as on Windows. It has the
  * same content as {@link hookKeyFile}, so a hook command also finds the port.
  */
-export function folderKeyFile(folder: string): string {
+export function folderHookKeyFile(folder: string): string {
   return join(folder, 'key');
 }

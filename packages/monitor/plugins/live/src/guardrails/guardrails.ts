@@ -22,7 +22,7 @@ interface Allowance {
 }
 
 /** A reason to ask, and what "Go on" changes. */
-interface Finding {
+interface Violation {
   readonly reason: GuardrailReason;
   readonly onGoOn: () => void;
 }
@@ -65,13 +65,13 @@ export class Guardrails {
     const key = `${sessionId} ${turn.run}`;
     const allowance = this.#allowances.get(key) ?? { afterCall: 0, usd: 0 };
     this.#allowances.set(key, allowance);
-    const finding =
+    const violation =
       (await this.#checkFailures(open, allowance)) ??
       (await this.#checkTurnCost(open, allowance)) ??
       (await this.#checkDayCost());
-    if (finding === undefined) return;
+    if (violation === undefined) return;
 
-    const { reason, onGoOn } = finding;
+    const { reason, onGoOn } = violation;
     const prompt = `${describeGuardrailReason(reason)} Go on, or stop?`;
     const data = { [GUARDRAIL_SUBJECT]: reason };
     pauses.ask(name, turn.run, {
@@ -83,7 +83,7 @@ export class Guardrails {
     });
   }
 
-  async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
+  async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
     const limit = this.values['guardrail-failures'];
     if (limit === 0 || open.turn.failedCalls < limit) return undefined;
     const loop = await findLoop(this.#parts.history, open, allowance.afterCall);
@@ -97,7 +97,7 @@ export class Guardrails {
     };
   }
 
-  async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Finding | undefined> {
+  async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
     const limit = this.values['guardrail-turn-usd'];
     if (limit === 0) return undefined;
     const usd = await sumTurn(this.#parts.history, open, await this.#parts.prices());
@@ -111,7 +111,7 @@ export class Guardrails {
     };
   }
 
-  async #checkDayCost(): Promise<Finding | undefined> {
+  async #checkDayCost(): Promise<Violation | undefined> {
     const limit = this.values['guardrail-day-usd'];
     if (limit === 0) return undefined;
     const since = new Date().setHours(0, 0, 0, 0);

@@ -4,7 +4,7 @@ import { createSecret } from '@aepkit/access';
 import { localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
 import {
   createHookProof,
-  folderKeyFile,
+  folderHookKeyFile,
   hookKeyFile,
   isSameProof,
 } from '@aepkit/hook-client/protocol';
@@ -78,7 +78,7 @@ export function createHookProofs(
       const url = new URL(localUrl(address));
       ownPort = url.port;
 
-      for (const file of [hookKeyFile(url), ...folders.map(folderKeyFile)]) {
+      for (const file of [hookKeyFile(url), ...folders.map(folderHookKeyFile)]) {
         makeFolder(dirname(file));
         await writeOwnerToken(file, { url: url.origin, token: hookKey, pid: process.pid });
         writtenFiles.push(file);

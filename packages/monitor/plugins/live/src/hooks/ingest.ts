@@ -19,7 +19,7 @@ import {
 import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-import { CallCopies } from './call-copies.js';
+import { DuplicateCalls } from './duplicate-calls.js';
 
 /**
  * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
@@ -104,7 +104,7 @@ export function createHookIngest({
 }: HookIngestParts) {
   const queues = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
-  const copies = new CallCopies();
+  const copies = new DuplicateCalls();
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
 
   const findAdapter = (agent: unknown): HookAdapter => {

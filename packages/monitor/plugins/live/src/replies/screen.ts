@@ -31,7 +31,7 @@ export function parseLines(captured: string): Cell[][] {
     const cells: Cell[] = [];
     for (const [, attributes, char] of line.matchAll(TOKEN)) {
       if (attributes !== undefined) style = applyAttributes(style, attributes);
-      if (char !== undefined) cells.push({ char, look: toLook(style) });
+      if (char !== undefined) cells.push({ char, appearance: toAppearance(style) });
     }
     return cells;
   });
@@ -44,7 +44,7 @@ function applyAttributes(style: Style, attributes: string): Style {
   return changes.reduce<Style>((before, change) => ({ ...before, ...change }), style);
 }
 
-function toLook({ colour, isDim, isInverse }: Style): Cell['look'] {
+function toAppearance({ colour, isDim, isInverse }: Style): Cell['appearance'] {
   if (isInverse === true) return 'inverse';
   if (isDim === true || GREY.test(colour ?? '')) return 'faint';
   return colour === undefined ? 'plain' : 'coloured';

@@ -7,7 +7,7 @@ import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
-import { findHabits, type Habit } from './often-allowed.js';
+import { findRepeatedApprovals, type RepeatedApproval } from './often-allowed.js';
 
 const MAX_ROWS = 10;
 
@@ -21,11 +21,11 @@ export const rulesPlugin = definePlugin({
       async (selection, caller) => {
         // Even the counts would say something about commands and folders.
         const maySee = mayReadContent(caller) && mayAccessSender(caller, OWNER);
-        const habits = maySee ? await findHabits(history, selection) : [];
+        const approvals = maySee ? await findRepeatedApprovals(history, selection) : [];
         const rows: OftenAllowed[] = [];
-        for (const habit of habits) {
+        for (const approval of approvals) {
           if (rows.length === MAX_ROWS) break;
-          if (!(await isSettled(habit))) rows.push(await viewHabit(habit));
+          if (!(await isSettled(approval))) rows.push(await viewHabit(approval));
         }
         return { rows };
       },
@@ -45,15 +45,18 @@ export const rulesPlugin = definePlugin({
 });
 
 /** Returns whether the agent has a rule for it by now. */
-async function isSettled({ agent, text, hasRule }: Habit): Promise<boolean> {
+async function isSettled({ agent, text, hasRule }: RepeatedApproval): Promise<boolean> {
   const rules = AGENTS.has(agent) ? await findAllowRules(agent) : [];
   return hasRule || rules.some(({ command }) => command === text);
 }
 
-async function viewHabit({ hasRule: _hasRule, ...habit }: Habit): Promise<OftenAllowed> {
-  const agent = await AGENTS.get(habit.agent)?.();
+async function viewHabit({
+  hasRule: _hasRule,
+  ...approval
+}: RepeatedApproval): Promise<OftenAllowed> {
+  const agent = await AGENTS.get(approval.agent)?.();
   const allow = agent?.hookSettings.permissions?.allow;
-  if (agent === undefined || allow?.tool !== habit.tool) return { ...habit, offer: null };
-  const rule = createRule(agent, habit.text);
-  return { ...habit, offer: rule === undefined ? null : { rule, effect: allow.effect } };
+  if (agent === undefined || allow?.tool !== approval.tool) return { ...approval, offer: null };
+  const rule = createRule(agent, approval.text);
+  return { ...approval, offer: rule === undefined ? null : { rule, effect: allow.effect } };
 }

@@ -19,7 +19,7 @@ export interface Selection {
 }
 
 /** The permission prompts of one agent with the same tool and text. */
-export interface Habit {
+export interface RepeatedApproval {
   readonly agent: string;
   readonly tool: string;
   readonly text: string;
@@ -30,7 +30,10 @@ export interface Habit {
 }
 
 /** Returns what was allowed at least three times and never denied, the longest wait first. */
-export async function findHabits(history: HistoryReader, selection: Selection): Promise<Habit[]> {
+export async function findRepeatedApprovals(
+  history: HistoryReader,
+  selection: Selection,
+): Promise<RepeatedApproval[]> {
   const requests = await history.rows('requests', {
     since: selection.since,
     senders: [OWNER],
@@ -44,14 +47,14 @@ export async function findHabits(history: HistoryReader, selection: Selection): 
     ({ sessionId, tool, text }) => JSON.stringify([agents.get(sessionId), tool, text]),
   );
 
-  const habits: Habit[] = [];
+  const approvals: RepeatedApproval[] = [];
   for (const group of groups.values()) {
     const [latest] = group;
     if (group.length < MIN_TIMES || !latest?.tool || !latest.text) continue;
     const decisions = await Promise.all(group.map((request) => findDecision(history, request)));
     const allowed = group.filter((_, index) => decisions[index] === 'allow');
     if (allowed.length < MIN_TIMES || decisions.includes('deny')) continue;
-    habits.push({
+    approvals.push({
       agent: agents.get(latest.sessionId) ?? '',
       tool: latest.tool,
       text: latest.text,
@@ -63,7 +66,7 @@ export async function findHabits(history: HistoryReader, selection: Selection): 
       hasRule: latest.answer === ALWAYS_ALLOW,
     });
   }
-  return habits.sort((a, b) => b.waitedMs - a.waitedMs);
+  return approvals.sort((a, b) => b.waitedMs - a.waitedMs);
 }
 
 /** Returns the agent of each selected session, by session id. */

@@ -14,7 +14,12 @@ import {
   type SessionName,
   toSessionKey,
 } from '../hooks/index.js';
-import { type FindTerminal, pressKey, type SessionPane, takesKeys } from '../terminal/index.js';
+import {
+  acceptsKeystrokes,
+  type FindTerminal,
+  sendKeystroke,
+  type SessionPane,
+} from '../terminal/index.js';
 import { withServer } from './agent-server.js';
 
 /** Sessions that are remembered as unattended. */
@@ -105,20 +110,20 @@ export class Channels {
   }
 
   async #findKey({ steering }: Agent, name: SessionName) {
-    const key = steering?.stopKey;
+    const key = steering?.stopKeystroke;
     if (key === undefined) return undefined;
     if ((await this.#findPane(name))?.readState() === undefined) return undefined;
     return async (_run: string, isOpen: () => boolean): Promise<void> => {
       // Look again: by now, the pane may run something else. In an idle agent, the key can open a
       // menu.
       const pane = await this.#findPane(name);
-      if (pane?.readState() === 'active' && isOpen()) await pressKey(pane, key);
+      if (pane?.readState() === 'active' && isOpen()) await sendKeystroke(pane, key);
     };
   }
 
   async #findPane(name: SessionName): Promise<SessionPane | undefined> {
     const pane = await this.#parts.findTerminal(name);
-    return pane !== undefined && (await takesKeys(pane)) ? pane : undefined;
+    return pane !== undefined && (await acceptsKeystrokes(pane)) ? pane : undefined;
   }
 
   #hasPlugin(name: SessionName): boolean {

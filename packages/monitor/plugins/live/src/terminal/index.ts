@@ -4,13 +4,13 @@ import { ROUTES, type Terminal } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { LIVE_SESSIONS, type LiveSessions, type SessionName } from '../hooks/index.js';
 import { HISTORY } from '@aepkit/storage';
 import { quoteWord } from '@aepkit/utils';
 
+import { LIVE_SESSIONS, type LiveSessions, type SessionName } from '../hooks/index.js';
 import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
 
-export { pressKey, takesKeys } from './keys.js';
+export { sendKeystroke, acceptsKeystrokes } from './keystrokes.js';
 export type { TmuxPane } from './tmux-pane.js';
 
 /** The tmux pane of a session. */

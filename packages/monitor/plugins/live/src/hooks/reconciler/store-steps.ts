@@ -15,7 +15,7 @@ import { Slices } from '@aepkit/utils/slices';
 
 import type { HookIngest } from '../ingest.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
-import { toStepKey } from '../transcripts/read-file.js';
+import { toStepIdempotencyKey } from '../transcripts/read-file.js';
 import { isImported } from '../transcripts/stored-session.js';
 import type { SavedSession } from './saved-sessions.js';
 
@@ -89,7 +89,7 @@ async function* toEvents(
   const slices = new Slices();
   for (const step of steps) {
     await slices.next();
-    const idempotencyKey = toStepKey(adapter.agent, step.id);
+    const idempotencyKey = toStepIdempotencyKey(adapter.agent, step.id);
     try {
       const record = await readStep(step, adapter, { ...levels, idempotencyKey });
       for (const { event } of adapter.place(record)) yield event;

@@ -251,7 +251,7 @@ class Conversion {
     const records: HookRecord[] = [];
     try {
       for (const { id, time, payload, events } of steps) {
-        const idempotencyKey = toStepKey(this.#adapter.agent, id);
+        const idempotencyKey = toStepIdempotencyKey(this.#adapter.agent, id);
         records.push(this.#adapter.read(payload, { idempotencyKey, time, events, isStored }));
       }
     } catch (error) {
@@ -286,7 +286,7 @@ function isRejection(error: unknown): boolean {
 }
 
 /** Returns the idempotency key of a step. The ids of its Events follow from it. */
-export function toStepKey(agent: string, step: string): string {
+export function toStepIdempotencyKey(agent: string, step: string): string {
   return deriveIdempotencyKey(`${agent} ${step}`);
 }
 

@@ -6,7 +6,7 @@ import { errorMessage } from './errors.js';
 import type { Listening } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 
-/** Options of {@link createUpkeep}. */
+/** Options of {@link createHousekeeping}. */
 export interface UpkeepOptions extends EndpointParts {
   readonly tokenFile: string | undefined;
   /** Content of `tokenFile` at the start. */
@@ -26,7 +26,7 @@ export interface UpkeepOptions extends EndpointParts {
  * Each call compares the content of the files, because file watchers miss a symbolic link that gets
  * a new target, as with certbot and Kubernetes.
  */
-export function createUpkeep({
+export function createHousekeeping({
   values,
   tokenFile,
   tokenText,

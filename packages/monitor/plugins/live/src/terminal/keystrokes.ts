@@ -3,7 +3,7 @@ import { run } from './agent-terminal.js';
 import type { TmuxPane } from './tmux-pane.js';
 
 /** Returns whether a key would reach the program in a pane, and no other. Never rejects. */
-export async function takesKeys({ id, tmux }: TmuxPane): Promise<boolean> {
+export async function acceptsKeystrokes({ id, tmux }: TmuxPane): Promise<boolean> {
   try {
     const state = await tmux('display-message', '-p', '-t', id, '#{pane_synchronized} #{pane_tty}');
     const [isSynchronized, device = ''] = state.trim().split(' ');
@@ -18,10 +18,10 @@ export async function takesKeys({ id, tmux }: TmuxPane): Promise<boolean> {
 }
 
 /**
- * Presses a key by its name in tmux, such as `Escape`. Check {@link takesKeys} first. Rejects if
- * tmux fails.
+ * Presses a key by its name in tmux, such as `Escape`. Check {@link acceptsKeystrokes} first.
+ * Rejects if tmux fails.
  */
-export async function pressKey({ id, tmux }: TmuxPane, key: string): Promise<void> {
+export async function sendKeystroke({ id, tmux }: TmuxPane, key: string): Promise<void> {
   // While a person scrolls, tmux itself would take the key. Before 3.2, it lacks this flag.
   await tmux('copy-mode', '-q', '-t', id).catch(() => undefined);
   await tmux('send-keys', '-t', id, key);

@@ -20,7 +20,7 @@ interface SeenCall {
  * each of them, with the same payload. Equal calls from one file are not copies: an agent can run
  * the same command twice. So the second call from one file is matched to the second from another.
  */
-export class CallCopies {
+export class DuplicateCalls {
   /** By the digest of what the calls say. */
   readonly #seen = new BoundedMap<readonly SeenCall[]>(MAX_CALLS);
 

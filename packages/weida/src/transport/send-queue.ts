@@ -30,7 +30,7 @@ interface Entry {
 }
 
 /** The one-way messages of a connection, from the oldest unfinished one on. */
-export class SendLine {
+export class SendQueue {
   readonly #entries = new Set<Entry>();
   readonly #streamWindowBytes: number;
   readonly #maxBytes: number;

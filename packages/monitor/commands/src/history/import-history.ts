@@ -44,7 +44,7 @@ const STORED = {
  * Imports the past sessions of agents from the files in which they keep them. Returns `stopped`
  * after Ctrl-C.
  */
-export async function importPast(
+export async function importHistory(
   context: MonitorContext,
   { url, since, capture, dryRun, json, ...flags }: PastFlags,
 ): Promise<'done' | 'stopped'> {
