@@ -63,7 +63,7 @@ async function deskOf(data: string, url: string): Promise<Desk> {
   })();
   await subscription.opened;
   return {
-    sender,
+    dispatcher,
     client,
     events,
     event: (fits) =>

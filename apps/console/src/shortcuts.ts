@@ -32,7 +32,7 @@ export function useListener<Type extends keyof DocumentEventMap>(
 
 /** Adds shortcuts while a component is shown. They override those of the whole page. */
 export function useShortcuts(shortcuts: Shortcuts): void {
-  useListener('keydown', (event) => runKey(keys, event));
+  useListener('keydown', (event) => runKey(shortcuts, event));
 }
 
 /** Listens to the keys of the whole page, and to those that move among rows. */
@@ -56,7 +56,7 @@ export function listenForShortcuts(shortcuts: Shortcuts): void {
     if (target.matches('.act')) {
       runKey({ ArrowLeft: () => rowsIn(target.parentElement)[0]?.focus() }, event);
     }
-    runKey({ ...keys, j: next, k: previous }, event);
+    runKey({ ...shortcuts, j: next, k: previous }, event);
     if (event.key === 'Escape' && target.matches('input')) target.blur();
   });
 }
@@ -72,7 +72,7 @@ function runKey(shortcuts: Shortcuts, event: KeyboardEvent): void {
   if (document.querySelector(TAKES_KEYS) !== null) return;
   // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the
   // arrows always work.
-  if (event.key.length === 1 && !settings.value.shortcuts) return;
+  if (event.key.length === 1 && !settings.value.keys) return;
   event.preventDefault();
   action();
 }

@@ -612,18 +612,18 @@ describe('GET /events and GET /.well-known/aep', () => {
     ];
     await using open = await endpoint({ access: { tokens } });
     expect((await fetch(`${open.url}/events`)).status).toBe(200);
-    await using gated = await endpoint({ access: { tokens, publicDiscovery: false } });
+    await using restricted = await endpoint({ access: { tokens, publicDiscovery: false } });
     const ask = async (token?: string): Promise<number> =>
       (
         await fetch(
-          `${gated.url}/.well-known/aep`,
+          `${restricted.url}/.well-known/aep`,
           token === undefined ? {} : { headers: { authorization: `Bearer ${token}` } },
         )
       ).status;
     expect([await ask(), await ask('x'.repeat(32)), await ask(observer), await ask(TOKEN)]).toEqual(
       [401, 401, 200, 200],
     );
-    expect(gated.rejections).toMatchObject([
+    expect(restricted.rejections).toMatchObject([
       { route: 'discovery', status: 401 },
       { route: 'discovery', status: 401 },
     ]);

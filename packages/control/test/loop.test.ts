@@ -111,7 +111,7 @@ async function startRelay() {
 
 type Relay = Awaited<ReturnType<typeof startRelay>>;
 
-/** A sender that subscribes to everything. */
+/** A dispatcher that subscribes to everything. */
 function desk(relay: Relay): {
   dispatcher: Dispatcher;
   seen: WireEvent[];
@@ -125,7 +125,12 @@ function desk(relay: Relay): {
   });
   const { connection, seen, say } = relay.connect({ role: 'both', agent: 'desk' });
   connection.subscribe({ id: 'all' });
-  return { sender, seen, connection, send: (wire) => say(wire).catch((error: unknown) => error) };
+  return {
+    dispatcher,
+    seen,
+    connection,
+    send: (wire) => say(wire).catch((error: unknown) => error),
+  };
 }
 
 const types = (all: readonly WireEvent[]) => all.map(({ event }) => event.type);
@@ -161,7 +166,7 @@ describe('the loop of a request', () => {
       };
     });
     target.createAck({ type: 'progress.status' });
-    const { sender, seen, send } = desk(relay);
+    const { dispatcher, seen, send } = desk(relay);
     await target.say(request);
     const wrong = dispatcher.respond(request.event, { text: 'perhaps' }, { capture: 'full' });
     await send(wrong.wire);
@@ -217,7 +222,7 @@ describe('the loop of a request', () => {
     }));
     await target.say(buildWire({ seq: 0, source: 'aep://test/agent/a1/session/s1' }));
     target.createAck({ type: 'progress.status' });
-    const { sender, seen, send } = desk(relay);
+    const { dispatcher, seen, send } = desk(relay);
     const { wire, id } = dispatcher.command('control.pause', { session: 's1' });
     await send(wire);
     await relay.settle();

@@ -7,7 +7,7 @@ import type { Listening } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 
 /** Options of {@link createHousekeeping}. */
-export interface UpkeepOptions extends EndpointParts {
+export interface HousekeepingOptions extends EndpointParts {
   readonly tokenFile: string | undefined;
   /** Content of `tokenFile` at the start. */
   readonly tokenText: string;
@@ -36,7 +36,7 @@ export function createHousekeeping({
   listening,
   hub,
   log,
-}: UpkeepOptions): () => Promise<readonly string[]> {
+}: HousekeepingOptions): () => Promise<readonly string[]> {
   // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
   const loaded = { tokenText, token: values.token, tls };
   let problems: readonly string[] = [];

@@ -8,7 +8,7 @@ import { now } from '../../src/live.js';
 import { AddCommand } from '../../src/setup/add-command.js';
 import { CaptureLevel } from '../../src/setup/capture.js';
 import { Guardrails } from '../../src/setup/guardrails.js';
-import { ImportHistory } from '../../src/setup/import-past.js';
+import { ImportHistory } from '../../src/setup/import-history.js';
 import { KeepRunning } from '../../src/setup/keep-running.js';
 import { Notifications } from '../../src/setup/notifications.js';
 import { Phone } from '../../src/setup/phone.js';

@@ -85,8 +85,8 @@ export async function openLink(
     const earlier =
       id === undefined ? [] : await Array.fromAsync(storedEvents(context, endpoint, { session }));
     const ackWindowMs = ackWindow ?? (await findAckWindow(client, session));
-    let sent = create(sender, defined({ ackWindowMs }));
-    // This must follow `create`, because the sender ignores Events of a command that it has not
+    let sent = create(dispatcher, defined({ ackWindowMs }));
+    // This must follow `create`, because the dispatcher ignores Events of a command that it has not
     // created yet.
     earlier.forEach(observe);
 

@@ -2,7 +2,7 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { askAnswer, type Reply } from '../../src/control/ask-answer.js';
+import { askAnswer, type AskResult } from '../../src/control/ask-answer.js';
 
 const request = (data: JsonObject): AepEvent =>
   buildEvent({
@@ -21,7 +21,7 @@ const OPTIONS = {
 async function answer(
   data: JsonObject,
   ...lines: string[]
-): Promise<{ asked: Reply; told: string[]; left: number }> {
+): Promise<{ asked: AskResult; told: string[]; left: number }> {
   const told: string[] = [];
   const asked = await askAnswer(request(data), {
     ask: () => Promise.resolve(lines.shift()),

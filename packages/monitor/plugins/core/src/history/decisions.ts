@@ -60,7 +60,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
     );
   }
 
-  const outcome = await sendCommand({ ...given, session: request.session ?? '' }, (sender) =>
+  const outcome = await sendCommand({ ...given, session: request.session ?? '' }, (dispatcher) =>
     dispatcher.respond(request, given.decision),
   );
   if (outcome.type === 'accepted') return outcome;
@@ -149,7 +149,7 @@ async function hasLookalike(
 /** Sends a command as a client on a connection would. The agent's side says whether it counts. */
 export async function sendCommand(
   given: Pick<GivenDecision, 'hub' | 'principal' | 'name'> & { readonly session: string },
-  create: (dispatcher: Dispatcher) => ReturnType<Sender['command']>,
+  create: (dispatcher: Dispatcher) => ReturnType<Dispatcher['command']>,
 ): Promise<CommandOutcome> {
   const { hub, principal, name, session } = given;
   const dispatcher = createDispatcher({ source: `aep://${name}/console`, agent: name });
@@ -166,7 +166,7 @@ export async function sendCommand(
     const filter = { text: JSON.stringify({ session }) };
     connection.subscribe({ id: 'command', filter });
 
-    const { id, wire, outcome } = create(sender);
+    const { id, wire, outcome } = create(dispatcher);
     try {
       await hub.ingest([wire], { principal, via: 'connection', connection: peer });
     } catch (error) {

@@ -25,7 +25,7 @@ export const rulesPlugin = definePlugin({
         const rows: OftenAllowed[] = [];
         for (const approval of approvals) {
           if (rows.length === MAX_ROWS) break;
-          if (!(await isSettled(approval))) rows.push(await viewHabit(approval));
+          if (!(await isSettled(approval))) rows.push(await viewApproval(approval));
         }
         return { rows };
       },
@@ -50,7 +50,7 @@ async function isSettled({ agent, text, hasRule }: RepeatedApproval): Promise<bo
   return hasRule || rules.some(({ command }) => command === text);
 }
 
-async function viewHabit({
+async function viewApproval({
   hasRule: _hasRule,
   ...approval
 }: RepeatedApproval): Promise<OftenAllowed> {

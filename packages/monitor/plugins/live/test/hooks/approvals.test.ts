@@ -185,7 +185,7 @@ async function bench(
       for (const adapter of adapters.values()) adapter.forget('s');
       fixture.approvals = start(instance);
     },
-    sender,
+    dispatcher,
     events,
     texts,
     onEvent: () => undefined,

@@ -10,7 +10,7 @@ import { tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { expect, it } from 'vitest';
 
-import { importHistory, resultLines } from '../../src/history/import-past.js';
+import { importHistory, resultLines } from '../../src/history/import-history.js';
 import { aepIn, createContext, startCollector } from '../support.js';
 
 const STOPPED = {
