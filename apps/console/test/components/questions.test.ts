@@ -252,8 +252,9 @@ describe('a form', () => {
         { id: 'empty' },
       ),
     );
-    for (const name of ['Yes', 'a', 'c'])
+    for (const name of ['Yes', 'a', 'c']) {
       await click(screen.getAllByRole('checkbox', { name })[0]!);
+    }
     await click('Answer');
     expect(decisions(collector)).toEqual([{ values: { yes: true, no: false, some: ['a', 'c'] } }]);
   });

@@ -35,7 +35,7 @@ vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const SAVE = 'PUT /api/settings';
 
-/** Gives the collector these settings, and lets it apply each change. Returns the changes so far. */
+/** Gives the collector these settings. Returns the list of changes that it has applied. */
 function withSettings(collector: FakeCollector, settings: Record<string, SettingState>): unknown[] {
   const saved: unknown[] = [];
   settingStates.value = settings;

@@ -1,6 +1,6 @@
 // Every test gets its own home folder, collector and browser context. Only the browser process is
 // shared, by the tests of one file.
-import { tempDir, type TempDir } from '@aepkit/testkit';
+import { type TempDir, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { stubHome } from '@aepkit/testkit/system';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
@@ -36,6 +36,7 @@ function justAfterMidnight(): string {
 /** The fixtures, for a test that has its own condition for skipping. */
 export const pageTest = test.extend<Fixtures>({
   browser: [
+    // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
     async ({}, use) => {
       await using browser = await launchBrowser();
       await use(browser);
@@ -43,6 +44,7 @@ export const pageTest = test.extend<Fixtures>({
     { scope: 'file' },
   ],
 
+  // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
   async home({}, use) {
     await using home = await tempDir();
     stubHome(home.path);

@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 
 // By default, Playwright matches a name anywhere in the text, so "More" would also find "and 3
-// more" once that has loaded. These locators match a string exactly. Use a pattern for anything else.
+// more" once that has loaded. These locators match a string exactly. Otherwise, pass a pattern.
 
 export function button(scope: Page | Locator, name: string | RegExp): Locator {
   return scope.getByRole('button', { name, exact: true });

@@ -1,6 +1,5 @@
-import type { TestCollector } from './collector.js';
-
 import { createSampleWork } from '../../../scripts/sample-work.mjs';
+import type { TestCollector } from './collector.js';
 
 /** Imports one session of the sample work, and returns its path in the page. */
 export async function importSample(collector: TestCollector, session: string): Promise<string> {

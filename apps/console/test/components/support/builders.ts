@@ -24,7 +24,7 @@ export function buildTurn(number: number, outcome: Turn['outcome'] = 'working'):
   return { number, outcome, startedAt: NOW, prompt: null, answer: null, error: null } as Turn;
 }
 
-/** Returns a session that is working on its third turn. The page keeps drafts by id, so each is new. */
+/** Returns a session in its third turn. Each gets a new id, because the page keeps drafts by id. */
 export function buildSession(overrides: Partial<Session> = {}): Session {
   lastSessionId += 1;
   return {

@@ -43,6 +43,7 @@ export class FakeCollector {
 /** A test of a page that is connected, has a key, and knows Claude Code. */
 export const it = test.extend<{ collector: FakeCollector }>({
   collector: [
+    // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
     async ({}, use) => {
       vi.useFakeTimers({ now: NOW });
       hasKey.value = true;

@@ -1,0 +1,92 @@
+// @vitest-environment happy-dom
+import { screen } from '@testing-library/dom';
+import { expect, vi } from 'vitest';
+
+import { pushKey } from '../../src/phone/push.js';
+import { settings } from '../../src/settings.js';
+import { ThisBrowser } from '../../src/setup/browser.js';
+import { alertText, click, it, show } from './support/fixtures.js';
+
+vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
+
+const SUBSCRIPTION = { endpoint: 'https://push.example/1', keys: { p256dh: 'p', auth: 'a' } };
+
+/** Fakes a browser whose user responds to the permission prompt with `permission`. */
+function stubBrowser(permission: NotificationPermission) {
+  const notification = {
+    permission: 'default',
+    requestPermission: () => Promise.resolve((notification.permission = permission)),
+  };
+  const registration = {
+    pushManager: { subscribe: vi.fn().mockResolvedValue({ toJSON: () => SUBSCRIPTION }) },
+    unregister: vi.fn(),
+  };
+  const serviceWorker = {
+    register: vi.fn(),
+    ready: Promise.resolve(registration),
+    getRegistration: () => Promise.resolve(registration),
+  };
+  vi.stubGlobal('Notification', notification).stubGlobal('navigator', { serviceWorker });
+  return registration;
+}
+
+const toggle = () => click(screen.getByRole('checkbox'));
+
+it.beforeEach(() => {
+  const before = settings.value;
+  pushKey.value = 'key-of-the-collector';
+  return () => {
+    settings.value = before;
+    pushKey.value = undefined;
+  };
+});
+
+it('Web Push subscribes with the key of the collector, and turning it off undoes that', async ({
+  collector,
+}) => {
+  const { pushManager, unregister } = stubBrowser('granted');
+  await show(ThisBrowser, {});
+  await toggle();
+  expect(pushManager.subscribe.mock.calls).toMatchObject([
+    [{ applicationServerKey: pushKey.value }],
+  ]);
+  expect(settings.value.push).toBe('on');
+
+  await toggle();
+  expect(collector.writes).toEqual([
+    ['PUT /api/push', { body: SUBSCRIPTION }],
+    ['DELETE /api/push', undefined],
+  ]);
+  expect([settings.value.push, unregister.mock.calls.length]).toEqual(['off', 1]);
+});
+
+it('Web Push stays off if the user denies the permission', async ({ collector }) => {
+  stubBrowser('denied');
+  await show(ThisBrowser, {});
+  await toggle();
+  expect(alertText()).toMatch(/^Allow notifications for this page/);
+  expect([collector.writes, settings.value.push]).toEqual([[], 'ask']);
+});
+
+it('Web Push stays off if the collector refuses the subscription', async ({ collector }) => {
+  stubBrowser('granted');
+  collector.refuse('PUT /api/push', 'unknown push service');
+  await show(ThisBrowser, {});
+  await toggle();
+  expect(alertText()).toMatch(/^Unknown push service/);
+  expect(settings.value.push).toBe('ask');
+});
+
+it.for([
+  ['granted', true],
+  ['default', false],
+] as const)(
+  'without Web Push, the permission %s turns on notifications from the tab: %s',
+  async ([permission, isOn]) => {
+    stubBrowser(permission);
+    pushKey.value = undefined;
+    await show(ThisBrowser, {});
+    await toggle();
+    expect(settings.value.notify).toBe(isOn);
+  },
+);
