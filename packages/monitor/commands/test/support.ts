@@ -7,6 +7,7 @@ import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
 import { dataFolder, settingsFile } from '@aepkit/config/folders';
 import { renderSessionHtml } from '@aepkit/console';
 import { RELAY } from '@aepkit/relay';
+import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 
 import { type App, findLocalCollector, monitorCommands, MonitorContext } from '../src/index.js';
@@ -76,4 +77,15 @@ export async function startCollector({ home }: Aep, settings: CollectorSettings 
   let closed: Promise<void> | undefined;
   const close = () => (closed ??= collector.close().finally(() => borrowed[Symbol.dispose]()));
   return { url: collector.url, port: String(collector.port), close, [Symbol.asyncDispose]: close };
+}
+
+/** Stores the Events of one session, each with its text, in this order. */
+export async function postEvents({ url }: TestCollector, events: readonly EventOverrides[]) {
+  const common = { capture: 'redacted', run: 'r1', time: new Date().toISOString() };
+  const response = await fetch(`${url}/events`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
+    body: events.map((event, seq) => buildWire({ ...common, seq, ...event }).json).join('\n'),
+  });
+  if (!response.ok) throw new Error(await response.text());
 }

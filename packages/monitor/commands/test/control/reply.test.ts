@@ -1,0 +1,130 @@
+import type { Reply, ReplyState } from '@aepkit/api';
+import { tempDir } from '@aepkit/testkit';
+import { describe, expect, it } from 'vitest';
+
+import { fakeApi } from '../fake-api.js';
+import { aepIn, postEvents, startCollector } from '../support.js';
+
+const REPLIES = '/api/sessions/7/replies';
+const EARLIER: Reply = { id: 'earlier-reply', text: 'Hi', kind: 'prompt', state: 'queued', obstacle: null };
+const AFTER_TURN = { channel: { kind: 'prompt', when: 'after-turn' } } as const;
+const NOTE = { channel: { kind: 'note', when: 'soon' } } as const;
+
+interface Scenario extends Partial<ReplyState> {
+  /** What becomes of a sent reply, one step per poll. A poll after the last step fails. */
+  readonly steps?: readonly Partial<Reply>[];
+  readonly input?: string;
+}
+
+/** Runs `aep reply 3f2a` against a scripted collector. */
+async function reply(args: readonly string[], { steps = [{ state: 'arrived' }], input = '', ...state }: Scenario = {}) {
+  const pending = [...steps];
+  await using home = await tempDir();
+  await using api = await fakeApi({
+    'GET /api/sessions': () => ({ now: 0, sessions: [{ sessionId: 7, session: '3f2a-whole' }] }),
+    [`GET ${REPLIES}`]: (): ReplyState => {
+      const initial: ReplyState = { turn: 3, channel: { kind: 'prompt', when: 'now' }, obstacle: null, latest: null, ...state };
+      const id = api.writes[0]?.body?.id;
+      if (typeof id !== 'string') return initial;
+      return { ...initial, latest: { ...EARLIER, id, ...(pending.shift() ?? { id: 'polled-too-often' }) } };
+    },
+    [`POST ${REPLIES}`]: () => EARLIER,
+    [`DELETE ${REPLIES}/${EARLIER.id}`]: () => ({ text: 'Go\n\u001b[2Jahead' }),
+  });
+  const exit = await aepIn(home.path).run(['reply', '3f2a', ...args, '--url', api.url], { input });
+  return { ...exit, writes: api.writes, unseenSteps: pending.length };
+}
+
+describe('sending', () => {
+  it('aep reply sends its words as a prompt for the turn that it saw, and waits until it arrives', async () => {
+    const steps = [{ state: 'sending' }, { state: 'arrived' }] as const;
+    expect(await reply(['Go', 'ahead'], { steps })).toEqual({
+      code: 0,
+      stdout: '',
+      stderr: 'Arrived, as your prompt.\n',
+      writes: [{ route: `POST ${REPLIES}`, body: { id: expect.any(String), text: 'Go ahead', kind: 'prompt', turn: 3, after: null } }],
+      unseenSteps: 0,
+    });
+  });
+
+  it('aep reply names the reply that it follows, so the collector can detect a crossed one', async () => {
+    const { writes } = await reply(['Go'], { latest: EARLIER });
+    expect(writes[0]?.body).toMatchObject({ after: EARLIER.id });
+  });
+
+  it('aep reply reads standard input for a lone dash, and only then', async () => {
+    const input = 'Two\nlines';
+    expect((await reply(['-'], { input })).writes[0]?.body).toMatchObject({ text: input });
+    expect((await reply(['-', 'a'], { input })).writes[0]?.body).toMatchObject({ text: '- a' });
+  });
+
+  it('aep reply sends a note only with --note', async () => {
+    expect(await reply(['Go'], NOTE)).toMatchObject({ code: 3, stderr: expect.stringContaining('add --note'), writes: [] });
+    expect(await reply(['Go', '--note'], NOTE)).toMatchObject({ code: 0, stderr: 'Arrived, as a note.\n', writes: [{ body: { kind: 'note' } }] });
+  });
+
+  it('aep reply --note still sends a prompt if it can', async () => {
+    expect(await reply(['Go', '--note'])).toMatchObject({ writes: [{ body: { kind: 'prompt' } }] });
+  });
+
+  it.each([
+    ['replies-off', 'aep: not sent: No. Turn them on in the Settings of the page: aep open\n'],
+    ['asks-you', 'aep: not sent: No.\n'],
+  ] as const)('aep reply sends nothing past the obstacle %s', async (code, stderr) => {
+    const blocked = { channel: null, obstacle: { code, message: 'No.' } };
+    expect(await reply(['Go', '--note'], blocked)).toMatchObject({ code: 3, stderr, writes: [] });
+  });
+
+  it.each([[[]], [['Go', '--take-back']]])('aep reply %j is a usage error', async (args) => {
+    expect(await reply(args, { latest: EARLIER })).toMatchObject({ code: 2, writes: [] });
+  });
+
+  it('aep reply needs a running collector, although it finds the session in the data folder', async () => {
+    await using home = await tempDir();
+    const aep = aepIn(home.path);
+    const collector = await startCollector(aep);
+    await postEvents(collector, [{ session: 'stored', type: 'run.started', data: {} }]);
+    await collector.close();
+    expect(await aep.run(['reply', 'stored', 'Go'], { env: { AEP_PORT: '9' } })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('a reply needs a running collector'),
+    });
+  });
+});
+
+describe('a queued reply', () => {
+  it('aep reply returns once a reply is queued, and says how to take it back', async () => {
+    expect(await reply(['Go'], AFTER_TURN)).toMatchObject({
+      code: 0,
+      stderr: 'Queued until this turn ends. To take it back, run: aep reply 3f2a --take-back\n',
+      unseenSteps: 1,
+    });
+  });
+
+  it.each<[string, Partial<Reply>, number, string]>([
+    ['arrives', { state: 'arrived' }, 0, 'Arrived, as your prompt.'],
+    ['is taken back', { state: 'taken-back' }, 3, 'aep: it was taken back'],
+    ['is not sent', { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.' } }, 3, 'aep: not sent: It ended.'],
+    ['is not confirmed', { state: 'unconfirmed' }, 1, 'but it may still arrive'],
+    ['is replaced by one that arrives', { id: 'of-another', state: 'arrived' }, 1, 'another reply has come since'],
+  ])('aep reply --wait ends when the reply %s', async (_outcome, step, code, message) => {
+    expect(await reply(['Go', '--wait'], { ...AFTER_TURN, steps: [{ state: 'queued' }, step] })).toMatchObject({
+      code,
+      stderr: expect.stringContaining(message),
+      unseenSteps: 0,
+    });
+  });
+
+  it.each(['queued', 'not-sent'] as const)('aep reply --take-back removes a reply that is %s, and prints it escaped', async (state) => {
+    expect(await reply(['--take-back'], { latest: { ...EARLIER, state } })).toMatchObject({
+      code: 0,
+      stdout: 'Go\n\\x1b[2Jahead\n',
+      writes: [{ route: `DELETE ${REPLIES}/${EARLIER.id}` }],
+    });
+  });
+
+  it.each(['sending', 'arrived', 'unconfirmed', 'taken-back', undefined] as const)('aep reply --take-back leaves a reply alone that is %s', async (state) => {
+    const latest = state === undefined ? null : { ...EARLIER, state };
+    expect(await reply(['--take-back'], { latest })).toMatchObject({ code: 3, stderr: 'aep: no reply waits for this session\n', writes: [] });
+  });
+});

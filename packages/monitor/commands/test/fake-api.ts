@@ -1,0 +1,40 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+/** A request that changes something. */
+interface Write {
+  readonly route: string;
+  readonly body: Readonly<Record<string, unknown>> | undefined;
+}
+
+/**
+ * Starts a server that plays the API of a collector. `routes` maps a method and path, such as
+ * `GET /api/sessions`, to a function that returns the response. Anything else gets a 404.
+ */
+export async function fakeApi(routes: Readonly<Record<string, () => object>>) {
+  const writes: Write[] = [];
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const route = `${request.method} ${request.url?.split('?')[0]}`;
+      if (request.method !== 'GET') {
+        writes.push({ route, body: body === '' ? undefined : (JSON.parse(body) as Write['body']) });
+      }
+      const result = routes[route]?.();
+      response.writeHead(result === undefined ? 404 : 200, { 'content-type': 'application/json' });
+      response.end(JSON.stringify(result ?? { error: 'not-found' }));
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: `http://127.0.0.1:${port}`,
+    port: String(port),
+    writes,
+    async [Symbol.asyncDispose]() {
+      server.closeAllConnections();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
