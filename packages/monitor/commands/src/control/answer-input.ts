@@ -40,9 +40,9 @@ export function openInput(context: MonitorContext, isTerminal: boolean, changed:
     if (hasEnded()) return undefined;
     reader.setPrompt(question);
     if (isTerminal) {
+      // Ends an unfinished line so that it is dropped too. With TERM=dumb, no key could erase it.
+      if (reader.line !== '') reader.write(null, { name: 'return' });
       lines.length = 0;
-      // Ctrl-E and Ctrl-U delete the unfinished line.
-      for (const name of ['e', 'u']) reader.write(null, { ctrl: true, name });
       reader.prompt();
     } else {
       context.stdout.write(question);
