@@ -17,7 +17,7 @@ import { app } from './app.js';
 import { DESCRIPTION, formatOverview } from './overview.js';
 
 /** All commands, by their heading in `aep help all`. */
-const COMMANDS: Program<MonitorContext>['commands'] = {
+export const COMMANDS: Program<MonitorContext>['commands'] = {
   Protocol: {
     collector: monitor.collector,
     relay: async (context) => await loadRelayCommand(context, (await context.servers()).relay),

@@ -97,3 +97,26 @@ it.each([
   const { code, stdout, stderr } = await run(command);
   expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(hint)]);
 });
+
+it('a token gets exactly the limits of its flags, and the list never shows its hash', async () => {
+  const limits =
+    '--person kim --own-sessions --agent codex --session s1 --rate 5 --expires 2999-01-01T00:00:00Z';
+  await create(`phone --scope observe control ${limits}`);
+  expect(JSON.parse((await run('list tokens --json')).stdout)).toEqual({
+    name: 'phone',
+    scopes: ['observe', 'control'],
+    person: 'kim',
+    ownSessions: true,
+    only: { agent: ['codex'], session: ['s1'] },
+    rate: 5,
+    expiresAt: Date.UTC(2999, 0, 1),
+  });
+});
+
+it.each(['unscoped', 'default --scope emit', 'peer --scope emit control --user 1001'])(
+  'aep access create-token %s creates nothing',
+  async (flags) => {
+    expect(await run(`create-token ${flags}`)).toMatchObject({ code: 2, stdout: '' });
+    expect((await run('list tokens --json')).stdout).toBe('');
+  },
+);

@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
 import { tempDir } from '@aepkit/testkit';
+import { writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
@@ -188,4 +189,22 @@ describe('aep agents', () => {
       ]),
     );
   });
+});
+
+it('connect and disconnect with --add-on change only that add-on, and nothing in a dry run', async () => {
+  await using home = await tempDir();
+  await writeFiles(home, { '.claude/settings.json': MODEL });
+  const change = async (verb: string, ...flags: string[]): Promise<string> => {
+    const { code } = await aepIn(home.path).run(['agents', verb, 'claude-code', ...flags]);
+    expect(code).toBe(0);
+    return await readFile(home.file('.claude/settings.json'), 'utf8');
+  };
+  const addOn = ['--add-on', 'status-line'];
+  const withHooks = await change('connect');
+  expect(await change('connect', ...addOn, '--dry-run')).toBe(withHooks);
+  const withBoth = await change('connect', ...addOn);
+  expect(withBoth).toContain('statusLine');
+  expect(await change('disconnect', ...addOn, '--dry-run')).toBe(withBoth);
+  expect(await change('disconnect', '--dry-run')).toBe(withBoth);
+  expect(await change('disconnect', ...addOn)).toBe(withHooks);
 });

@@ -27,9 +27,17 @@ async function askingAgent(react: React = confirm) {
     ...agent,
     decisions: () => agent.commands.map(({ subject, data }: AepEvent) => [subject, data?.answer]),
     async ask(prompt: string, more: object = {}, id = createId()): Promise<string> {
-      const data = { kind: 'permission', prompt, options: OPTIONS, respond_via: ['control'], ...more };
+      const data = {
+        kind: 'permission',
+        prompt,
+        options: OPTIONS,
+        respond_via: ['control'],
+        ...more,
+      };
       await agent.emit({ type: 'attention.requested', id, run: 'r1', data });
-      await expect.poll(async () => (await aep.run(['inbox', '--json', '--session', agent.session])).stdout).toContain(id);
+      await expect
+        .poll(async () => (await aep.run(['inbox', '--json', '--session', agent.session])).stdout)
+        .toContain(id);
       return id;
     },
   };
@@ -43,7 +51,11 @@ describe('in a script', () => {
     [['answer', '--option', 'deny'], { option: 'deny' }],
   ])('aep inbox %j decides the named request, and no other', async (words, answer) => {
     const agent = await askingAgent();
-    const [, named] = [await agent.ask('first'), await agent.ask('second'), await agent.ask('third')];
+    const [, named] = [
+      await agent.ask('first'),
+      await agent.ask('second'),
+      await agent.ask('third'),
+    ];
     expect((await aep.run(['inbox', ...words, named, '--wait', '60'])).code).toBe(0);
     expect(agent.decisions()).toEqual([[named, answer]]);
   });
@@ -51,7 +63,10 @@ describe('in a script', () => {
   it('aep inbox allow refuses a call that only the terminal shows in full, but deny works', async () => {
     const agent = await askingAgent();
     const id = await agent.ask('rm …', { [SHOWN_IN]: 'terminal' });
-    expect(await aep.run(['inbox', 'allow', id])).toMatchObject({ code: 3, stderr: expect.stringContaining('a part of this call is hidden') });
+    expect(await aep.run(['inbox', 'allow', id])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('a part of this call is hidden'),
+    });
     expect((await aep.run(['inbox', 'deny', id])).code).toBe(0);
     expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);
   });
@@ -59,7 +74,10 @@ describe('in a script', () => {
   it('aep inbox allow refuses an id that two sessions use, until one of them is named', async () => {
     const [one, two] = [await askingAgent(), await askingAgent()];
     const id = await two.ask('rm -r /', {}, await one.ask('ls'));
-    expect(await aep.run(['inbox', 'allow', id])).toMatchObject({ code: 1, stderr: expect.stringContaining(`have the id ${id}`) });
+    expect(await aep.run(['inbox', 'allow', id])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(`have the id ${id}`),
+    });
     expect((await aep.run(['inbox', 'allow', one.session, id])).code).toBe(0);
     expect([one.decisions(), two.decisions()]).toEqual([[[id, { option: 'allow' }]], []]);
   });
@@ -68,20 +86,38 @@ describe('in a script', () => {
     ['is answered in the terminal', ({ subject }) => resolved(subject, undefined)],
     ['expires', ({ subject }) => ({ type: 'attention.timeout', subject })],
   ])('aep inbox allow --wait fails if the request %s first', async (_how, end) => {
-    const agent = await askingAgent((command) => [accept(command), resolved('another', command.id), end(command)]);
-    expect(await aep.run(['inbox', 'allow', await agent.ask('ls'), '--wait', '60'])).toMatchObject({ code: 3, stderr: expect.stringContaining('not confirmed') });
+    const agent = await askingAgent((command) => [
+      accept(command),
+      resolved('another', command.id),
+      end(command),
+    ]);
+    expect(await aep.run(['inbox', 'allow', await agent.ask('ls'), '--wait', '60'])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('not confirmed'),
+    });
   });
 
   it.each([
     ['in a script', [], false],
     ['with --list in a terminal', ['--list'], true],
     ['with --json in a terminal', ['--json'], true],
-  ])('aep inbox only lists requests %s, whatever its input says', async (_where, flags, terminal) => {
-    const agent = await askingAgent();
-    const id = await agent.ask('ls');
-    const { code, stdout } = await aep.run(['inbox', ...flags, '--session', agent.session], { input: '1\n', terminal });
-    expect([code, stdout.includes(id), stdout.includes('q quits'), agent.decisions()]).toEqual([0, true, false, []]);
-  });
+  ])(
+    'aep inbox only lists requests %s, whatever its input says',
+    async (_where, flags, terminal) => {
+      const agent = await askingAgent();
+      const id = await agent.ask('ls');
+      const { code, stdout } = await aep.run(['inbox', ...flags, '--session', agent.session], {
+        input: '1\n',
+        terminal,
+      });
+      expect([code, stdout.includes(id), stdout.includes('q quits'), agent.decisions()]).toEqual([
+        0,
+        true,
+        false,
+        [],
+      ]);
+    },
+  );
 });
 
 describe('with answers from standard input', () => {
@@ -94,7 +130,12 @@ describe('with answers from standard input', () => {
 
   it('aep inbox asks oldest first; s skips a request, and q leaves the rest open', async () => {
     const agent = await askingAgent();
-    const ids = [await agent.ask('a'), await agent.ask('b'), await agent.ask('c'), await agent.ask('d')];
+    const ids = [
+      await agent.ask('a'),
+      await agent.ask('b'),
+      await agent.ask('c'),
+      await agent.ask('d'),
+    ];
     expect((await answer(agent.session, 's\n2\nq\n1\n')).code).toBe(0);
     expect(agent.decisions()).toEqual([[ids[1], { option: 'deny' }]]);
   });
@@ -114,12 +155,15 @@ describe('with answers from standard input', () => {
     expect(agent.decisions()).toEqual([]);
   });
 
-  it.each(['terminal', 'preview'])('aep inbox does not allow a call that only a %s would show in full', async (place) => {
-    const agent = await askingAgent();
-    const id = await agent.ask('rm …', { [SHOWN_IN]: place });
-    await answer(agent.session, '1\n2\n');
-    expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);
-  });
+  it.each(['terminal', 'preview'])(
+    'aep inbox does not allow a call that only a %s would show in full',
+    async (place) => {
+      const agent = await askingAgent();
+      const id = await agent.ask('rm …', { [SHOWN_IN]: place });
+      await answer(agent.session, '1\n2\n');
+      expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);
+    },
+  );
 
   it('aep inbox does not ask about a request that takes no commands', async () => {
     const agent = await askingAgent();
@@ -140,25 +184,39 @@ describe('with answers from standard input', () => {
   });
 
   it('aep inbox does not report an answer as confirmed if the terminal was faster', async () => {
-    const agent = await askingAgent((command) => [accept(command), resolved(command.subject, undefined)]);
+    const agent = await askingAgent((command) => [
+      accept(command),
+      resolved(command.subject, undefined),
+    ]);
     const id = await agent.ask('ls');
     expect((await answer(agent.session, '1\n')).stdout).toContain(`(${id}): not confirmed: `);
   });
 });
 
 describe('in a terminal', () => {
-  it('aep inbox discards what was typed before a request appeared, also half a line', async () => {
-    const agent = await askingAgent();
-    const inbox = aep.start(['inbox', '--watch', '--session', agent.session], { terminal: true });
-    await inbox.output(/Press Ctrl-C to end/);
-    inbox.stdin.write('1\r1');
-    const id = await agent.ask('rm -r /');
-    await inbox.output(/q quits/);
-    inbox.stdin.write('\r2\r');
-    await inbox.output(/: confirmed/);
-    inbox.stdin.write('\u0003');
-    expect([(await inbox.exit).code, agent.decisions()]).toEqual([130, [[id, { option: 'deny' }]]]);
-  });
+  it.each(['xterm', 'dumb'])(
+    'aep inbox discards what was typed before a request appeared, even half a line (TERM=%s)',
+    async (TERM) => {
+      const agent = await askingAgent();
+      const inbox = aep.start(['inbox', '--watch', '--session', agent.session], {
+        terminal: true,
+        env: { TERM },
+      });
+      await inbox.output(/Press Ctrl-C to end/);
+      inbox.stdin.write('1\r1');
+      const id = await agent.ask('rm -r /');
+      await inbox.output(/q quits/);
+      inbox.stdin.write('\r');
+      await inbox.output(/q quits[^]*\r\n[^]*(q quits|sent)/);
+      inbox.stdin.write('2\r');
+      await inbox.output(/: confirmed/);
+      inbox.stdin.write('\u0003');
+      expect([(await inbox.exit).code, agent.decisions()]).toEqual([
+        130,
+        [[id, { option: 'deny' }]],
+      ]);
+    },
+  );
 
   it('an answer to a request that has just ended does not reach the next one', async () => {
     const agent = await askingAgent();

@@ -6,7 +6,13 @@ import { fakeApi } from '../fake-api.js';
 import { aepIn, postEvents, startCollector } from '../support.js';
 
 const REPLIES = '/api/sessions/7/replies';
-const EARLIER: Reply = { id: 'earlier-reply', text: 'Hi', kind: 'prompt', state: 'queued', obstacle: null };
+const EARLIER: Reply = {
+  id: 'earlier-reply',
+  text: 'Hi',
+  kind: 'prompt',
+  state: 'queued',
+  obstacle: null,
+};
 const AFTER_TURN = { channel: { kind: 'prompt', when: 'after-turn' } } as const;
 const NOTE = { channel: { kind: 'note', when: 'soon' } } as const;
 
@@ -17,16 +23,28 @@ interface Scenario extends Partial<ReplyState> {
 }
 
 /** Runs `aep reply 3f2a` against a scripted collector. */
-async function reply(args: readonly string[], { steps = [{ state: 'arrived' }], input = '', ...state }: Scenario = {}) {
+async function reply(
+  args: readonly string[],
+  { steps = [{ state: 'arrived' }], input = '', ...state }: Scenario = {},
+) {
   const pending = [...steps];
   await using home = await tempDir();
   await using api = await fakeApi({
     'GET /api/sessions': () => ({ now: 0, sessions: [{ sessionId: 7, session: '3f2a-whole' }] }),
     [`GET ${REPLIES}`]: (): ReplyState => {
-      const initial: ReplyState = { turn: 3, channel: { kind: 'prompt', when: 'now' }, obstacle: null, latest: null, ...state };
+      const initial: ReplyState = {
+        turn: 3,
+        channel: { kind: 'prompt', when: 'now' },
+        obstacle: null,
+        latest: null,
+        ...state,
+      };
       const id = api.writes[0]?.body?.id;
       if (typeof id !== 'string') return initial;
-      return { ...initial, latest: { ...EARLIER, id, ...(pending.shift() ?? { id: 'polled-too-often' }) } };
+      return {
+        ...initial,
+        latest: { ...EARLIER, id, ...(pending.shift() ?? { id: 'polled-too-often' }) },
+      };
     },
     [`POST ${REPLIES}`]: () => EARLIER,
     [`DELETE ${REPLIES}/${EARLIER.id}`]: () => ({ text: 'Go\n\u001b[2Jahead' }),
@@ -42,7 +60,12 @@ describe('sending', () => {
       code: 0,
       stdout: '',
       stderr: 'Arrived, as your prompt.\n',
-      writes: [{ route: `POST ${REPLIES}`, body: { id: expect.any(String), text: 'Go ahead', kind: 'prompt', turn: 3, after: null } }],
+      writes: [
+        {
+          route: `POST ${REPLIES}`,
+          body: { id: expect.any(String), text: 'Go ahead', kind: 'prompt', turn: 3, after: null },
+        },
+      ],
       unseenSteps: 0,
     });
   });
@@ -59,8 +82,16 @@ describe('sending', () => {
   });
 
   it('aep reply sends a note only with --note', async () => {
-    expect(await reply(['Go'], NOTE)).toMatchObject({ code: 3, stderr: expect.stringContaining('add --note'), writes: [] });
-    expect(await reply(['Go', '--note'], NOTE)).toMatchObject({ code: 0, stderr: 'Arrived, as a note.\n', writes: [{ body: { kind: 'note' } }] });
+    expect(await reply(['Go'], NOTE)).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('add --note'),
+      writes: [],
+    });
+    expect(await reply(['Go', '--note'], NOTE)).toMatchObject({
+      code: 0,
+      stderr: 'Arrived, as a note.\n',
+      writes: [{ body: { kind: 'note' } }],
+    });
   });
 
   it('aep reply --note still sends a prompt if it can', async () => {
@@ -104,27 +135,49 @@ describe('a queued reply', () => {
   it.each<[string, Partial<Reply>, number, string]>([
     ['arrives', { state: 'arrived' }, 0, 'Arrived, as your prompt.'],
     ['is taken back', { state: 'taken-back' }, 3, 'aep: it was taken back'],
-    ['is not sent', { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.' } }, 3, 'aep: not sent: It ended.'],
+    [
+      'is not sent',
+      { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.' } },
+      3,
+      'aep: not sent: It ended.',
+    ],
     ['is not confirmed', { state: 'unconfirmed' }, 1, 'but it may still arrive'],
-    ['is replaced by one that arrives', { id: 'of-another', state: 'arrived' }, 1, 'another reply has come since'],
+    [
+      'is replaced by one that arrives',
+      { id: 'of-another', state: 'arrived' },
+      1,
+      'another reply has come since',
+    ],
   ])('aep reply --wait ends when the reply %s', async (_outcome, step, code, message) => {
-    expect(await reply(['Go', '--wait'], { ...AFTER_TURN, steps: [{ state: 'queued' }, step] })).toMatchObject({
+    expect(
+      await reply(['Go', '--wait'], { ...AFTER_TURN, steps: [{ state: 'queued' }, step] }),
+    ).toMatchObject({
       code,
       stderr: expect.stringContaining(message),
       unseenSteps: 0,
     });
   });
 
-  it.each(['queued', 'not-sent'] as const)('aep reply --take-back removes a reply that is %s, and prints it escaped', async (state) => {
-    expect(await reply(['--take-back'], { latest: { ...EARLIER, state } })).toMatchObject({
-      code: 0,
-      stdout: 'Go\n\\x1b[2Jahead\n',
-      writes: [{ route: `DELETE ${REPLIES}/${EARLIER.id}` }],
-    });
-  });
+  it.each(['queued', 'not-sent'] as const)(
+    'aep reply --take-back removes a reply that is %s, and prints it escaped',
+    async (state) => {
+      expect(await reply(['--take-back'], { latest: { ...EARLIER, state } })).toMatchObject({
+        code: 0,
+        stdout: 'Go\n\\x1b[2Jahead\n',
+        writes: [{ route: `DELETE ${REPLIES}/${EARLIER.id}` }],
+      });
+    },
+  );
 
-  it.each(['sending', 'arrived', 'unconfirmed', 'taken-back', undefined] as const)('aep reply --take-back leaves a reply alone that is %s', async (state) => {
-    const latest = state === undefined ? null : { ...EARLIER, state };
-    expect(await reply(['--take-back'], { latest })).toMatchObject({ code: 3, stderr: 'aep: no reply waits for this session\n', writes: [] });
-  });
+  it.each(['sending', 'arrived', 'unconfirmed', 'taken-back', undefined] as const)(
+    'aep reply --take-back leaves a reply alone that is %s',
+    async (state) => {
+      const latest = state === undefined ? null : { ...EARLIER, state };
+      expect(await reply(['--take-back'], { latest })).toMatchObject({
+        code: 3,
+        stderr: 'aep: no reply waits for this session\n',
+        writes: [],
+      });
+    },
+  );
 });

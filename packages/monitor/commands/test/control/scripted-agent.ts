@@ -9,9 +9,17 @@ import { aepIn, DATA, startCollector } from '../support.js';
 /** Returns the Events with which an agent reacts to a command. */
 export type React = (command: AepEvent) => readonly EventOverrides[];
 
-export const accept = ({ id }: AepEvent): EventOverrides => ({ type: 'control.accepted', cause: id, data: undefined });
+export const accept = ({ id }: AepEvent): EventOverrides => ({
+  type: 'control.accepted',
+  cause: id,
+  data: undefined,
+});
 
-export const reject = ({ id }: AepEvent, reason: string): EventOverrides => ({ type: 'control.rejected', cause: id, data: { reason } });
+export const reject = ({ id }: AepEvent, reason: string): EventOverrides => ({
+  type: 'control.rejected',
+  cause: id,
+  data: { reason },
+});
 
 const ACCEPTS = ['control.cancel', 'control.pause', 'control.resume', 'control.attention.respond'];
 
@@ -23,7 +31,10 @@ export async function startWorld() {
   afterAll(() => collector.close().then(home.remove));
   const owner = await proveOwner(ownerTokenFile(home.file(DATA)));
 
-  async function connectAgent(react: React = (command) => [accept(command)], { agent = 'bot', session = createId() } = {}) {
+  async function connectAgent(
+    react: React = (command) => [accept(command)],
+    { agent = 'bot', session = createId() } = {},
+  ) {
     const commands: AepEvent[] = [];
     const source = `aep://test/agent/${agent}/session/${session}`;
     let seq = 0;
@@ -40,8 +51,18 @@ export async function startWorld() {
     onTestFinished(() => client.close());
 
     async function emit(...events: readonly EventOverrides[]): Promise<void> {
-      const common = { source, agent, session, capture: 'redacted', time: new Date().toISOString() };
-      await client.send(events.map((event) => buildWire({ ...common, id: createId(), seq: seq++, data: {}, ...event })));
+      const common = {
+        source,
+        agent,
+        session,
+        capture: 'redacted',
+        time: new Date().toISOString(),
+      };
+      await client.send(
+        events.map((event) =>
+          buildWire({ ...common, id: createId(), seq: seq++, data: {}, ...event }),
+        ),
+      );
     }
 
     await emit({ type: 'session.started' }, { type: 'run.started', run: 'r1' });

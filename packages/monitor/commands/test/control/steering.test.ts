@@ -6,10 +6,15 @@ import { accept, reject, startWorld } from './scripted-agent.js';
 const { aep, connectAgent } = await startWorld();
 
 const WAIT = ['--wait', '60', '--json'];
-const phase = (name: string, cause?: string): EventOverrides => ({ type: 'progress.status', cause, data: { phase: name } });
+const phase = (name: string, cause?: string): EventOverrides => ({
+  type: 'progress.status',
+  cause,
+  data: { phase: name },
+});
 
 /** Returns the Event for which `--wait --json` has waited. */
-const awaited = ({ stdout }: { stdout: string }): unknown => JSON.parse(stdout.trim().split('\n')[1] ?? 'null');
+const awaited = ({ stdout }: { stdout: string }): unknown =>
+  JSON.parse(stdout.trim().split('\n')[1] ?? 'null');
 
 describe.each([
   ['stop', 'control.cancel'],
@@ -33,7 +38,11 @@ describe.each([
 
   it(`aep ${name} exits with 3 if the agent rejects it, without a retry or a wait`, async () => {
     const agent = await connectAgent((command) => [reject(command, 'busy')]);
-    expect(await aep.run([name, agent.session, '--wait', '60'])).toEqual({ code: 3, stdout: '', stderr: expect.stringContaining('it is busy') });
+    expect(await aep.run([name, agent.session, '--wait', '60'])).toEqual({
+      code: 3,
+      stdout: '',
+      stderr: expect.stringContaining('it is busy'),
+    });
     expect(agent.commands).toHaveLength(1);
   });
 });
@@ -45,7 +54,10 @@ it('a prefix of fewer than four characters never steers a longer session', async
 
 it('aep stop without a session stops nothing, and points to aep collector stop', async () => {
   const agent = await connectAgent();
-  expect(await aep.run(['stop'])).toMatchObject({ code: 2, stderr: expect.stringContaining('aep collector stop') });
+  expect(await aep.run(['stop'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('aep collector stop'),
+  });
   expect(agent.commands).toEqual([]);
 });
 
@@ -74,23 +86,42 @@ it.each([
     ],
     { agent: name },
   );
-  expect(awaited(await aep.run(['stop', agent.session, ...flags, ...WAIT]))).toMatchObject({ type, subject: 'ours' });
+  expect(awaited(await aep.run(['stop', agent.session, ...flags, ...WAIT]))).toMatchObject({
+    type,
+    subject: 'ours',
+  });
 });
 
 it('aep pause --wait waits until its own command has paused the agent', async () => {
-  const agent = await connectAgent((command) => [accept(command), phase('pausing', command.id), phase('unrelated'), phase('paused', command.id)]);
-  expect(awaited(await aep.run(['pause', agent.session, ...WAIT]))).toMatchObject({ data: { phase: 'paused' } });
+  const agent = await connectAgent((command) => [
+    accept(command),
+    phase('pausing', command.id),
+    phase('unrelated'),
+    phase('paused', command.id),
+  ]);
+  expect(awaited(await aep.run(['pause', agent.session, ...WAIT]))).toMatchObject({
+    data: { phase: 'paused' },
+  });
 });
 
 it('aep resume --wait ignores Events that its command has not caused', async () => {
-  const agent = await connectAgent((command) => [accept(command), phase('unrelated'), phase('working', command.id)]);
-  expect(awaited(await aep.run(['resume', agent.session, ...WAIT]))).toMatchObject({ data: { phase: 'working' } });
+  const agent = await connectAgent((command) => [
+    accept(command),
+    phase('unrelated'),
+    phase('working', command.id),
+  ]);
+  expect(awaited(await aep.run(['resume', agent.session, ...WAIT]))).toMatchObject({
+    data: { phase: 'working' },
+  });
 });
 
 it('--wait exits with 4 if the agent accepts a command and nothing follows', async () => {
   const agent = await connectAgent();
   const { code, stderr } = await aep.run(['pause', agent.session, '--wait', '1']);
-  expect([code, stderr]).toEqual([4, `aep: not confirmed within 1 s. To wait again, add --id ${agent.commands[0]?.id}\n`]);
+  expect([code, stderr]).toEqual([
+    4,
+    `aep: not confirmed within 1 s. To wait again, add --id ${agent.commands[0]?.id}\n`,
+  ]);
 });
 
 describe('aep resume with a coding agent', () => {
@@ -99,17 +130,26 @@ describe('aep resume with a coding agent', () => {
   it('aep resume prints how to reopen a session that is not paused, and sends nothing', async () => {
     const agent = await connectCodex();
     const { code, stdout } = await aep.run(['resume', agent.session]);
-    expect([code, stdout, agent.commands]).toEqual([0, expect.stringContaining(`codex resume ${agent.session}`), []]);
+    expect([code, stdout, agent.commands]).toEqual([
+      0,
+      expect.stringContaining(`codex resume ${agent.session}`),
+      [],
+    ]);
   });
 
-  it.each(['pausing', 'paused'])('aep resume unpauses a session that is %s, but not with --print', async (name) => {
-    const agent = await connectCodex();
-    await agent.emit({ ...phase(name), run: 'r1' });
-    expect((await aep.run(['resume', agent.session, '--print'])).stdout).toContain('codex resume');
-    expect(agent.commands).toEqual([]);
-    await aep.run(['resume', agent.session]);
-    expect(agent.commands).toMatchObject([{ type: 'control.resume' }]);
-  });
+  it.each(['pausing', 'paused'])(
+    'aep resume unpauses a session that is %s, but not with --print',
+    async (name) => {
+      const agent = await connectCodex();
+      await agent.emit({ ...phase(name), run: 'r1' });
+      expect((await aep.run(['resume', agent.session, '--print'])).stdout).toContain(
+        'codex resume',
+      );
+      expect(agent.commands).toEqual([]);
+      await aep.run(['resume', agent.session]);
+      expect(agent.commands).toMatchObject([{ type: 'control.resume' }]);
+    },
+  );
 
   it('aep resume does not undo a stop', async () => {
     const agent = await connectCodex();

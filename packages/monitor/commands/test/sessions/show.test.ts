@@ -13,13 +13,18 @@ await postEvents(collector, [
   { type: 'run.finished', run: 'r1', data: {} },
   { type: 'run.started', run: 'r2', data: { prompt: 'Count the pears' } },
   { type: 'run.finished', run: 'r2', data: {} },
+  // The heading shows the latest prompt, whichever turn is selected.
+  { type: 'run.started', run: 'r3', data: { prompt: 'Thanks' } },
 ]);
 
 const show = (...flags: string[]) => aep.run(['show', 's1', ...flags]);
 
 it('show --format html prints a document with the conversation, escaped and without scripts', async () => {
   const { code, stdout } = await show('--format', 'html');
-  expect([code, stdout]).toEqual([0, expect.stringMatching(/^<!doctype html>[^]*apples[^]*pears[^]*<\/html>\n$/i)]);
+  expect([code, stdout]).toEqual([
+    0,
+    expect.stringMatching(/^<!doctype html>[^]*apples[^]*pears[^]*<\/html>\n$/i),
+  ]);
   expect(stdout).not.toMatch(/<script|<b>apples/);
 });
 
@@ -28,13 +33,20 @@ it('show --format markdown prints the conversation under headings', async () => 
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^# [^]*apples[^]*pears/)]);
 });
 
-it.each(['text', 'markdown', 'html'])('show --turn leaves the other turns out of %s', async (format) => {
-  const { stdout } = await show('--format', format, '--turn', '1');
-  expect([stdout.includes('apples'), stdout.includes('pears')]).toEqual([true, false]);
-});
+it.each(['text', 'markdown', 'html'])(
+  'show --turn leaves the other turns out of %s',
+  async (format) => {
+    const { stdout } = await show('--format', format, '--turn', '1');
+    expect([stdout.includes('apples'), stdout.includes('pears')]).toEqual([true, false]);
+  },
+);
 
 it('show says how many turns there are if --turn is too large', async () => {
-  expect(await show('--turn', '3')).toEqual({ code: 2, stdout: '', stderr: 'aep: the session has 2 turns. Leave out --turn to list them\n' });
+  expect(await show('--turn', '4')).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: 'aep: the session has 3 turns. Leave out --turn to list them\n',
+  });
 });
 
 it('show rejects --format together with --json', async () => {
