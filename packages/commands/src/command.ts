@@ -131,7 +131,7 @@ export function addSubcommands(
   subcommands: readonly CommandUnknownOpts[],
 ): void {
   for (const subcommand of subcommands) parent.addCommand(subcommand);
-  parent.enablePositionalOptions().hook('preSubcommand', (_parent, subcommand) => {
+  parent.hook('preSubcommand', (_parent, subcommand) => {
     const misplaced = parent.options.find(
       (option) => parent.getOptionValueSource(option.attributeName()) === 'cli',
     );

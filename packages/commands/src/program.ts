@@ -78,6 +78,8 @@ function configure(context: Context, command: CommandUnknownOpts, words = 'aep')
   command
     .configureHelp(HELP_ORDER)
     .helpOption('-h, --help', 'Print help')
+    // Unless all its ancestors have this, a command takes the flags of its subcommands for itself.
+    .enablePositionalOptions()
     .exitOverride()
     .showHelpAfterError(`For help, run: ${words} --help`)
     .configureOutput({

@@ -1,0 +1,42 @@
+import { Command } from '@commander-js/extra-typings';
+import { expect, it, vi } from 'vitest';
+
+import { addSubcommands, CliError, Context, type LoadCommand, runProgram } from '../src/index.js';
+import { startInProcess } from '../src/testing.js';
+
+function run(commands: Record<string, LoadCommand>, line: string) {
+  const program = { commands: { 'Commands:': commands } };
+  return startInProcess((host) => runProgram(new Context(host), program, line.split(' '))).exit;
+}
+
+it('runProgram loads only the command that runs', async () => {
+  const other = vi.fn<LoadCommand>();
+  const hello: LoadCommand = (context) =>
+    Promise.resolve(new Command('hello').action(() => context.print('Hello')));
+  expect(await run({ hello, other }, 'hello')).toEqual({ code: 0, stdout: 'Hello\n', stderr: '' });
+  expect(other).not.toHaveBeenCalled();
+});
+
+it('runProgram reports an error in one escaped line, and returns its exit code', async () => {
+  const fail = () =>
+    Promise.resolve(new Command('fail').action(() => Promise.reject(new CliError('no\u001b', 3))));
+  expect(await run({ fail }, 'fail')).toEqual({ code: 3, stdout: '', stderr: 'aep: no\\x1b\n' });
+});
+
+it('a flag that a subcommand shares with its parent works after it, and is rejected before it', async () => {
+  const access: LoadCommand = (context) => {
+    const list = new Command('list').option('--url <url>');
+    const tokens = new Command('tokens').option('--url <url>');
+    addSubcommands(list, [tokens.action(({ url }) => context.print(url ?? 'none'))]);
+    return Promise.resolve(new Command('access').addCommand(list));
+  };
+  expect(await run({ access }, 'access list tokens --url there')).toMatchObject({
+    code: 0,
+    stdout: 'there\n',
+  });
+  expect(await run({ access }, 'access list --url there tokens')).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: 'aep: put --url after tokens\n',
+  });
+});
