@@ -73,7 +73,7 @@ export async function rejectAgent(
   const runsCollector = name === 'collector' || name === 'collector run';
   const agent = runsCollector ? findAgentByVariables() : findRunningAgent();
   if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args, context) === true)
-    return;
+    {return;}
 
   // The arguments are left out: the agent has chosen them, and they may be secret.
   await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });

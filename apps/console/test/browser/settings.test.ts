@@ -2,12 +2,14 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { COLLECTOR } from '@aepkit/collector';
 import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
 import { startReceiver } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
+import { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
 import { button, link, untilLive } from './support/page.js';
 
@@ -152,4 +154,19 @@ it('Safari on an iPhone leaves the code to the app on the Home Screen, which tak
   await iPhone.getByLabel('Address with a code').fill(address);
   await button(iPhone, 'Open').click();
   await untilLive(iPhone);
+});
+
+it('Settings leave out what the disabled plugins would offer, and show no error', async ({
+  home,
+  page,
+}) => {
+  await using collector = await TestCollector.start(home, {
+    'disable-plugins': COLLECTOR.optional,
+  });
+  await page.goto(`${collector.url}/settings${new URL(await collector.signInAddress()).hash}`);
+
+  await page.getByLabel('The address of your tunnel', { exact: true }).waitFor();
+  expect(await page.getByText('Notifications', { exact: true }).count()).toBe(0);
+  expect(await page.getByText('Tailscale').count()).toBe(0);
+  expect(await page.getByRole('alert').count()).toBe(0);
 });
