@@ -72,8 +72,9 @@ export async function rejectAgent(
   // A hook starts the collector without the variables of the agent, but is still its parent.
   const runsCollector = name === 'collector' || name === 'collector run';
   const agent = runsCollector ? findAgentByVariables() : findRunningAgent();
-  if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args, context) === true)
-    {return;}
+  if (agent === undefined || PARTLY_OPEN[name]?.(command.opts(), command.args, context) === true) {
+    return;
+  }
 
   // The arguments are left out: the agent has chosen them, and they may be secret.
   await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
