@@ -2,7 +2,7 @@
 import { screen } from '@testing-library/dom';
 import { expect, vi } from 'vitest';
 
-import { pushKey } from '../../src/phone/push.js';
+import { vapidKey } from '../../src/phone/push.js';
 import { settings } from '../../src/settings.js';
 import { ThisBrowser } from '../../src/setup/browser.js';
 import { alertText, click, it, show } from './support/fixtures.js';
@@ -34,10 +34,10 @@ const toggle = () => click(screen.getByRole('checkbox'));
 
 it.beforeEach(() => {
   const before = settings.value;
-  pushKey.value = 'key-of-the-collector';
+  vapidKey.value = 'key-of-the-collector';
   return () => {
     settings.value = before;
-    pushKey.value = undefined;
+    vapidKey.value = undefined;
   };
 });
 
@@ -48,7 +48,7 @@ it('Web Push subscribes with the key of the collector, and turning it off undoes
   await show(ThisBrowser, {});
   await toggle();
   expect(pushManager.subscribe.mock.calls).toMatchObject([
-    [{ applicationServerKey: pushKey.value }],
+    [{ applicationServerKey: vapidKey.value }],
   ]);
   expect(settings.value.push).toBe('on');
 
@@ -84,7 +84,7 @@ it.for([
   'without Web Push, the permission %s turns on notifications from the tab: %s',
   async ([permission, isOn]) => {
     stubBrowser(permission);
-    pushKey.value = undefined;
+    vapidKey.value = undefined;
     await show(ThisBrowser, {});
     await toggle();
     expect(settings.value.notify).toBe(isOn);
