@@ -5,7 +5,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';
 
 import { aepIn, bin, DATA, SETTINGS, startCollector } from './support.js';
@@ -99,29 +99,23 @@ it('an agent can look things up, but has only the rights of the token in the fil
   expect((await run('status --seen', AGENT)).stderr).toContain('proof-needed');
 });
 
-it.skipIf(!hasScript)(
-  'neither unsetting its variable, nor a terminal, nor the background hides an agent (needs script)',
-  async () => {
-    const hidden = 'env -u CODEX_THREAD_ID';
-    const { stdout } = await shell(
-      `${hidden} script -qec "$AEP access pair; $AEP collector" /dev/null & wait`,
-      AGENT,
-    );
-    expect(stdout).toMatch(/run-by-agent.*aepkit runs already/s);
-    expect(stdout).not.toContain('#code=');
-  },
-);
+it('neither unsetting its variable, nor a terminal, nor the background hides an agent (needs script)', async () => {
+  skipUnless(hasScript, 'needs script. On Debian: apt-get install bsdutils');
+  const hidden = 'env -u CODEX_THREAD_ID';
+  const { stdout } = await shell(
+    `${hidden} script -qec "$AEP access pair; $AEP collector" /dev/null & wait`,
+    AGENT,
+  );
+  expect(stdout).toMatch(/run-by-agent.*aepkit runs already/s);
+  expect(stdout).not.toContain('#code=');
+});
 
-it.skipIf(!hasScript)(
-  'a person can use the terminal of an editor that sets CLAUDECODE (needs script)',
-  async () => {
-    const env = { CLAUDECODE: '1' };
-    expect((await shell('script -qec "$AEP access pair" /dev/null', env)).stdout).toContain(
-      '#code=',
-    );
-    expect(await run('access pair', env)).toMatchObject({ code: 3 });
-  },
-);
+it('a person can use the terminal of an editor that sets CLAUDECODE (needs script)', async () => {
+  skipUnless(hasScript, 'needs script. On Debian: apt-get install bsdutils');
+  const env = { CLAUDECODE: '1' };
+  expect((await shell('script -qec "$AEP access pair" /dev/null', env)).stdout).toContain('#code=');
+  expect(await run('access pair', env)).toMatchObject({ code: 3 });
+});
 
 it('the audit log has changes by commands and by the API, and attempts of agents', async () => {
   const { stdout: token } = await run('access create-token phone --scope control');

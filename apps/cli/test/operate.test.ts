@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { buildWire, launch, reservePort, selfSigned, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
@@ -64,36 +64,34 @@ it('docs/operate.md explains every metric of the collector', async () => {
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
 
-it.skipIf(NGINX === undefined)(
-  'through deploy/nginx.conf the collector passes aep conformance, live streams included',
-  async () => {
-    const port = await reservePort();
-    const { cert, key } = selfSigned();
-    await writeFile(home.file('fullchain.pem'), cert);
-    await writeFile(home.file('privkey.pem'), key);
-    const site = (await readFile(new URL('../../../deploy/nginx.conf', import.meta.url), 'utf8'))
-      .replace('listen 443', `listen 127.0.0.1:${port}`)
-      .replace('http://127.0.0.1:8787', collector.url)
-      .replaceAll(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, home.path);
-    const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
-      .map((name) => `${name}_temp_path ${name};`)
-      .join('\n');
-    await writeFile(
-      home.file('nginx.conf'),
-      `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}\n${site} }`,
-    );
-    const nginx = launch(NGINX ?? '', { args: ['-p', home.path, '-c', home.file('nginx.conf')] });
-    onTestFinished(() => void nginx.child.kill('SIGKILL'));
-    await nginx.output(/using the "\w+" event method/);
-    const { code, stdout } = await aep.run(
-      ['conformance', `https://localhost:${port}`, '--json', '--timeout', '30'],
-      { env: { AEP_TOKEN: admin, NODE_EXTRA_CA_CERTS: home.file('fullchain.pem') } },
-    );
-    expect([code, JSON.parse(stdout)], stdout).toMatchObject([
-      0,
-      { passed: 15, failed: 0, skipped: 1 },
-    ]);
-    const log = await readFile(home.file('aep.log'), 'utf8');
-    expect([log.includes('GET /stream'), log.includes('?')]).toEqual([true, false]);
-  },
-);
+it('through deploy/nginx.conf the collector passes aep conformance, live streams included', async () => {
+  skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
+  const port = await reservePort();
+  const { cert, key } = selfSigned();
+  await writeFile(home.file('fullchain.pem'), cert);
+  await writeFile(home.file('privkey.pem'), key);
+  const site = (await readFile(new URL('../../../deploy/nginx.conf', import.meta.url), 'utf8'))
+    .replace('listen 443', `listen 127.0.0.1:${port}`)
+    .replace('http://127.0.0.1:8787', collector.url)
+    .replaceAll(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, home.path);
+  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+    .map((name) => `${name}_temp_path ${name};`)
+    .join('\n');
+  await writeFile(
+    home.file('nginx.conf'),
+    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}\n${site} }`,
+  );
+  const nginx = launch(NGINX ?? '', { args: ['-p', home.path, '-c', home.file('nginx.conf')] });
+  onTestFinished(() => void nginx.child.kill('SIGKILL'));
+  await nginx.output(/using the "\w+" event method/);
+  const { code, stdout } = await aep.run(
+    ['conformance', `https://localhost:${port}`, '--json', '--timeout', '30'],
+    { env: { AEP_TOKEN: admin, NODE_EXTRA_CA_CERTS: home.file('fullchain.pem') } },
+  );
+  expect([code, JSON.parse(stdout)], stdout).toMatchObject([
+    0,
+    { passed: 15, failed: 0, skipped: 1 },
+  ]);
+  const log = await readFile(home.file('aep.log'), 'utf8');
+  expect([log.includes('GET /stream'), log.includes('?')]).toEqual([true, false]);
+});

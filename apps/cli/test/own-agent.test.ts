@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
+import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
@@ -57,7 +58,8 @@ it('the program that works ends its turn and its session after aep stop', async 
   expect(await waitFor('run.cancelled')).toMatchObject({ session });
 });
 
-it.skipIf(!hasPython)('the Python program prints valid Events (needs python3)', async () => {
+it('the Python program prints valid Events (needs python3)', async () => {
+  skipUnless(hasPython, 'needs python3');
   const { stdout: input } = await launch('python3', { args: ['-c', python] }).exit;
   expect(await aep.call(['emit', '--strict', '-'], { input })).toMatchObject({ code: 0 });
   expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });

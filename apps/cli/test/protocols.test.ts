@@ -1,7 +1,7 @@
 import { connect } from '@aepkit/client';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { createIdentity, loadIdentity } from '@aepkit/weida';
 import { afterAll, describe, expect, it } from 'vitest';
 
@@ -63,22 +63,20 @@ describe('one history with several ways in and out', async () => {
     );
   });
 
-  it.skipIf(!hasQuic)(
-    'a key is rejected with the command that lets it in, and then sends by QUIC',
-    async () => {
-      const [address = ''] =
-        /weida:\/\/\S+:\d+/.exec(collector.process.stdout() + collector.process.stderr()) ?? [];
-      await loadIdentity(home.file('key.pem'), { create: true });
-      const emit = ['emit', '--type', 'progress.status', '--session', 'far'];
-      const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);
+  it('a key is rejected with the command that lets it in, and then sends by QUIC', async () => {
+    skipUnless(hasQuic, 'needs npm run build:quic');
+    const [address = ''] =
+      /weida:\/\/\S+:\d+/.exec(collector.process.stdout() + collector.process.stderr()) ?? [];
+    await loadIdentity(home.file('key.pem'), { create: true });
+    const emit = ['emit', '--type', 'progress.status', '--session', 'far'];
+    const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);
 
-      const rejected = await send();
-      const [, command = ''] = /aep (token create .* sha256:\w+)/.exec(rejected.stderr) ?? [];
-      expect(await aep.call(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
-      expect(await send()).toMatchObject({ code: 0 });
-      expect((await aep.call(['access', 'list', 'senders'])).stdout).toContain('NAME');
-    },
-  );
+    const rejected = await send();
+    const [, command = ''] = /aep (token create .* sha256:\w+)/.exec(rejected.stderr) ?? [];
+    expect(await aep.call(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
+    expect(await send()).toMatchObject({ code: 0 });
+    expect((await aep.call(['access', 'list', 'senders'])).stdout).toContain('NAME');
+  });
 
   it.each([
     [`tail --url weida://${createIdentity().fingerprint}@host:1`, /needs --key/],

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv, lines } from '@aepkit/testkit/commands';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { aepIn, bin, startCollector } from './support.js';
@@ -71,7 +71,8 @@ describe('aep tail FOLDER', () => {
 
 const FULL = '/dev/full';
 
-describe.runIf(existsSync(FULL))('standard output on a full disk', () => {
+describe('standard output on a full disk', () => {
+  skipUnless(existsSync(FULL), 'needs /dev/full');
   it('tail ends with an error if its output is on a full disk, and the next run shows the missing Events', async () => {
     needs('sh');
     await using home = await tempDir();

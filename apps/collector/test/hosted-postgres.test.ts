@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
+import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -29,10 +30,14 @@ async function tryStore(store: string, passwordFile?: string): Promise<string> {
   return status === 202 ? 'stores' : `answers ${status}`;
 }
 
-describe.skipIf(!hasPostgres && process.env.CI === undefined)(
+describe(
   'a collector on a hosted PostgreSQL (needs an installed server)',
   { timeout: 120_000 },
   () => {
+    skipUnless(
+      hasPostgres || process.env.CI !== undefined,
+      'needs PostgreSQL. On Debian: apt-get install postgresql',
+    );
     beforeAll(async () => {
       dir = await tempDir();
       server = await startPostgres({ hosted: true });

@@ -15,7 +15,7 @@ import {
   tempDir,
   watchLog,
 } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -100,10 +100,14 @@ async function claimsOf(sender: SocketClient, session: string): Promise<unknown[
   return (await sender.roster()).filter((entry) => entry.session === session);
 }
 
-describe.skipIf(!hasPostgres && process.env.CI === undefined)(
+describe(
   'three collectors on PostgreSQL (needs an installed server)',
   { timeout: 180_000 * ROUNDS },
   () => {
+    skipUnless(
+      hasPostgres || process.env.CI !== undefined,
+      'needs PostgreSQL. On Debian: apt-get install postgresql',
+    );
     beforeAll(async () => {
       dir = await tempDir();
       server = await startPostgres();
@@ -490,46 +494,41 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
       expect(others).toEqual([first, first]);
     });
 
-    it.skipIf(NGINX === undefined)(
-      'nginx with the example of docs/postgres.md answers while either of two collectors is down',
-      async () => {
-        const file = (path: string): string =>
-          readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-        const [port, { cert, key }] = [await reservePort(), selfSigned()];
-        writeFileSync(dir.file('fullchain.pem'), cert);
-        writeFileSync(dir.file('privkey.pem'), key);
-        const upstream = /```nginx([^`]+)/
-          .exec(file('docs/postgres.md'))?.[1]
-          ?.replace(
-            /10\.0\.0\.(\d):8787/g,
-            (_, index) => `127.0.0.1:${replica(Number(index)).port}`,
-          );
-        const site = file('deploy/nginx.conf')
-          .replace('listen 443', `listen 127.0.0.1:${port}`)
-          .replace('http://127.0.0.1:8787', 'http://aep')
-          .replace(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, dir.path);
-        const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
-          .map((name) => `${name}_temp_path ${name};`)
-          .join('\n');
-        writeFileSync(
-          dir.file('nginx.conf'),
-          `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}${upstream}${site} }`,
+    it('nginx with the example of docs/postgres.md answers while either of two collectors is down', async () => {
+      skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
+      const file = (path: string): string =>
+        readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+      const [port, { cert, key }] = [await reservePort(), selfSigned()];
+      writeFileSync(dir.file('fullchain.pem'), cert);
+      writeFileSync(dir.file('privkey.pem'), key);
+      const upstream = /```nginx([^`]+)/
+        .exec(file('docs/postgres.md'))?.[1]
+        ?.replace(/10\.0\.0\.(\d):8787/g, (_, index) => `127.0.0.1:${replica(Number(index)).port}`);
+      const site = file('deploy/nginx.conf')
+        .replace('listen 443', `listen 127.0.0.1:${port}`)
+        .replace('http://127.0.0.1:8787', 'http://aep')
+        .replace(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, dir.path);
+      const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+        .map((name) => `${name}_temp_path ${name};`)
+        .join('\n');
+      writeFileSync(
+        dir.file('nginx.conf'),
+        `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}${upstream}${site} }`,
+      );
+      const nginx = launch(NGINX ?? '', { args: ['-p', dir.path, '-c', dir.file('nginx.conf')] });
+      onTestFinished(() => void nginx.child.kill('SIGKILL'));
+      await nginx.output(/using the "\w+" event method/);
+      const status = () =>
+        new Promise((resolve, reject) =>
+          get(`https://localhost:${port}/api/sessions`, { ca: cert, headers }, (response) =>
+            resolve(response.resume().statusCode),
+          ).on('error', reject),
         );
-        const nginx = launch(NGINX ?? '', { args: ['-p', dir.path, '-c', dir.file('nginx.conf')] });
-        onTestFinished(() => void nginx.child.kill('SIGKILL'));
-        await nginx.output(/using the "\w+" event method/);
-        const status = () =>
-          new Promise((resolve, reject) =>
-            get(`https://localhost:${port}/api/sessions`, { ca: cert, headers }, (response) =>
-              resolve(response.resume().statusCode),
-            ).on('error', reject),
-          );
-        expect((await replica(1).process.stop()).code).toBe(0);
-        expect(await status()).toBe(200);
-        await start(1);
-        await replica(2).process.stop();
-        await expect.poll(status, PATIENT).toBe(200);
-      },
-    );
+      expect((await replica(1).process.stop()).code).toBe(0);
+      expect(await status()).toBe(200);
+      await start(1);
+      await replica(2).process.stop();
+      await expect.poll(status, PATIENT).toBe(200);
+    });
   },
 );

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { processScope } from '@aepkit/agents/process';
 import { createClient } from '@aepkit/api/client';
 import { tempDir } from '@aepkit/testkit';
+import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -63,39 +64,37 @@ it('only a caller with a key gets a resume command, and only for a session with 
   await expect(api.call(TERMINAL, { sessionId: 99 })).rejects.toMatchObject({ status: 404 });
 });
 
-it.skipIf(!hasTmux)(
-  'aepkit goes to a pane only while its keys go to the agent (needs tmux and ps)',
-  async () => {
-    const tmux = await startTmux('work', 'sh -i');
-    await tmux('send-keys', `sh -c 'echo $$ > ${dir.file('pid')}; exec cat'`, 'Enter');
-    const readPid = async () => (await readFile(dir.file('pid'), 'utf8')).trim();
-    await expect.poll(async () => readFile(`/proc/${await readPid()}/comm`, 'utf8')).toBe('cat\n');
-    const session = await startSession('in-tmux', {
-      ...owner,
-      'aep-parent': `${await readPid()}@${processScope()}`,
-    });
-    const readTerminal = async () => (await api.call(TERMINAL, session)).terminal;
-    expect(await readTerminal()).toEqual({
-      name: 'work:0.0',
-      socket: dir.file('work'),
-      pane: '%0',
-    });
-    await expect(keyless.call(FOCUS, session)).rejects.toMatchObject({ status: 403 });
-    expect(await api.call(FOCUS, session)).toMatchObject({ shown: false });
+it('aepkit goes to a pane only while its keys go to the agent (needs tmux and ps)', async () => {
+  skipUnless(hasTmux, 'needs tmux. On Debian: apt-get install tmux');
+  const tmux = await startTmux('work', 'sh -i');
+  await tmux('send-keys', `sh -c 'echo $$ > ${dir.file('pid')}; exec cat'`, 'Enter');
+  const readPid = async () => (await readFile(dir.file('pid'), 'utf8')).trim();
+  await expect.poll(async () => readFile(`/proc/${await readPid()}/comm`, 'utf8')).toBe('cat\n');
+  const session = await startSession('in-tmux', {
+    ...owner,
+    'aep-parent': `${await readPid()}@${processScope()}`,
+  });
+  const readTerminal = async () => (await api.call(TERMINAL, session)).terminal;
+  expect(await readTerminal()).toEqual({
+    name: 'work:0.0',
+    socket: dir.file('work'),
+    pane: '%0',
+  });
+  await expect(keyless.call(FOCUS, session)).rejects.toMatchObject({ status: 403 });
+  expect(await api.call(FOCUS, session)).toMatchObject({ shown: false });
 
-    // A person looks at another session, and the agent is not in the current window of its own.
-    await tmux('new-window', 'cat', ';', 'new-session', '-d', '-s', 'other', 'cat');
-    await startTmux('screen', `TMUX= tmux -S ${dir.file('work')} attach -t other`);
-    const readShown = () => tmux('list-clients', '-F', '#S #{pane_id}');
-    await expect.poll(readShown).toMatch(/^other/);
-    expect(await api.call(FOCUS, session)).toMatchObject({ shown: true });
-    expect(await readShown()).toBe('work %0');
+  // A person looks at another session, and the agent is not in the current window of its own.
+  await tmux('new-window', 'cat', ';', 'new-session', '-d', '-s', 'other', 'cat');
+  await startTmux('screen', `TMUX= tmux -S ${dir.file('work')} attach -t other`);
+  const readShown = () => tmux('list-clients', '-F', '#S #{pane_id}');
+  await expect.poll(readShown).toMatch(/^other/);
+  expect(await api.call(FOCUS, session)).toMatchObject({ shown: true });
+  expect(await readShown()).toBe('work %0');
 
-    await tmux('send-keys', '-t', '%0', 'C-z');
-    await expect.poll(readTerminal).toBeNull();
-    await tmux('send-keys', '-t', '%0', 'fg', 'Enter');
-    await expect.poll(readTerminal).not.toBeNull();
-    await tmux('send-keys', '-t', '%0', 'C-d');
-    await expect.poll(readTerminal).toBeNull();
-  },
-);
+  await tmux('send-keys', '-t', '%0', 'C-z');
+  await expect.poll(readTerminal).toBeNull();
+  await tmux('send-keys', '-t', '%0', 'fg', 'Enter');
+  await expect.poll(readTerminal).not.toBeNull();
+  await tmux('send-keys', '-t', '%0', 'C-d');
+  await expect.poll(readTerminal).toBeNull();
+});

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chown, mkdir, readdir, readFile, symlink, truncate, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { hasLines, openSpool } from '../src/index.js';
@@ -94,7 +94,8 @@ it.each<[string, (path: string, elsewhere: string) => unknown]>([
   expect(await readFile(dir.file('elsewhere'), 'utf8')).toBe('x\n');
 });
 
-it.runIf(process.getuid?.() === 0)('spool ignores a file of another user', async () => {
+it('spool ignores a file of another user', async () => {
+  skipUnless(process.getuid?.() === 0, 'needs root');
   await using dir = await tempDir();
   const path = dir.file('s');
   const spool = await openSpool({ path });

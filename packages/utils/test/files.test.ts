@@ -7,26 +7,26 @@ import { makeFolder, readPrivateFile, replaceFile } from '../src/files.js';
 import { tempDir } from './temp-dir.js';
 
 // The testkit depends on this package, so its `needs` cannot be used here.
-const itOnPosix = it.skipIf(process.platform === 'win32');
+const isWindows = process.platform === 'win32';
 
 const modeOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;
 
 describe('makeFolder', () => {
-  itOnPosix(
-    'makeFolder creates missing folders for their owner only, and returns the outermost one (needs file modes)',
-    async () => {
-      await using dir = await tempDir();
-      const deep = dir.file('a', 'b', 'c');
-      expect([makeFolder(deep), makeFolder(deep), makeFolder(dir.file('a', 'x'))]).toEqual([
-        dir.file('a'),
-        undefined,
-        dir.file('a', 'x'),
-      ]);
-      for (const path of [dir.file('a'), dir.file('a', 'b'), deep]) {
-        expect(await modeOf(path)).toBe(0o700);
-      }
-    },
-  );
+  it('makeFolder creates missing folders for their owner only, and returns the outermost one (needs file modes)', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    const deep = dir.file('a', 'b', 'c');
+    expect([makeFolder(deep), makeFolder(deep), makeFolder(dir.file('a', 'x'))]).toEqual([
+      dir.file('a'),
+      undefined,
+      dir.file('a', 'x'),
+    ]);
+    for (const path of [dir.file('a'), dir.file('a', 'b'), deep]) {
+      expect(await modeOf(path)).toBe(0o700);
+    }
+  });
 
   it('makeFolder throws if a file is in the way', async () => {
     await using dir = await tempDir();
@@ -36,49 +36,49 @@ describe('makeFolder', () => {
     }
   });
 
-  it.runIf(process.platform === 'linux')(
-    'makeFolder throws, instead of trying forever, if the system allows no folder there',
-    () => {
-      for (const path of ['/proc/aepkit', '/proc/aepkit/deep']) {
-        expect(() => makeFolder(path)).toThrow(expect.objectContaining({ code: 'ENOENT' }));
-      }
-    },
-  );
+  it('makeFolder throws, instead of trying forever, if the system allows no folder there', ({
+    skip,
+  }) => {
+    skip(process.platform !== 'linux', 'needs /proc');
+    for (const path of ['/proc/aepkit', '/proc/aepkit/deep']) {
+      expect(() => makeFolder(path)).toThrow(expect.objectContaining({ code: 'ENOENT' }));
+    }
+  });
 });
 
 describe('replaceFile', () => {
-  itOnPosix(
-    'replaceFile replaces the content and the permissions, and leaves no other file (needs file modes)',
-    async () => {
-      await using dir = await tempDir();
-      await writeFile(dir.file('x'), 'old', { mode: 0o644 });
-      await replaceFile(dir.file('x'), 'new', { sync: true });
-      expect([await readFile(dir.file('x'), 'utf8'), await modeOf(dir.file('x'))]).toEqual([
-        'new',
-        0o600,
-      ]);
-      await replaceFile(dir.file('x'), Buffer.from('newer'), { mode: 0o644 });
-      expect([await readFile(dir.file('x'), 'utf8'), await modeOf(dir.file('x'))]).toEqual([
-        'newer',
-        0o644,
-      ]);
-      expect(await readdir(dir.path)).toEqual(['x']);
-    },
-  );
+  it('replaceFile replaces the content and the permissions, and leaves no other file (needs file modes)', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await writeFile(dir.file('x'), 'old', { mode: 0o644 });
+    await replaceFile(dir.file('x'), 'new', { sync: true });
+    expect([await readFile(dir.file('x'), 'utf8'), await modeOf(dir.file('x'))]).toEqual([
+      'new',
+      0o600,
+    ]);
+    await replaceFile(dir.file('x'), Buffer.from('newer'), { mode: 0o644 });
+    expect([await readFile(dir.file('x'), 'utf8'), await modeOf(dir.file('x'))]).toEqual([
+      'newer',
+      0o644,
+    ]);
+    expect(await readdir(dir.path)).toEqual(['x']);
+  });
 
-  itOnPosix(
-    'replaceFile replaces a link, and leaves its target alone (needs symbolic links)',
-    async () => {
-      await using dir = await tempDir();
-      await writeFile(dir.file('target'), 'old');
-      await symlink(dir.file('target'), dir.file('link'));
-      await replaceFile(dir.file('link'), 'new');
-      expect([
-        await readFile(dir.file('link'), 'utf8'),
-        await readFile(dir.file('target'), 'utf8'),
-      ]).toEqual(['new', 'old']);
-    },
-  );
+  it('replaceFile replaces a link, and leaves its target alone (needs symbolic links)', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await writeFile(dir.file('target'), 'old');
+    await symlink(dir.file('target'), dir.file('link'));
+    await replaceFile(dir.file('link'), 'new');
+    expect([
+      await readFile(dir.file('link'), 'utf8'),
+      await readFile(dir.file('target'), 'utf8'),
+    ]).toEqual(['new', 'old']);
+  });
 
   it('replaceFile keeps the old content if the check rejects', async () => {
     await using dir = await tempDir();
@@ -92,32 +92,32 @@ describe('replaceFile', () => {
     ]);
   });
 
-  itOnPosix(
-    'replaceFile fails and keeps the old content if the disk takes only a part of the new one',
-    async () => {
-      await using dir = await tempDir();
-      await writeFile(dir.file('x'), 'old');
-      const program = `
+  it('replaceFile fails and keeps the old content if the disk takes only a part of the new one', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await writeFile(dir.file('x'), 'old');
+    const program = `
       import { replaceFile } from ${JSON.stringify(new URL('../dist/files.js', import.meta.url).href)};
       await replaceFile(process.argv[1], 'x'.repeat(100_000)).catch((error) => process.stdout.write(error.code));`;
-      // The first write stops at this limit without an error. Only the next one fails.
-      const limited = [
-        '-c',
-        `trap '' XFSZ; ulimit -f 8; exec "$@"`,
-        'sh',
-        process.execPath,
-        '--input-type=module',
-        '-e',
-        program,
-        dir.file('x'),
-      ];
-      expect(execFileSync('sh', limited, { encoding: 'utf8' })).toBe('EFBIG');
-      expect([await readFile(dir.file('x'), 'utf8'), await readdir(dir.path)]).toEqual([
-        'old',
-        ['x'],
-      ]);
-    },
-  );
+    // The first write stops at this limit without an error. Only the next one fails.
+    const limited = [
+      '-c',
+      `trap '' XFSZ; ulimit -f 8; exec "$@"`,
+      'sh',
+      process.execPath,
+      '--input-type=module',
+      '-e',
+      program,
+      dir.file('x'),
+    ];
+    expect(execFileSync('sh', limited, { encoding: 'utf8' })).toBe('EFBIG');
+    expect([await readFile(dir.file('x'), 'utf8'), await readdir(dir.path)]).toEqual([
+      'old',
+      ['x'],
+    ]);
+  });
 
   it('replaceFile removes its draft if the file cannot be replaced', async () => {
     await using dir = await tempDir();
@@ -135,7 +135,8 @@ describe('readPrivateFile', () => {
     expect(await readPrivateFile(dir.file('link'))).toBe('text');
   });
 
-  itOnPosix('readPrivateFile does not suggest chmod for a file of another user', async () => {
+  it('readPrivateFile does not suggest chmod for a file of another user', async ({ skip }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
     await using dir = await tempDir();
     await writeFile(dir.file('secret'), 'text', { mode: 0o600 });
     if (process.getuid?.() === 0) await chown(dir.file('secret'), 1, 1);
@@ -143,19 +144,19 @@ describe('readPrivateFile', () => {
     await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('belongs to another user');
   });
 
-  itOnPosix(
-    'readPrivateFile rejects a file that others can read, a large file, a folder and a pipe',
-    async () => {
-      await using dir = await tempDir();
-      await writeFile(dir.file('secret'), 'text', { mode: 0o600 });
-      await expect(readPrivateFile(dir.file('secret'), 3)).rejects.toThrow('larger than 3 bytes');
-      await chmod(dir.file('secret'), 0o640);
-      await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('chmod 600');
-      execFileSync('mkfifo', [dir.file('pipe')]);
-      for (const path of [dir.path, dir.file('pipe')]) {
-        await expect(readPrivateFile(path)).rejects.toThrow('is not a file');
-      }
-      await expect(readPrivateFile(dir.file('none'))).rejects.toMatchObject({ code: 'ENOENT' });
-    },
-  );
+  it('readPrivateFile rejects a file that others can read, a large file, a folder and a pipe', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await writeFile(dir.file('secret'), 'text', { mode: 0o600 });
+    await expect(readPrivateFile(dir.file('secret'), 3)).rejects.toThrow('larger than 3 bytes');
+    await chmod(dir.file('secret'), 0o640);
+    await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('chmod 600');
+    execFileSync('mkfifo', [dir.file('pipe')]);
+    for (const path of [dir.path, dir.file('pipe')]) {
+      await expect(readPrivateFile(path)).rejects.toThrow('is not a file');
+    }
+    await expect(readPrivateFile(dir.file('none'))).rejects.toMatchObject({ code: 'ENOENT' });
+  });
 });

@@ -55,7 +55,8 @@ async function startPeer(role: 'client' | 'server', port: number, signer: Identi
 
 describeQuic('weida with aioquic', () => {
   if (spawnSync(PYTHON, ['-c', 'import aioquic']).status !== 0) {
-    it.skip('aioquic is missing. Install it, and name its Python in AEPKIT_PYTHON');
+    it('works with aioquic', ({ skip }) =>
+      skip('needs aioquic. Install it, and set AEPKIT_PYTHON to its Python'));
     return;
   }
 

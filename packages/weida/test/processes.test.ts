@@ -1,7 +1,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 
 import { launch, type Launched } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { Broker, consume } from '../src/broker/index.js';
@@ -81,19 +81,17 @@ describe('other processes', () => {
     expect([errors, seen]).toEqual([['rejected', 'rejected'], []]);
   });
 
-  it.runIf(process.getuid?.() === 0)(
-    'server rejects the right token from the same process under another uid [W-035]',
-    async () => {
-      const { dir, address, errors } = await pair('unix', { socketMode: 0o666 });
-      chmodSync(dir.path, 0o755);
-      const program = `const peer = connect(address); await peer.request('/echo'); process.seteuid(65534);
+  it('server rejects the right token from the same process under another uid [W-035]', async () => {
+    skipUnless(process.getuid?.() === 0, 'needs root');
+    const { dir, address, errors } = await pair('unix', { socketMode: 0o666 });
+    chmodSync(dir.path, 0o755);
+    const program = `const peer = connect(address); await peer.request('/echo'); process.seteuid(65534);
       await peer.request('/echo').catch((error) => console.log(error.code)); await peer.close();`;
-      expect([(await run(address, program).exit).stdout, errors]).toEqual([
-        'rejected\n',
-        ['rejected'],
-      ]);
-    },
-  );
+    expect([(await run(address, program).exit).stdout, errors]).toEqual([
+      'rejected\n',
+      ['rejected'],
+    ]);
+  });
 
   it('serve reports a missing permission for an existing socket', async () => {
     const { dir, address } = await pair('unix', { socketMode: 0 });

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 
 import { launchNode } from '@aepkit/testkit';
-import { hasChromium, launchBrowser, openBlankPage } from '@aepkit/testkit/browser';
+import { hasChromium, launchBrowser, NO_CHROMIUM, openBlankPage } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
 
 import { bundleForBrowser } from '../src/bundle.js';
@@ -24,7 +25,8 @@ async function startServer({ name }: Published, origin: string): Promise<{ url?:
   return { url: url! };
 }
 
-describe.skipIf(!hasChromium)('packages in headless Chromium', () => {
+describe('packages in headless Chromium', () => {
+  skipUnless(hasChromium, NO_CHROMIUM);
   let browser: Awaited<ReturnType<typeof launchBrowser>>;
 
   beforeAll(async () => {

@@ -4,7 +4,8 @@ import { copyFile, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promi
 import { delimiter, join } from 'node:path';
 
 import { launch } from '@aepkit/testkit';
-import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
+import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect, inject, it } from 'vitest';
 
 import { command, succeed } from '../src/command.js';
@@ -31,10 +32,13 @@ async function furnishHome(node: string, registry: string): Promise<NodeJS.Proce
   return { ...npmEnvironment(home), PATH, BROWSER: 'browser', SHELL: '/bin/bash' };
 }
 
-it.skipIf(node22 === undefined || !hasScript || !hasChromium)(
+it(
   'npx opens the page, and hooks and aep work after its cache and its Node are gone (needs Node 22, script, Chromium)',
   { timeout: 300_000 },
   async ({ skip, annotate }) => {
+    skipUnless(node22 !== undefined, 'needs Node 22');
+    skipUnless(hasScript, 'needs script. On Debian: apt-get install bsdutils');
+    skipUnless(hasChromium, NO_CHROMIUM);
     await using registry = await startRegistry(lab, inject('packages'));
     const env = await furnishHome(node22 ?? '', registry.url);
     await using browser = await launchBrowser();

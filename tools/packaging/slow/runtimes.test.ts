@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { needs } from '@aepkit/testkit/system';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
 
 import { download } from '../src/pnpm.js';
@@ -25,7 +26,8 @@ const page = readFileSync(join(ROOT, 'docs/packages.md'), 'utf8');
 const section = /^## Bun and Deno\n([^]*?)(?=^## |$(?![^]))/m.exec(page)?.[1] ?? '';
 const named = inject('packages').filter(({ short }) => section.includes(`\`${short}\``));
 
-describe.skipIf(process.platform === 'win32')('other runtimes', () => {
+describe('other runtimes', () => {
+  needs('sh');
   beforeAll(() => download(folder, { [BUN]: '1.5.0', [DENO]: '2.9.6' }), 600_000);
 
   it('the documentation names packages', () => {

@@ -3,6 +3,7 @@ import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { ROOT } from '../src/workspace.js';
@@ -15,10 +16,11 @@ const PLUGIN = `export default {
   },
 };`;
 
-it.skipIf(process.platform === 'win32')(
+it(
   'npm start serves the page from a fresh clone, and prepares nothing the second time (needs signals)',
   { timeout: 600_000 },
   async () => {
+    needs('sh');
     await using dir = await tempDir();
     const clone = dir.file('my clone');
     cpSync(ROOT, clone, {

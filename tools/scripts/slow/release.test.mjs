@@ -6,6 +6,7 @@ import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { tempDir } from '@aepkit/testkit';
+import { skipUnless } from '@aepkit/testkit/system';
 import { getPackages } from '@manypkg/get-packages';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -57,7 +58,8 @@ async function startEmptyRegistry() {
   return { url, methods, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
 }
 
-describe.skipIf(!hasPnpm)('a release in a copy of the workspace (needs pnpm in PATH)', () => {
+describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
+  skipUnless(hasPnpm, 'needs pnpm in PATH. Use npm run test:slow');
   let folder;
   let workspace;
   let initialVersions;

@@ -38,13 +38,11 @@ function findChromium(): string | undefined {
   return [...inPath, ...MAC_APPS].find(isExecutable);
 }
 
-const NO_CHROMIUM = 'no Chromium found. Install one, or set AEPKIT_CHROMIUM';
+export const NO_CHROMIUM = 'needs Chromium. Install it, or set AEPKIT_CHROMIUM to its path';
 const executablePath = findChromium();
 
-/** Whether this machine has a browser. Use it as `describe.skipIf(!hasChromium)`. */
+/** Whether this machine has a browser. Use it as `skipUnless(hasChromium, NO_CHROMIUM)`. */
 export const hasChromium: boolean = executablePath !== undefined;
-
-if (!hasChromium) console.warn(`skipping what needs a browser: ${NO_CHROMIUM}`);
 
 /** Starts a headless browser that reaches only this machine. */
 export async function launchBrowser(flags: readonly string[] = []): Promise<Browser> {

@@ -14,7 +14,7 @@ export const hasQuic = existsSync(
 /** Like `describe`. If QUIC is not built, one skipped test says so. */
 export function describeQuic(title: string, define: () => void): void {
   if (hasQuic) describe(title, define);
-  else it.skip(`${title} (needs npm run build:quic)`);
+  else it(title, ({ skip }) => skip('needs npm run build:quic'));
 }
 
 /** Opens a UDP socket on loopback. Rejects if the port is in use. */

@@ -1,11 +1,15 @@
 import { mkdir } from 'node:fs/promises';
 
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { createSampleWork } from '../../scripts/sample-work.mjs';
 import { accessibilityIssues } from './support/accessibility.js';
 import { it } from './support/fixtures.js';
 import { button } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 interface View {
   readonly name: string;

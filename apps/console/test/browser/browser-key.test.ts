@@ -1,9 +1,13 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { heading } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 /**
  * The page of the other program. It looks for secrets, and leaves a service worker that answers in

@@ -1,3 +1,5 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import type { Page, Route } from 'playwright-core';
 import { expect } from 'vitest';
 
@@ -5,6 +7,8 @@ import { createSampleWork, withoutText } from '../../scripts/sample-work.mjs';
 import { it } from './support/fixtures.js';
 import { button, link, navigate } from './support/page.js';
 import { importSample } from './support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 /**
  * Answers a request that a test has held back, and waits until the page has had two frames to draw

@@ -1,9 +1,13 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import type { Route } from 'playwright-core';
 import { expect, onTestFinished, vi } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { button, untilLive } from './support/page.js';
 import { importSample } from './support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page stays connected if a prompt has a Unicode line separator', async ({
   collector,

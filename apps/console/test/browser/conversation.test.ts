@@ -1,5 +1,7 @@
 import { readFile } from 'node:fs/promises';
 
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
@@ -7,6 +9,8 @@ import { accessibilityIssues } from './support/accessibility.js';
 import type { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
 import { button, link, navigate, press } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 type Step = readonly [type: string, data: object];
 

@@ -1,8 +1,12 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { button, heading, link, untilLive } from './support/page.js';
 import { importSample } from './support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page finds words, narrows by a click, and opens the session at the row', async ({
   collector,

@@ -1,9 +1,13 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { accessibilityIssues } from './support/accessibility.js';
-import { it, pageTest } from './support/fixtures.js';
+import { it } from './support/fixtures.js';
 import { button, heading, link, navigate, press } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 /** Returns the decisions that the page sends from now on. */
 function recordDecisions(page: Page): unknown[] {
@@ -30,7 +34,7 @@ const clickWhenShown = (page: Page, text: string, name: string): Promise<unknown
     frame.observe(list);
   }).observe(document.body, { childList: true, characterData: true, subtree: true })`);
 
-pageTest.beforeEach(async ({ collector, open, page }) => {
+it.beforeEach(async ({ collector, open, page }) => {
   await collector.send('first', 'run.started');
   await collector.idOf('first');
   await open();

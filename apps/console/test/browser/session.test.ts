@@ -1,8 +1,12 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { button, heading, link } from './support/page.js';
 import { importSample } from './support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page deletes a session after a confirmation', async ({ collector, open, page }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });

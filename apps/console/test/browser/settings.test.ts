@@ -6,12 +6,15 @@ import { COLLECTOR } from '@aepkit/collector';
 import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
 import { startReceiver } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
 import { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
 import { button, link, untilLive } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async ({
   collector,

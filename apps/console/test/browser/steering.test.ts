@@ -1,11 +1,15 @@
 // Stop, Pause, Reply and "Always allow", from the click to the agent. The variants of each are in
 // ../components.
 import { LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import type { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
 import { button } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 const COMMANDS = '**/api/sessions/*/commands';
 

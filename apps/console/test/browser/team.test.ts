@@ -3,12 +3,16 @@ import { writeFile } from 'node:fs/promises';
 import { connect } from '@aepkit/client';
 import { RESPOND } from '@aepkit/client/control';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
 import { accessibilityIssues } from './support/accessibility.js';
 import { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
 import { button } from './support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
 

@@ -1,8 +1,12 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { button } from './support/page.js';
 import { importSample } from './support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page says if the most expensive turns cannot be loaded, and loads them on request', async ({
   collector,

@@ -1,7 +1,8 @@
+import { skipUnless } from '@aepkit/testkit/system';
 import { hasWebKit, launchWebKit } from '@aepkit/testkit/webkit';
 import { expect } from 'vitest';
 
-import { pageTest } from './support/fixtures.js';
+import { it } from './support/fixtures.js';
 
 const WAIT = { timeout: 60_000, interval: 250 };
 const CLICK_ALLOW = `[...document.querySelectorAll('button')].find((button) => button.textContent === 'Allow')?.click()`;
@@ -9,7 +10,9 @@ const UNDERLINE = `getComputedStyle(
   document.body.appendChild(Object.assign(document.createElement('button'), { className: 'text-btn' })),
 ).textDecorationLine`;
 
-pageTest.skipIf(!hasWebKit)(
+skipUnless(hasWebKit, 'needs WebKitGTK. On Debian: apt-get install webkit2gtk-driver xvfb');
+
+it(
   'in WebKit the page keeps its key, shows a prompt live, allows it, and draws its views (needs webkit2gtk-driver, xvfb)',
   { timeout: 240_000 },
   async ({ collector }) => {

@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
 import type { AgentSetup } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, onTestFinished, vi } from 'vitest';
 
 import { agents } from '../../src/live.js';
@@ -8,6 +10,8 @@ import { Agents } from '../../src/setup/agents.js';
 import { Allowed } from '../../src/trends/allowed.js';
 import { buildAgent } from './support/builders.js';
 import { alertText, click, enabledButtons, it, pageText, show } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

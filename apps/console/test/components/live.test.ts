@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
 import type { Changes, Session } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { effect } from '@preact/signals';
 import { expect, onTestFinished, vi } from 'vitest';
 
@@ -16,6 +18,8 @@ import {
 } from '../../src/live.js';
 import { buildSession, NOW } from './support/builders.js';
 import { type FakeCollector, it, settle } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

@@ -3,6 +3,8 @@ import { ANONYMOUS } from '@aepkit/access/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
 import { ALWAYS_ALLOW, formatRule, LEAVES_SANDBOX, type Preview } from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
@@ -22,6 +24,8 @@ import {
   show,
   type,
 } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

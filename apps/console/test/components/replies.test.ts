@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
 import type { Reply, ReplyObstacle, ReplyState } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
@@ -20,6 +22,8 @@ import {
   show,
   type,
 } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

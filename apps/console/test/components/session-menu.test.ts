@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
 import type { Session } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { expect, vi } from 'vitest';
 
@@ -7,6 +9,8 @@ import { Title } from '../../src/session/title.js';
 import { hasKey } from './support/browser-key.js';
 import { buildSession } from './support/builders.js';
 import { alertText, click, enabledButtons, it, show, type } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
 import type { SettingState } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
@@ -30,6 +32,8 @@ import {
   show,
   type,
 } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

@@ -1,6 +1,8 @@
 // @vitest-environment happy-dom
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { screen, within } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
@@ -22,6 +24,8 @@ import {
   settle,
   show,
 } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

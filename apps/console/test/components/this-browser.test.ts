@@ -1,4 +1,6 @@
 // @vitest-environment happy-dom
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { expect, vi } from 'vitest';
 
@@ -6,6 +8,8 @@ import { vapidKey } from '../../src/phone/push.js';
 import { settings } from '../../src/settings.js';
 import { ThisBrowser } from '../../src/setup/browser.js';
 import { alertText, click, it, show } from './support/fixtures.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
 
 vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 

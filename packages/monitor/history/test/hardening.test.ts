@@ -16,6 +16,7 @@ import { fileURLToPath } from 'node:url';
 
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { launchNode, tempDir } from '@aepkit/testkit';
+import { skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { openHistory } from '../src/index.js';
@@ -86,43 +87,39 @@ describe('a full disk', () => {
 
   const mountable = process.getuid?.() === 0 && canMount();
 
-  it.skipIf(!mountable)(
-    'append works again after a real disk was full (needs the right to mount)',
-    async () => {
-      await using folder = await tempDir();
-      const mount = folder.file('disk');
-      mkdirSync(mount);
-      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=6m', 'tmpfs', mount]);
-      try {
-        const history = await openHistory({ path: `${mount}/history.db` });
-        await history.append(many(1000));
-        fillUp(`${mount}/ballast`);
-        const outcomes = await Promise.allSettled(
-          [many(100, 1000), many(2000, 1100), many(2000, 3100)].map((batch) =>
-            history.append(batch),
-          ),
-        );
-        expect(outcomes.at(-1)).toMatchObject({
-          status: 'rejected',
-          reason: { code: 'unavailable' },
-        });
-        rmSync(`${mount}/ballast`);
-        expect(await history.append(many(1, 9999))).toEqual(['admitted']);
-        expect(await history.append(many(100))).toEqual(
-          Array.from({ length: 100 }, () => 'duplicate'),
-        );
-        const whole = outcomes.reduce(
-          (sum, { status }, index) =>
-            sum + (status === 'fulfilled' ? ([100, 2000, 2000][index] ?? 0) : 0),
-          1001,
-        );
-        expect(await query(history)).toHaveLength(whole);
-        await history.close();
-      } finally {
-        execFileSync('umount', [mount]);
-      }
-    },
-  );
+  it('append works again after a real disk was full (needs the right to mount)', async () => {
+    skipUnless(mountable, 'needs the right to mount a small tmpfs');
+    await using folder = await tempDir();
+    const mount = folder.file('disk');
+    mkdirSync(mount);
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=6m', 'tmpfs', mount]);
+    try {
+      const history = await openHistory({ path: `${mount}/history.db` });
+      await history.append(many(1000));
+      fillUp(`${mount}/ballast`);
+      const outcomes = await Promise.allSettled(
+        [many(100, 1000), many(2000, 1100), many(2000, 3100)].map((batch) => history.append(batch)),
+      );
+      expect(outcomes.at(-1)).toMatchObject({
+        status: 'rejected',
+        reason: { code: 'unavailable' },
+      });
+      rmSync(`${mount}/ballast`);
+      expect(await history.append(many(1, 9999))).toEqual(['admitted']);
+      expect(await history.append(many(100))).toEqual(
+        Array.from({ length: 100 }, () => 'duplicate'),
+      );
+      const whole = outcomes.reduce(
+        (sum, { status }, index) =>
+          sum + (status === 'fulfilled' ? ([100, 2000, 2000][index] ?? 0) : 0),
+        1001,
+      );
+      expect(await query(history)).toHaveLength(whole);
+      await history.close();
+    } finally {
+      execFileSync('umount', [mount]);
+    }
+  });
 });
 
 function canMount(): boolean {

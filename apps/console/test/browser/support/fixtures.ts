@@ -1,7 +1,7 @@
 // Every test gets its own home folder, collector and browser context. Only the browser process is
 // shared, by the tests of one file.
 import { type TempDir, tempDir } from '@aepkit/testkit';
-import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
+import { launchBrowser } from '@aepkit/testkit/browser';
 import { stubHome } from '@aepkit/testkit/system';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { test, vi } from 'vitest';
@@ -33,8 +33,8 @@ function justAfterMidnight(): string {
   return `GMT-${new Date(Date.now() - 60_000).toISOString().slice(11, 16)}`;
 }
 
-/** The fixtures, for a test that has its own condition for skipping. */
-export const pageTest = test.extend<Fixtures>({
+/** A test of the page. */
+export const it = test.extend<Fixtures>({
   browser: [
     // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
     async ({}, use) => {
@@ -103,6 +103,3 @@ export const pageTest = test.extend<Fixtures>({
     await use(problems);
   },
 });
-
-/** A test of the page in Chromium. */
-export const it = pageTest.skipIf(!hasChromium);

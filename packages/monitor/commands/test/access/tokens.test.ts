@@ -3,7 +3,7 @@ import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir, type TempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { beforeEach, expect, it } from 'vitest';
 
 import { type Aep, aepIn, DATA, startCollector, type TestCollector } from '../support.js';
@@ -49,19 +49,17 @@ it('a created token works immediately, is stored as a hash, and loses its stream
   await expect(stream.text()).rejects.toThrow();
 });
 
-it.runIf(process.getuid?.() === 0)(
-  'root does not change a token file that the running collector of another user could not read',
-  async () => {
-    await using data = await tempDir();
-    await writeFile(data.file('tokens'), '', { mode: 0o600 });
-    await writeFile(ownerTokenFile(data.path), '');
-    await chown(ownerTokenFile(data.path), 4242, 4242);
-    expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining('user of the collector') as string,
-    });
-  },
-);
+it('root does not change a token file that the running collector of another user could not read', async () => {
+  skipUnless(process.getuid?.() === 0, 'needs root');
+  await using data = await tempDir();
+  await writeFile(data.file('tokens'), '', { mode: 0o600 });
+  await writeFile(ownerTokenFile(data.path), '');
+  await chown(ownerTokenFile(data.path), 4242, 4242);
+  expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('user of the collector') as string,
+  });
+});
 
 it('aep has only the rights of a created token in AEP_TOKEN, although it finds the owner token', async () => {
   const options = { env: { AEP_TOKEN: await create('script --scope observe') } };
