@@ -66,6 +66,8 @@ export default {
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({
       ignoreDependencies: [
+        // A test runs the programs of docs/own-agent.md, which import this one.
+        '@aepkit/emitter',
         '@aepkit/weida',
         '@aepkit/weida-codec',
         '@pydantic/genai-prices',

@@ -130,6 +130,9 @@ importers:
       '@aepkit/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@aepkit/emitter':
+        specifier: workspace:*
+        version: link:../../packages/emitter
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope

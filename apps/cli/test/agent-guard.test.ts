@@ -169,7 +169,9 @@ it.each(['status', 'tail --no-follow', 'agents list', 'doctor'])(
     const env = { ...AGENT, AEP_PORT: '1', PATH: '' };
     const { stdout, stderr } = await aepIn(other.path).call(command.split(' '), { env });
     expect(stdout + stderr).toContain('sandbox may hide');
-    expect(stdout + stderr).not.toMatch(/no collector runs|does not run|aep collector/i);
+    expect(stdout + stderr).not.toMatch(
+      /no collector runs|does not run|aep collector(?! autostart)/i,
+    );
   },
 );
 

@@ -10,10 +10,10 @@ import { describe, expect, it } from 'vitest';
 import { bin } from './support.js';
 
 describe('aep agents', () => {
-  it('install succeeds even if its output is closed', async () => {
+  it('connect succeeds even if its output is closed', async () => {
     needs('sh');
     await using home = await tempDir();
-    const line = '{ "$0" "$1" hooks install gemini-cli; echo $? > "$HOME/code"; } 2>&1 | :';
+    const line = '{ "$0" "$1" agents connect gemini-cli; echo $? > "$HOME/code"; } 2>&1 | :';
     await once(
       spawn('sh', ['-c', line, process.execPath, bin], { env: cleanEnv(home.path) }),
       'close',

@@ -150,6 +150,8 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     const exit = once(hook, 'exit');
     // A pipe takes less than this. So when the write ends, the launcher is running.
     await new Promise((resolve) => hook.stdin.write(text.slice(0, -60), resolve));
+    const launcher = await readFile(`${me.folder}/launch`, 'utf8');
+    onTestFinished(() => replaceFile(`${me.folder}/launch`, launcher));
     await replaceFile(`${me.folder}/launch`, 'exit 2\n');
     hook.stdin.write(text.slice(-60));
     expect(await exit).toEqual([0, null]);

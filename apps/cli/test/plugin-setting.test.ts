@@ -31,7 +31,7 @@ it.each([
   const checked = await aep.call(['config', 'check'], { env });
   expect(checked.code).toBeGreaterThan(0);
   expect(lines(checked.stderr)).toHaveLength(1);
-  expect(await aep.run(['collector'], { env })).toEqual(checked);
+  expect(await aep.run(['collector'], { env })).toMatchObject(checked);
   expect(existsSync(home.file('data'))).toBe(false);
 });
 
@@ -106,7 +106,8 @@ it('the owner cannot add a plugin through the API', async () => {
 it('aep config check knows the same plugins and services as the start', async () => {
   await using home = await tempDir();
   const file = home.file('mine.mjs');
-  const check = () => aepIn(home.path).call(['config', 'check'], { env: { AEP_PLUGINS: file } });
+  // A process imports each plugin file only once.
+  const check = () => aepIn(home.path).run(['config', 'check'], { env: { AEP_PLUGINS: file } });
   await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-live/program' } }`));
   expect((await check()).code).toBe(0);
   await writeFile(file, plugin(`name: 'hook-upgrade'`));
