@@ -49,7 +49,7 @@ function prepare(step, label, work) {
 function startCollector() {
   const args = ['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)];
   const child = spawn(findNode(), args, { cwd: ROOT, stdio: 'inherit' });
-  // The terminal sends Ctrl-C to the collector too, so ignore it and wait for the collector to exit.
+  // The terminal sends Ctrl-C to the collector too, so ignore it and wait for that to exit.
   process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
   child.on('close', (code) => {
     process.exitCode = code ?? 1;

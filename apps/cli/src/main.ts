@@ -1,6 +1,6 @@
 // Entry of all `aep` commands except `aep hook`.
 import { EXIT } from '@aepkit/commands';
-import { isLoopback } from '@aepkit/spool/place';
+import { isLoopback } from '@aepkit/spool/target-name';
 
 import { createContext, runAep } from './program.js';
 

@@ -3,7 +3,7 @@
 // and send Events. For all other rights, a command proves that it can write in that folder.
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { ClientError } from '@aepkit/client/http';
-import { isLoopback } from '@aepkit/spool/place';
+import { isLoopback } from '@aepkit/spool/target-name';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
 import { hookFolder, spoolFolder, type UserEnvironment } from '@aepkit/config/folders';
 import { hasLines } from '@aepkit/spool';
-import { isLoopback, targetName } from '@aepkit/spool/place';
+import { isLoopback, targetName } from '@aepkit/spool/target-name';
 
 import {
   type Environment,

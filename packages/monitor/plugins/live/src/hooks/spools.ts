@@ -5,7 +5,7 @@ import { OWNER } from '@aepkit/access';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
-import { targetName } from '@aepkit/spool/place';
+import { targetName } from '@aepkit/spool/target-name';
 import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 
 import type { HookIngest } from './ingest.js';

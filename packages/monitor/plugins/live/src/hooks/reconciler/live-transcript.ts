@@ -1,5 +1,5 @@
 import type { Gauges, TranscriptFormat, TranscriptStep, TranscriptTurn } from '@aepkit/adapter-kit';
-import { completeSteps } from '@aepkit/agents/surplus';
+import { completeSteps } from '@aepkit/agents/unreported-usage';
 import {
   findSubagentTranscripts,
   followedTranscript,

@@ -15,7 +15,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { readSessionName } from '@aepkit/agents/observe';
-import { completeSteps } from '@aepkit/agents/surplus';
+import { completeSteps } from '@aepkit/agents/unreported-usage';
 import {
   readCwd,
   type Transcript,
