@@ -1,10 +1,10 @@
 import type { Gauges, TranscriptFormat, TranscriptStep, TranscriptTurn } from '@aepkit/adapter-kit';
-import { completeSteps } from '@aepkit/agents/unreported-usage';
 import {
   findSubagentTranscripts,
   followedTranscript,
   transcriptAt,
 } from '@aepkit/agents/transcripts';
+import { completeSteps } from '@aepkit/agents/unreported-usage';
 import { BoundedMap } from '@aepkit/utils';
 
 import { Cursor } from './cursor.js';

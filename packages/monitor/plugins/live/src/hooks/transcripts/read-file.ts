@@ -15,13 +15,13 @@ import {
 } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { readSessionName } from '@aepkit/agents/observe';
-import { completeSteps } from '@aepkit/agents/unreported-usage';
 import {
   readCwd,
   type Transcript,
   TRANSCRIPT_FORMATS,
   transcriptLines,
 } from '@aepkit/agents/transcripts';
+import { completeSteps } from '@aepkit/agents/unreported-usage';
 import type { LeftOutReason } from '@aepkit/api';
 import { isInFolder } from '@aepkit/config/folders';
 import { EnvelopeError } from '@aepkit/envelope';
