@@ -44,6 +44,14 @@ export type CreateCommand = (
   window: { readonly ackWindowMs?: number },
 ) => SentCommand;
 
+/** Hands a command to the endpoint. Returns the reason if the endpoint doesn't pass it on. */
+export type Deliver = (command: SentCommand) => Promise<Refusal | undefined>;
+
+interface Refusal {
+  readonly code: string;
+  readonly detail?: string | undefined;
+}
+
 /** Opens a connection for commands and their answers. Throws CliError. */
 export async function openLink(
   context: Context,
@@ -76,10 +84,19 @@ export async function openLink(
     for await (const item of subscription.items()) if (item.type === 'event') observe(item.event);
   }
 
-  /** Sends a command. Returns its id and its outcome. */
+  const overSocket: Deliver = async ({ wire }) => {
+    const receipt = await client.command(wire);
+    return receipt.type === 'rejected' ? receipt : undefined;
+  };
+
+  /**
+   * Sends a command, and returns its id and outcome. However it is delivered, the agent's ack
+   * arrives through the subscription.
+   */
   async function send(
     session: string,
     create: CreateCommand,
+    deliver: Deliver = overSocket,
   ): Promise<{ id: string; outcome: CommandOutcome }> {
     // A repeated command may have its answer already.
     const earlier =
@@ -91,9 +108,9 @@ export async function openLink(
     earlier.forEach(observe);
 
     for (let left = retries; ; left -= 1) {
-      const receipt = await client.command(sent.wire);
-      if (receipt.type === 'rejected') {
-        dispatcher.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+      const refusal = await deliver(sent);
+      if (refusal !== undefined) {
+        dispatcher.refused({ cause: sent.id, code: refusal.code, detail: refusal.detail });
       }
       const outcome = await sent.outcome;
       if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };

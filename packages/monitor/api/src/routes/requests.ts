@@ -81,7 +81,15 @@ export const REQUEST_ROUTES = routeTable(
       '409 `settled` if another decision came first',
     scope: 'control',
     parameters: { sessionId: SESSION_ID, event: string('`event` of the question') },
-    body: Type.Object({ decision: ANY_OBJECT }),
+    body: Type.Object({
+      decision: ANY_OBJECT,
+      cliCommand: Type.Optional(
+        Type.String({
+          pattern: '^[0-9A-HJKMNP-TV-Z]{26}$',
+          description: 'for `aep inbox`: the id of the command that carries this decision',
+        }),
+      ),
+    }),
     invalidBodyCode: 'invalid-answer',
     response: Type.Object({
       outcome: Type.Object({ type: METADATA }, { additionalProperties: true }),

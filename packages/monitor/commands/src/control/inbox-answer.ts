@@ -15,6 +15,7 @@ import { defined } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { openRequests } from './requests.js';
 import { controlCommand, type IsAwaited, sendCommand } from './send-command.js';
 import { closesRequest, ENDED_ELSEWHERE } from './sent-answers.js';
 
@@ -73,12 +74,8 @@ async function respond(
   const answer = readAnswer(flags);
 
   const namedSession = sessionId && (await new HistoryClient(context, flags).wholeId(sessionId));
-  const question = await findQuestion(
-    context,
-    await findEndpoint(context, flags),
-    request,
-    namedSession,
-  );
+  const endpoint = await findEndpoint(context, flags);
+  const question = await findQuestion(context, endpoint, request, namedSession);
   const session = question?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
@@ -99,7 +96,12 @@ async function respond(
     });
   };
   const isAwaited: IsAwaited = (event) => event.subject === request && closesRequest(event);
-  const isResult = await sendCommand(context, session, create, { flags, isAwaited });
+  // The decision route would call a repeat settled, while the agent sends its first ack again.
+  const deliver =
+    question === undefined || flags.id !== undefined
+      ? undefined
+      : (await openRequests(context, endpoint)).route(question, answer);
+  const isResult = await sendCommand(context, session, create, { flags, isAwaited, deliver });
   if (isResult === false) throw new CliError(ENDED_ELSEWHERE, EXIT.rejected);
 }
 
@@ -133,10 +135,10 @@ async function findQuestion(
   let found: WireEvent | undefined;
   for await (const wire of storedEvents(context, endpoint, {
     type: 'attention.requested',
+    id,
     session,
   })) {
     const { event } = wire;
-    if (event.id !== id) continue;
     // If two different questions have this id, the user may have read one of them while the answer
     // goes to the other.
     if (

@@ -1,4 +1,4 @@
-import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
+import { isAnswerable, REQUEST_TYPES } from '@aepkit/client/control';
 import {
   addSubcommands,
   clientCommand,
@@ -8,10 +8,11 @@ import {
   findEndpoint,
   type FlagsOf,
   paint,
+  toCliError,
   TOKEN_FLAG,
   withWholeIds,
 } from '@aepkit/commands';
-import { openLink, storedEvents } from '@aepkit/commands/control';
+import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
@@ -24,6 +25,7 @@ import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
 import { loadPreview } from './preview-text.js';
 import { requestLines } from './request-text.js';
+import { openRequests, type Requests } from './requests.js';
 import { SentAnswers } from './sent-answers.js';
 
 /** `aep inbox`. */
@@ -48,11 +50,6 @@ type InboxFlags = FlagsOf<typeof inboxCommand>;
 
 const DISPUTED =
   '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
-/** Why a question has ended, by the type of the Event that ended it. */
-const ENDS: Readonly<Record<string, string>> = {
-  'attention.timeout': 'the question has expired',
-  'session.ended': 'the session has ended',
-};
 
 const isTerminal = (context: MonitorContext): boolean =>
   context.stdin.isTTY && context.stdout.isTTY;
@@ -63,12 +60,12 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
     throw new CliError('use --interactive without --json and --list', EXIT.usage);
   }
   const endpoint = await findEndpoint(context, flags);
-  if (flags.interactive ?? (isTerminal(context) && !onlyLists))
-    return answerAll(context, endpoint, flags);
+  const requests = await openRequests(context, endpoint, flags.session);
+  if (flags.interactive ?? (isTerminal(context) && !onlyLists)) {
+    return answerAll(context, endpoint, requests, flags);
+  }
 
-  const requests = new OpenRequests();
-  const filter = { type: REQUEST_TYPES, session: flags.session };
-  for await (const wire of storedEvents(context, endpoint, filter)) requests.push(wire);
+  await requests.load();
   for (const { json, event } of requests.list()) {
     await (flags.json === true ? context.print(json) : show(context, event, requests, endpoint));
   }
@@ -79,7 +76,7 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
 async function show(
   context: MonitorContext,
   event: AepEvent,
-  requests: OpenRequests,
+  requests: Requests,
   endpoint: Endpoint,
 ): Promise<string | undefined> {
   const preview = await loadPreview(context, endpoint, event);
@@ -92,38 +89,30 @@ async function show(
   return allowProblem;
 }
 
-/** Returns why a question can no longer be answered. */
-function explainEnd(event: AepEvent, requests: OpenRequests): string {
-  if (requests.isDisputed(event)) return DISPUTED;
-  return (
-    ENDS[requests.endOf(event)?.type ?? 'attention.timeout'] ??
-    'the question was answered elsewhere'
-  );
-}
-
 /** Asks for the answer to each open question, oldest first. */
 async function answerAll(
   context: MonitorContext,
   endpoint: Endpoint,
+  requests: Requests,
   { session, watch }: InboxFlags,
 ): Promise<void> {
-  const requests = new OpenRequests();
   const changed = new Wakeup();
   const sent = new SentAnswers(() => changed.wake());
   const onEvent = (wire: WireEvent, isResult: boolean): void => {
-    requests.push(wire);
     sent.push(wire.event, isResult);
-    changed.wake();
+    requests.update(wire).then(
+      () => changed.wake(),
+      (error: unknown) =>
+        context.sayOnce(`aep: warning: the list may be stale: ${toCliError(error).message}`),
+    );
   };
-  // Subscribe before reading the stored Events, so that none is missed in between.
+  // Subscribe before loading, so that no request is missed in between.
   await using link = await openLink(context, endpoint, {
     filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
     onEvent,
   });
   using input = openInput(context, isTerminal(context), changed);
-  for await (const wire of storedEvents(context, endpoint, { type: REQUEST_TYPES, session })) {
-    requests.push(wire);
-  }
+  await requests.load();
 
   /** Returns false if the person quits. */
   async function answerOne(event: AepEvent, allowProblem: string | undefined): Promise<boolean> {
@@ -139,8 +128,10 @@ async function answerAll(
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
       sent.add(event);
-      const { outcome } = await link.send(event.session ?? '', (sender, window) =>
-        sender.respond(event, answer, window),
+      const { outcome } = await link.send(
+        event.session ?? '',
+        (sender, window) => sender.respond(event, answer, window),
+        requests.route(event, answer),
       );
       await context.print(outcome.type === 'accepted' ? 'sent' : outcomeText(outcome));
       if (outcome.type !== 'accepted') sent.delete(event);
@@ -148,7 +139,7 @@ async function answerAll(
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
 
-    await context.print(['', explainEnd(event, requests)]);
+    await context.print(['', requests.isDisputed(event) ? DISPUTED : requests.explainEnd(event)]);
     // Input for this question must not answer the next one.
     if (isTerminal(context)) await input.ask('Press Enter to continue: ');
     return true;

@@ -8,6 +8,7 @@ import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { findCurrentTurn } from './current-turn.js';
 import { sendToSession, sessionCommand } from './send-command.js';
 
 /** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
@@ -45,7 +46,8 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
   if (isUnpaused && UNPAUSE_FLAGS.every((name) => flags[name] === undefined)) {
     return reopen(context, history, session, flags);
   }
-  await sendToSession(context, 'control.resume', { session: id, data: {} }, { flags });
+  const target = await findCurrentTurn(context, id, flags);
+  await sendToSession(context, 'control.resume', { ...target, data: {} }, { flags });
 }
 
 async function reopen(

@@ -11,12 +11,11 @@ import {
   positive,
   TOKEN_FLAG,
 } from '@aepkit/commands';
-import { type CreateCommand, openLink } from '@aepkit/commands/control';
+import { type CreateCommand, type Deliver, openLink } from '@aepkit/commands/control';
 import { eventLine } from '@aepkit/commands/events';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';
 
-import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { outcomeJson, outcomeText } from './outcome-text.js';
 
@@ -61,20 +60,22 @@ export type IsAwaited = (event: AepEvent, isResult: boolean) => boolean;
 interface SendOptions {
   readonly flags: CommandFlags;
   /** Default: the first result. */
-  readonly isAwaited?: IsAwaited;
+  readonly isAwaited?: IsAwaited | undefined;
+  /** Default: over the WebSocket. */
+  readonly deliver?: Deliver | undefined;
+  /** Flags that a repeat of this command needs besides `--id`. */
+  readonly repeatFlags?: string | undefined;
 }
 
-/** Like {@link sendCommand}, but completes the id of the session first. */
+/** Sends a command of a type to a session, or to one of its turns. See {@link sendCommand}. */
 export async function sendToSession(
   context: MonitorContext,
   type: string,
   request: CommandRequest,
   options: SendOptions,
 ): Promise<void> {
-  const session = await new HistoryClient(context, options.flags).wholeId(request.session);
-  const create: CreateCommand = (sender, window) =>
-    sender.command(type, { ...request, session, ...window });
-  await sendCommand(context, session, create, options);
+  const create: CreateCommand = (sender, window) => sender.command(type, { ...request, ...window });
+  await sendCommand(context, request.session, create, options);
 }
 
 /**
@@ -85,7 +86,7 @@ export async function sendCommand(
   context: MonitorContext,
   session: string,
   create: CreateCommand,
-  { flags, isAwaited = (_event, isResult) => isResult }: SendOptions,
+  { flags, isAwaited = (_event, isResult) => isResult, deliver, repeatFlags }: SendOptions,
 ): Promise<boolean | undefined> {
   const awaited = Promise.withResolvers<{ wire: WireEvent; isResult: boolean }>();
   const onEvent = (wire: WireEvent, isResult: boolean): void => {
@@ -97,12 +98,13 @@ export async function sendCommand(
     onEvent,
   });
 
-  const { id, outcome } = await link.send(session, create);
+  const { id, outcome } = await link.send(session, create, deliver);
+  const repeat = ['--id', id, repeatFlags ?? []].flat().join(' ');
   if (flags.json === true) await context.print(outcomeJson(id, session, outcome));
   else if (outcome.type === 'accepted') await context.print(`sent  ${escapeText(id)}`);
   else context.say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
-    throw new CliError(`to send the same command again, add --id ${id}`, EXIT.timeout);
+    throw new CliError(`to send the same command again, add ${repeat}`, EXIT.timeout);
   }
   if (outcome.type !== 'accepted') {
     context.exitCode = EXIT.rejected;
@@ -113,7 +115,7 @@ export async function sendCommand(
   const result = await within(systemTimers, flags.wait * 1000, awaited.promise);
   if (result === undefined) {
     throw new CliError(
-      `not confirmed within ${flags.wait} s. To wait again, add --id ${id}`,
+      `not confirmed within ${flags.wait} s. To wait again, add ${repeat}`,
       EXIT.timeout,
     );
   }

@@ -9,7 +9,7 @@ import {
   createDispatcher,
   type Dispatcher,
 } from '@aepkit/client/control';
-import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
+import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';
 import { findAllowProblem, isAllowing } from '@aepkit/preview';
@@ -26,6 +26,12 @@ export const MAX_PER_MILLISECOND = 200;
  */
 const MAX_SOURCES = 20;
 
+/**
+ * How `aep` names itself in the commands that it sends over a WebSocket. With the same source here,
+ * the agent recognizes a repeat with `--id`.
+ */
+const CLI_DISPATCHER = { source: sourceUri({ host: 'localhost', agent: 'aep-cli' }), agent: 'aep-cli' };
+
 /** A decision about a question, and who gives it. */
 export interface GivenDecision {
   readonly history: History;
@@ -33,6 +39,8 @@ export interface GivenDecision {
   readonly principal: Principal;
   /** Name of the sender. The question has it as `decidedBy` afterwards. */
   readonly name: string;
+  /** Id that `aep inbox` has chosen for the command. It then comes from `aep`, whatever `name` says. */
+  readonly cliCommand?: string | undefined;
   readonly sessionId: number;
   /** Id of the Event with the question. */
   readonly event: string;
@@ -148,15 +156,18 @@ async function hasLookalike(
 
 /** Sends a command as a client on a connection would. The agent's side says whether it counts. */
 export async function sendCommand(
-  given: Pick<GivenDecision, 'hub' | 'principal' | 'name'> & { readonly session: string },
+  given: Pick<GivenDecision, 'hub' | 'principal' | 'name' | 'cliCommand'> & {
+    readonly session: string;
+  },
   create: (dispatcher: Dispatcher) => ReturnType<Dispatcher['command']>,
 ): Promise<CommandOutcome> {
-  const { hub, principal, name, session } = given;
-  const dispatcher = createDispatcher({ source: `aep://${name}/console`, agent: name });
-  const sink = {
-    ...callbackSink((event) => dispatcher.observe(event)),
-    close: () => dispatcher.close(),
-  };
+  const { hub, principal, name, cliCommand, session } = given;
+  const dispatcher = createDispatcher(
+    cliCommand === undefined
+      ? { source: `aep://${name}/console`, agent: name }
+      : { ...CLI_DISPATCHER, createId: () => cliCommand },
+  );
+  const sink = { ...callbackSink((event) => dispatcher.observe(event)), close: () => dispatcher.close() };
   // The hub accepts commands only from a connection. This one receives no commands, so `send`
   // returns false.
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };

@@ -34,7 +34,17 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
   const deciding = ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'];
   api(deciding, async ({ sessionId, event, body }, principal, c) => {
     const decision = body.decision as JsonObject;
-    const given = { history, hub, principal, name: 'aepkit', sessionId, event, decision };
+    const { cliCommand } = body;
+    const given = {
+      history,
+      hub,
+      principal,
+      name: 'aepkit',
+      cliCommand,
+      sessionId,
+      event,
+      decision,
+    };
 
     const idempotencyKey = c.req.header('idempotency-key') ?? '';
     const outcome =

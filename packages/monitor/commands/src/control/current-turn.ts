@@ -1,0 +1,65 @@
+import { OWNER } from '@aepkit/access/principal';
+import { AGENTS } from '@aepkit/agents';
+import { CliError, type EndpointFlags, EXIT, findEndpoint } from '@aepkit/commands';
+import { storedEvents } from '@aepkit/commands/control';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+
+/** What a command is addressed to. */
+interface Target {
+  /** The whole id of the session. */
+  readonly session: string;
+  /** Id of the turn. Missing for a program that isn't a coding agent. */
+  readonly run?: string;
+}
+
+/**
+ * Finds a session and, for a coding agent, its latest turn. A command that names this turn is
+ * rejected if it arrives after the turn has ended, instead of hitting the next one. For other
+ * programs, the protocol applies a command to the whole session. Rejects with CliError.
+ */
+export async function findCurrentTurn(
+  context: MonitorContext,
+  id: string,
+  flags: EndpointFlags,
+): Promise<Target> {
+  const history = new HistoryClient(context, flags);
+  const session = await history.wholeId(id);
+  const latest = await fromHistory(history, session).catch(() =>
+    fromEvents(context, session, flags),
+  );
+  if (latest === undefined || !AGENTS.has(latest.agent)) return { session };
+  if (latest.run === undefined) throw new CliError("the agent isn't working", EXIT.rejected);
+  return { session, run: latest.run };
+}
+
+interface LatestTurn {
+  readonly agent: string;
+  readonly run?: string | undefined;
+}
+
+async function fromHistory(
+  history: HistoryClient,
+  session: string,
+): Promise<LatestTurn | undefined> {
+  const similar = await history.sessions({ prefix: session });
+  const found = similar.filter((each) => each.session === session);
+  // Another sender can report a session with the same id.
+  const chosen = found.find(({ sender }) => sender === OWNER) ?? found[0];
+  return chosen && { agent: chosen.agent, run: chosen.turn?.run ?? undefined };
+}
+
+/** For a relay, and for a token that can't read the history. */
+async function fromEvents(
+  context: MonitorContext,
+  session: string,
+  flags: EndpointFlags,
+): Promise<LatestTurn | undefined> {
+  const endpoint = await findEndpoint(context, flags);
+  let latest: LatestTurn | undefined;
+  for await (const { event } of storedEvents(context, endpoint, { type: 'run.started', session })) {
+    latest = event;
+  }
+  return latest;
+}

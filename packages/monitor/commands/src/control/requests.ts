@@ -1,0 +1,187 @@
+// Where `aep inbox` gets open requests, and where its decisions go. A collector has the routes that
+// the page uses. A relay has only Events, and a restricted token can read only those.
+import type { Question } from '@aepkit/api';
+import { listSessions } from '@aepkit/api/client';
+import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
+import type { Endpoint } from '@aepkit/commands';
+import { type Deliver, storedEvents } from '@aepkit/commands/control';
+import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { coalesced, isObject, own, ownString } from '@aepkit/utils';
+
+import { connect, RequestError } from '../client/api.js';
+import type { MonitorContext } from '../context.js';
+
+/** The Event of a request, with its JSON text as it was stored. */
+type StoredRequest = Pick<WireEvent, 'event' | 'json'>;
+
+/** The open requests of an endpoint. Methods reject with CliError. */
+export interface Requests {
+  /** Reads the requests that are open now. */
+  load(): Promise<void>;
+  /** Brings the list up to date after a live Event. */
+  update(wire: WireEvent): Promise<void>;
+  /** Returns the open requests, oldest first. */
+  list(): readonly StoredRequest[];
+  has(request: AepEvent): boolean;
+  /** Returns whether another request has the same id, so that one of them may be forged. */
+  isDisputed(request: AepEvent): boolean;
+  /** Says why a request is no longer open. */
+  explainEnd(request: AepEvent): string;
+  /** Returns how to deliver a decision, or undefined to send it over the WebSocket. */
+  route(request: AepEvent, decision: JsonObject): Deliver | undefined;
+}
+
+const PAGE_SIZE = 200;
+const EXPIRED = 'the question has expired';
+
+/** Returns the open requests of some sessions, or of all. Call `load` before you read them. */
+export async function openRequests(
+  context: MonitorContext,
+  endpoint: Endpoint,
+  sessions?: readonly string[],
+): Promise<Requests> {
+  try {
+    await connect(context, endpoint).call('GET /api/requests', { limit: 1 });
+    return new CollectorRequests(context, endpoint, sessions);
+  } catch (error) {
+    if (!(error instanceof RequestError) || (error.cause.status ?? 0) >= 500) throw error;
+    return fromEvents(context, endpoint, sessions);
+  }
+}
+
+function fromEvents(
+  context: MonitorContext,
+  endpoint: Endpoint,
+  session: readonly string[] | undefined,
+): Requests {
+  const open = new OpenRequests();
+  return {
+    async load() {
+      for await (const wire of storedEvents(context, endpoint, { type: REQUEST_TYPES, session })) {
+        open.push(wire);
+      }
+    },
+    update(wire) {
+      open.push(wire);
+      return Promise.resolve();
+    },
+    list: () => open.list(),
+    has: (request) => open.has(request),
+    isDisputed: (request) => open.isDisputed(request),
+    explainEnd(request) {
+      const { type = 'attention.timeout' } = open.endOf(request) ?? {};
+      if (type === 'attention.timeout') return EXPIRED;
+      return type === 'session.ended'
+        ? 'the session has ended'
+        : 'the question was answered elsewhere';
+    },
+    route: () => undefined,
+  };
+}
+
+class CollectorRequests implements Requests {
+  readonly #api: ReturnType<typeof connect>;
+  readonly #sessions: readonly string[] | undefined;
+  /** Oldest first, by the number of the session and the id of the Event. */
+  #open = new Map<string, StoredRequest>();
+
+  constructor(context: MonitorContext, endpoint: Endpoint, sessions?: readonly string[]) {
+    this.#api = connect(context, endpoint);
+    this.#sessions = sessions;
+  }
+
+  readonly load = coalesced(async () => {
+    const open = new Map<string, StoredRequest>();
+    for (const question of (await this.#readOpen()).toReversed()) {
+      const key = `${question.sessionId} ${question.event}`;
+      const request = this.#open.get(key) ?? (await this.#readEvent(question));
+      if (request !== undefined) open.set(key, request);
+    }
+    this.#open = open;
+  });
+
+  update(): Promise<void> {
+    return this.load();
+  }
+
+  list(): readonly StoredRequest[] {
+    return [...this.#open.values()].filter(({ event }) => !hasExpired(event));
+  }
+
+  has(request: AepEvent): boolean {
+    return this.list().some(({ event }) => dedupeKey(event) === dedupeKey(request));
+  }
+
+  /** The decision route also finds copies that are no longer open. */
+  isDisputed({ id, source }: AepEvent): boolean {
+    return this.list().some(({ event }) => event.id === id && event.source !== source);
+  }
+
+  explainEnd(request: AepEvent): string {
+    return hasExpired(request) ? EXPIRED : 'the question was answered elsewhere, or has ended';
+  }
+
+  route({ id: event, session, source }: AepEvent, decision: JsonObject): Deliver {
+    return async ({ id: cliCommand }) => {
+      const { sessions } = await listSessions(this.#api, { prefix: session });
+      const found = sessions.find((each) => each.session === session && each.source === source);
+      if (found === undefined) return { code: 'unknown-session', detail: 'the session is gone' };
+      try {
+        await this.#api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', {
+          sessionId: found.sessionId,
+          event,
+          body: { decision, cliCommand },
+        });
+        return undefined;
+      } catch (error) {
+        return toRefusal(error);
+      }
+    };
+  }
+
+  /** Returns the open requests of the chosen sessions, latest first. */
+  async #readOpen(): Promise<Question[]> {
+    const questions: Question[] = [];
+    let before: number | undefined;
+    do {
+      const page = await this.#api.call('GET /api/requests', { limit: PAGE_SIZE, before });
+      questions.push(...page.requests);
+      before = page.next;
+    } while (before !== undefined);
+    return questions.filter(({ session = '' }) => this.#sessions?.includes(session) ?? true);
+  }
+
+  /** Returns undefined if the session has been deleted since it was listed. */
+  async #readEvent({ sessionId, event: id }: Question): Promise<StoredRequest | undefined> {
+    try {
+      const input = { sessionId, id };
+      const { body } = await this.#api.send('GET /api/sessions/{sessionId}/events/{id}', input);
+      const json = body.toString();
+      return { json, event: JSON.parse(json) as AepEvent };
+    } catch (error) {
+      if (error instanceof RequestError && error.cause.status === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+function hasExpired({ data }: AepEvent): boolean {
+  return Date.parse(ownString(data, 'expires_at') ?? '') <= Date.now();
+}
+
+/** Returns why the collector didn't pass a decision on, or undefined if it did. */
+function toRefusal(error: unknown): Awaited<ReturnType<Deliver>> {
+  if (!(error instanceof RequestError)) throw error;
+  const { code, status = 500, body } = error.cause;
+  if (status >= 500) throw error;
+  if (code === 'not-accepted') {
+    // The dispatcher sees a rejection or a timeout for itself.
+    const outcome = own(body, 'outcome');
+    if (!isObject(outcome) || outcome.type !== 'refused') return undefined;
+    return { code: ownString(outcome, 'code') ?? code, detail: ownString(outcome, 'detail') };
+  }
+  const detail = ownString(body, 'detail');
+  if (status === 401 || status === 403) return { code: 'unauthorized', detail };
+  // In the protocol, `ambiguous` is about a session, not a request.
+  return { code: code === 'ambiguous' ? 'disputed' : code, detail };
+}
