@@ -2,7 +2,16 @@
 import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
 import type { RouterOptions } from '@aepkit/control';
 import type { Commands, EventLog } from '@aepkit/hub';
-import type { Empty, Log, Plugin, PluginValues, Service, StoredSession } from '@aepkit/plugin';
+import type {
+  DoctorContext,
+  Empty,
+  Finding,
+  Log,
+  Plugin,
+  PluginValues,
+  Service,
+  StoredSession,
+} from '@aepkit/plugin';
 
 /** A kind of endpoint, such as the collector. */
 export interface EndpointDefinition {
@@ -37,6 +46,11 @@ export interface Store<S extends Settings = Settings> {
   tokenFiles?(values: PluginValues<S>): TokenFiles;
   /** Throws if the store cannot open with these values. It must change nothing. */
   check?(values: PluginValues<S>): void | Promise<void>;
+  /** Yields its part of `aep doctor`, as a plugin does. */
+  doctor?(
+    values: PluginValues<S>,
+    context: DoctorContext,
+  ): AsyncIterable<Finding> | Iterable<Finding>;
   /** Called after all checks, so that an invalid setting leaves no trace on disk. */
   open(values: PluginValues<S>, log: Log): OpenStore | Promise<OpenStore>;
 }

@@ -11,12 +11,11 @@ export type {
   UpgradeHandler,
 } from './host.js';
 export { type BatchLimits, toBatchLimits } from './batch-limits.js';
+export type { DoctorContext, Finding } from './doctor.js';
 export { json } from './json.js';
 export {
   definePlugin,
-  type DoctorContext,
   type Empty,
-  type Finding,
   type Lifecycle,
   type Plugin,
   type PluginValues,

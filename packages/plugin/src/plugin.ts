@@ -1,5 +1,6 @@
 import type { EndpointValues, Settings, Values } from '@aepkit/config';
 
+import type { DoctorContext, Finding } from './doctor.js';
 import type { Host } from './host.js';
 import type { Needs, Service, Services } from './service.js';
 
@@ -81,23 +82,6 @@ export interface Lifecycle<S extends Settings = Settings> {
   stop?(): void | Promise<void>;
   /** Called when the hub has closed all sinks. A binding closes its server here. */
   close?(): void | Promise<void>;
-}
-
-/** What {@link Plugin.doctor} knows about the collector. */
-export interface DoctorContext {
-  /** Address of the collector, and a token that can read. Undefined if it does not answer. */
-  readonly collector: { readonly url: string; readonly token: string } | undefined;
-}
-
-/** Result of a check of `aep doctor`. */
-export interface Finding {
-  /**
-   * With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could.
-   */
-  readonly level: 'ok' | 'warning' | 'problem';
-  readonly text: string;
-  /** Action that helps. Missing if the level is `ok`. */
-  readonly remedy?: string;
 }
 
 /**

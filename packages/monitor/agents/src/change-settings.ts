@@ -2,6 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
+import { removeFolders } from '@aepkit/installation';
+
 import { HookError } from './errors.js';
 import {
   type InstallRecord,
@@ -11,12 +13,7 @@ import {
   recordFolder,
   saveIn,
 } from './install-record.js';
-import {
-  readSettings,
-  removeFolders,
-  replaceSettings,
-  type SettingsChange,
-} from './settings-file.js';
+import { readSettings, replaceSettings, type SettingsChange } from './settings-file.js';
 
 /** Change of a settings file. `after` equals `before` if there is nothing to do. */
 export interface HookChange extends Omit<SettingsChange, 'mode'> {

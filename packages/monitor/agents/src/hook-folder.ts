@@ -8,6 +8,7 @@ import { nodePath } from '@aepkit/installation';
 import { ignoreErrors, quoteWord } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
+import { AGENTS } from './list.js';
 import { HookError } from './errors.js';
 
 /** Name of the hook command in the hook folder. */
@@ -120,4 +121,17 @@ async function linkNode(path: string): Promise<void> {
   await rm(draft, { force: true });
   await symlink(nodePath(), draft);
   await rename(draft, path);
+}
+
+/**
+ * Removes the programs from a hook folder, and nothing else: in a data folder that the user has
+ * chosen, `hook` can have other files. A running agent still calls its removed hooks, which then do
+ * nothing and can't start the collector again.
+ */
+export async function removeHookPrograms(folder: string): Promise<void> {
+  const plugins = [...AGENTS.keys()].map((name) => `${name}.mjs`);
+  const programs = ['launch', 'status-line', 'node', PROGRAM_NAME, ...plugins];
+  for (const name of await readdir(folder).catch(() => [])) {
+    if (programs.includes(name)) await rm(join(folder, name), { force: true });
+  }
 }

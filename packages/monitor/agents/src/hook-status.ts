@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { type HookProblem, type InstalledHook, MAX_PAUSE_S } from '@aepkit/adapter-kit';
+import { formatCount } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
@@ -144,4 +145,21 @@ function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): 
   if (waiting === undefined) return undefined;
   const seconds = parseHookCommand(waiting.command, adapter.agent)?.approvalWaitS;
   return seconds === undefined ? undefined : Math.min(seconds, MAX_APPROVAL_WAIT_S);
+}
+
+/** Returns the hooks in the user's settings, and in those of the project in a folder. */
+export async function hookStatuses(
+  agent: string,
+  folder: string,
+): Promise<{ readonly user: HookStatus; readonly project: HookStatus }> {
+  // With `folder`, `hookStatus` reads the hooks of the user, and checks whether the project in that
+  // folder turns them off.
+  const user = await hookStatus(agent, { folder });
+  const project = await hookStatus(agent, { project: folder });
+  return { user, project };
+}
+
+/** Returns what is installed, such as `12 hooks`. */
+export function describeHooks(hooks: HookStatus['hooks']): string {
+  return hooks[0]?.event === 'plugin' ? 'the plugin of aepkit' : formatCount(hooks.length, 'hook');
 }

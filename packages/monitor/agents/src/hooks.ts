@@ -1,9 +1,9 @@
 // Entry `@aepkit/agents/hooks`: installs, checks and removes the hooks of aepkit.
 export { findAddOns, installAddOn, uninstallAddOn } from './add-ons.js';
 export { HookError } from './errors.js';
-export { writeHookFolder } from './hook-folder.js';
+export { removeHookPrograms, writeHookFolder } from './hook-folder.js';
 export { describeProblem } from './hook-problems.js';
-export { hookStatus } from './hook-status.js';
+export { describeHooks, hookStatus, hookStatuses } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export {
@@ -14,7 +14,8 @@ export {
   hideFolders,
 } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
-export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
+export { readSettings, replaceSettings, textDiff } from './settings-file.js';
+export { type Removal, uninstallAll } from './uninstall-all.js';
 
 export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';
 export type { AddOnName, AddOnOptions, AddOnStatus } from './add-ons.js';

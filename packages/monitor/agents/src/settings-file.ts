@@ -1,7 +1,7 @@
 // Reads and replaces settings files. Error messages have no
 // subject: callers start them with the path of the file.
 import { constants } from 'node:fs';
-import { access, chown, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
+import { access, chown, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
 import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
@@ -95,17 +95,6 @@ async function resolveLinks(path: string): Promise<string> {
     if (errorCode(error) !== 'ENOENT') throw error;
     const link = await readlink(path).catch(() => undefined);
     return link === undefined ? path : resolveLinks(resolve(dirname(path), link));
-  }
-}
-
-/** Removes the empty parent folders of a file, up to and including `outermost`. */
-export async function removeFolders(file: string, outermost: string): Promise<void> {
-  for (let folder = dirname(file); folder.length >= outermost.length; folder = dirname(folder)) {
-    try {
-      await rmdir(folder);
-    } catch {
-      return;
-    }
   }
 }
 

@@ -1,6 +1,7 @@
 export { runHook } from './hook.js';
 export { deliverSpool } from './hook-record.js';
 export type { Environment } from './environment.js';
+export { findSpools, type FoundSpool, readSpoolStats } from './find-spools.js';
 export { type HookTarget, findHookTarget } from './hook-target.js';
 export {
   agentFolderVariables,

@@ -22,11 +22,18 @@ export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }
 
-/**
- * Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall`
- * deletes no others there.
- */
-export function isDataFile(name: string): boolean {
+/** What aepkit writes into a data folder. `aep uninstall` deletes nothing else there. */
+export const DATA_LAYOUT = {
+  // aepkit writes `tokens` as a file, so a folder of that name belongs to the user.
+  owns: (name: string, isFolder: boolean): boolean =>
+    isDataFile(name) && !(name === 'tokens' && isFolder),
+  sharedFolders: new Map([
+    ['hook', /^(?:agent-key|closed-gates|key|socket|spool|started|(?:settings|lost)\.json)$/],
+    ['follow', /^[\da-f]{16}\.json$/],
+  ]),
+};
+
+function isDataFile(name: string): boolean {
   // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in
   // the history now.
   return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json|audit(?:-rejected)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|tokens|follow|hook|hook-keys)$/.test(

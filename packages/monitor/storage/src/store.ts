@@ -10,6 +10,7 @@ import { defineService, type Log } from '@aepkit/plugin';
 import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
 import { historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
+import { checkStorage } from './doctor.js';
 import { readPositions } from './positions.js';
 
 /** The history of a collector. */
@@ -54,6 +55,7 @@ export const historyStore = defineStore({
     await inFolder(values, () => checkFolder(values.data));
     if (values.store !== undefined) await inDatabase(() => checkDatabase(values));
   },
+  doctor: checkStorage,
   async open(values, log) {
     const { id, history } = await inFolder(values, () => openData(values, log));
     if (history.backup !== undefined) {

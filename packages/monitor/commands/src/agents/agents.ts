@@ -2,10 +2,12 @@ import { AGENTS, loadAgent } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   type AddOnName,
+  describeHooks,
   describeProblem,
   findAddOns,
   type HookChange,
   HookError,
+  hookStatuses,
   installHooks,
   uninstallAddOn,
   uninstallHooks,
@@ -16,7 +18,7 @@ import { Argument, Command, Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 import { addAddOn } from './add-ons.js';
-import { describeHooks, findAgents, paintedDiff, readStatuses } from './agent-hooks.js';
+import { findAgents, paintedDiff } from './agent-hooks.js';
 import { showStatus } from './list.js';
 
 const agentArgument = () =>
@@ -147,7 +149,7 @@ async function install(
   if (dryRun === true) return showDiff(context, change);
   sayBackup(context, change);
 
-  const statuses = await readStatuses(context, agent);
+  const statuses = await hookStatuses(agent, context.cwd());
   const { title, hooks, problems, notes } = project === true ? statuses.project : statuses.user;
   const isChanged = change.before !== change.after;
   context.say(
@@ -171,7 +173,7 @@ async function install(
 
 function warnOfDoubleHooks(
   context: MonitorContext,
-  { user, project }: Awaited<ReturnType<typeof readStatuses>>,
+  { user, project }: Awaited<ReturnType<typeof hookStatuses>>,
   remedy: string,
 ): void {
   if (user.file === project.file || user.hooks.length === 0 || project.hooks.length === 0) return;

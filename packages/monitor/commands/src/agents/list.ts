@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 
 import { AGENTS } from '@aepkit/agents';
-import { describeProblem } from '@aepkit/agents/hooks';
+import { describeHooks, describeProblem, hookStatuses } from '@aepkit/agents/hooks';
 import { lostCalls } from '@aepkit/agents/lost-calls';
 import { escapeText, EXIT, paint, resolveEndpoint } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
@@ -10,7 +10,7 @@ import { formatCount } from '@aepkit/utils';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
-import { type AgentStatus, describeHooks, readStatuses } from './agent-hooks.js';
+import type { AgentStatus } from './agent-hooks.js';
 
 type ScopeStatus = AgentStatus & { readonly scope: 'user' | 'project' };
 
@@ -57,7 +57,7 @@ async function readScopes(
 ): Promise<ScopeStatus[]> {
   const scopes: ScopeStatus[] = [];
   for (const agent of agents) {
-    const { user, project } = await readStatuses(context, agent);
+    const { user, project } = await hookStatuses(agent, context.cwd());
     scopes.push({ agent, scope: 'user', ...user });
     // In the home folder, the settings of the project can be the same file as those of the user.
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });

@@ -1,16 +1,12 @@
 import { addSubcommands, escapeText, EXIT } from '@aepkit/commands';
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
-import type { ServiceStatus } from '@aepkit/installation/service';
+import { agentFolderVariables } from '@aepkit/hook-client';
+import { selectVariables, Service, type ServiceStatus } from '@aepkit/installation/service';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import {
-  installService,
-  serviceEnvironment,
-  serviceStatus,
-  uninstallService,
-} from './collector-service.js';
+import { installService, uninstallService } from './collector-service.js';
 
 /** `aep collector autostart`. */
 export function autostartCommand(context: MonitorContext) {
@@ -22,7 +18,7 @@ export function autostartCommand(context: MonitorContext) {
       "\nWithout on or off, the exit code is 1 if the service isn't running.\n\nExample: aep collector autostart on",
     )
     .action(async ({ json }) => {
-      const status = await serviceStatus();
+      const status = await new Service().status();
       await (json === true ? context.print(JSON.stringify(status)) : show(context, status));
       if (!status.running) context.exitCode = EXIT.failure;
     });
@@ -37,9 +33,9 @@ function onCommand(context: MonitorContext) {
     )
     .action(async () => {
       await installService(context, context.settings().data);
-      await show(context, await serviceStatus());
+      await show(context, await new Service().status());
       context.say('To open the page, run: aep open');
-      const passed = await serviceEnvironment();
+      const passed = selectVariables(await agentFolderVariables());
       const ignored = Object.entries(collectSettings((await context.servers()).collector))
         .map(([key, setting]) => variableName(key, setting))
         .filter((name) => context.variable(name) !== undefined && !(name in passed));

@@ -10,14 +10,13 @@ import {
   URL_FLAG,
 } from '@aepkit/commands';
 import { spoolFolder } from '@aepkit/config/folders';
-import { deliverSpool, findHookTarget } from '@aepkit/hook-client';
+import { deliverSpool, findHookTarget, findSpools, readSpoolStats } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { findCollector } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
-import { findSpools, readSpoolStats } from './spools.js';
 
 /** `aep collector status`. */
 export function statusCommand(context: MonitorContext) {

@@ -1,9 +1,8 @@
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAllowRules } from '@aepkit/agents/hooks';
-import type { Finding } from '@aepkit/plugin';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 import type { MonitorContext } from '../context.js';
-import { ok, warning } from './finding.js';
 
 /** `aep` or its package, also with a path or after `npx`. The group has the rest of the rule. */
 const AEP_RULE =

@@ -9,6 +9,10 @@ import { promisify } from 'node:util';
 import type { UserEnvironment } from '@aepkit/config/folders';
 import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
 
+import type { Installation } from '../installation.js';
+import { installPaths } from '../paths.js';
+import { removeFolders } from '../remove-folders.js';
+import { selectVariables } from './environment.js';
 import { ServiceError } from './errors.js';
 import { launchd } from './launchd.js';
 import type { CommandLine, ServiceManager, ServiceProgram } from './manager.js';
@@ -64,6 +68,10 @@ export class Service {
     return this.#manager.file;
   }
 
+  get isInstalled(): boolean {
+    return existsSync(this.file);
+  }
+
   /** File of the log, or the command that shows it. */
   get log(): string {
     return this.#manager.log;
@@ -72,9 +80,9 @@ export class Service {
   /**
    * Returns the state of the service.
    *
-   * @param main file that runs `aep`, for `current`
+   * @param main file that runs `aep`, for `current`. Default: that of the installed copy
    */
-  async status(main: string): Promise<ServiceStatus> {
+  async status(main: string = installPaths().main): Promise<ServiceStatus> {
     const { file, log, encoding } = this.#manager;
     const text = await readFile(file, encoding).catch(() => undefined);
     if (text === undefined) return { installed: false, running: false, current: false, file, log };
@@ -88,6 +96,29 @@ export class Service {
   async isRunning(): Promise<boolean> {
     const state = await run(this.#manager.query).catch(() => '');
     return this.#manager.running.test(state);
+  }
+
+  /**
+   * Installs a copy of aepkit, and writes the service that runs it. Follow it with
+   * {@link Service.enable} or {@link Service.register}.
+   *
+   * @param pathVariables further variables with paths that the collector gets from this process
+   * @throws {@link ServiceError} `no-manager`, `foreign-file`; InstallationError `copy-failed`
+   */
+  async install(
+    installation: Pick<Installation, 'keep'>,
+    pathVariables: readonly string[] = [],
+  ): Promise<void> {
+    const { node, main } = installPaths();
+    const wasInstalled = this.isInstalled;
+    // First, so that nothing is copied on a machine without a service manager.
+    await this.write({ node, main, env: selectVariables(pathVariables) });
+    try {
+      await installation.keep();
+    } catch (error) {
+      if (!wasInstalled) await rm(this.file, { force: true });
+      throw error;
+    }
   }
 
   /**
@@ -139,10 +170,11 @@ export class Service {
    * @throws {@link ServiceError} `foreign-file`
    */
   async remove(): Promise<boolean> {
-    if (!existsSync(this.file)) return false;
+    if (!this.isInstalled) return false;
     await this.#rejectForeignFile();
     await this.disable();
     await rm(this.file);
+    await removeFolders(this.file, dirname(dirname(this.file)));
     return true;
   }
 

@@ -1,3 +1,3 @@
 export { tailscalePlugin as default, tailscalePlugin } from './plugin.js';
 export { TailscaleError } from './tailscale.js';
-export { closeTunnel } from './tunnel-file.js';
+export { removeTunnel } from './tunnel-file.js';

@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { endpointSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
@@ -35,4 +36,22 @@ export async function closeTunnel(data: string): Promise<string | undefined> {
   });
   await rm(tunnelFile(data), { force: true });
   return tunnel.url;
+}
+
+/**
+ * For an uninstall: like {@link closeTunnel}, and also removes the address from `public-url` in a
+ * settings file. Otherwise Tailscale would serve the next program on the port of the collector.
+ */
+export async function removeTunnel(
+  data: string,
+  settingsFile: string,
+): Promise<string | undefined> {
+  const closed = await closeTunnel(data);
+  if (closed === undefined) return undefined;
+  const { values } = loadSomeSettings(endpointSettings, { userConfig: settingsFile });
+  const urls = values['public-url'].filter((url) => url !== closed);
+  await saveSettings(endpointSettings, settingsFile, {
+    'public-url': urls.length === 0 ? null : urls,
+  });
+  return closed;
 }

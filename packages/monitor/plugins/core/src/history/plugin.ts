@@ -10,6 +10,7 @@ import { chartRoutes } from './chart-routes.js';
 import { conversationRoutes } from './conversation/conversation-routes.js';
 import { decideRequest, type GivenDecision } from './decisions.js';
 import { deletionRoutes } from './deletion-routes.js';
+import { checkClock } from './doctor.js';
 import { exportRoute } from './export-route.js';
 import { findRoutes } from './find-routes.js';
 import { importRoutes } from './import-routes.js';
@@ -44,6 +45,7 @@ export const historyApiPlugin = definePlugin({
   settings: PRICE_SETTINGS,
   needs: { api: API, history: HISTORY },
   provides: [DECISIONS, PRICES],
+  doctor: (_values, context) => checkClock(context),
   setup(host, values, { api, history }) {
     const { hub } = host;
     host.mapErrors(mapHistoryError);

@@ -11,6 +11,9 @@ import { checkSharedStore } from '../shared-store.js';
 import { PluginListeners } from './agent-plugins.js';
 import { agentsRoute } from './agents-route.js';
 import { commandRoutes } from './command-routes.js';
+import { checkAgents } from './doctor/check-agents.js';
+import { checkCalls } from './doctor/check-calls.js';
+import { checkStart } from './doctor/check-start.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { previewRoute } from './previews.js';
@@ -49,6 +52,11 @@ export const hooksPlugin = definePlugin({
     checkSharedStore(hookSettings, values);
     parseCeilings(values);
     approvalTimes(values.hold, [...AGENTS.keys()]);
+  },
+  async *doctor(values, context) {
+    yield* checkStart(values, context);
+    yield* checkAgents(values.data, context);
+    yield* checkCalls(values.data);
   },
   async setup(host, values, { api, history, data, redaction, program }) {
     host.mapErrors(mapHookError);

@@ -1,21 +1,20 @@
-import { existsSync } from 'node:fs';
-
 import { ROUTES } from '@aepkit/api';
 import { agentFolderVariables } from '@aepkit/hook-client';
-import { installPaths } from '@aepkit/installation';
-import { selectVariables, Service, ServiceError } from '@aepkit/installation/service';
 import { definePlugin, optional, RouteError } from '@aepkit/plugin';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { API } from '@aepkit/plugin-core';
 
 import { PROGRAM } from '../hooks/index.js';
+import { Service, ServiceError } from '@aepkit/installation/service';
 
 /** Adds the routes at `/api/setup/service`, which start the collector at each login. */
 export const loginServicePlugin = definePlugin({
   name: 'login-service',
   needs: { api: API, program: optional(PROGRAM) },
+  doctor: checkService,
   setup({ sources }, _values, { api, program }) {
     const service = new Service();
-    const describe = () => ({ installed: existsSync(service.file), file: service.file });
+    const describe = () => ({ installed: service.isInstalled, file: service.file });
 
     async function install(): Promise<void> {
       // The service gets no flags, so it would start another collector than this one.
@@ -24,11 +23,8 @@ export const loginServicePlugin = definePlugin({
           'the service cannot start a collector with --data or --config. Put your settings into the usual file';
         throw new RouteError(409, 'no-service', detail);
       }
-      const { node, main } = installPaths();
-      // First, so that nothing is copied on a machine without a service manager.
-      await service.write({ node, main, env: selectVariables(await agentFolderVariables()) });
+      await service.install(program.installation, await agentFolderVariables());
       try {
-        await program.installation.keep();
         await service.register();
       } catch (error) {
         await service.unregister();
@@ -44,6 +40,15 @@ export const loginServicePlugin = definePlugin({
     return undefined;
   },
 });
+
+async function* checkService(): AsyncGenerator<Finding> {
+  const { installed, running, current, log } = await new Service().status();
+  if (!installed) return;
+  const remedy = 'Run: aep collector autostart on';
+  if (!current) yield warning('the service belongs to another copy of aepkit', remedy);
+  else if (running) yield ok('the service starts aepkit when you log in');
+  else yield warning(`the service does not run. Its log says why: ${log}`, remedy);
+}
 
 function throwForCaller(error: unknown): never {
   throw error instanceof ServiceError ? new RouteError(409, 'no-service', error.message) : error;

@@ -2,9 +2,7 @@ import { formatDuration } from '@aepkit/activity';
 import { type HookStatus, sendProbe } from '@aepkit/agents/hooks';
 import type { HookState } from '@aepkit/api';
 import type { Client } from '@aepkit/api/client';
-import type { Finding } from '@aepkit/plugin';
-
-import { ok, problem, warning } from './finding.js';
+import { type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
 /** Installed hooks of an agent that have no known problem. */
 export interface WorkingHooks {
@@ -19,11 +17,12 @@ export interface WorkingHooks {
  * nothing if the collector does not answer, or takes no hook calls.
  */
 export async function* checkArrival(
-  api: Pick<Client, 'call'>,
+  api: Pick<Client, 'call'> | undefined,
   { agent, status: { title, hooks }, trustedFolder }: WorkingHooks,
 ): AsyncGenerator<Finding> {
   const [hook] = hooks;
-  if (hook === undefined || (await readState(api, agent)) === undefined) return;
+  if (api === undefined || hook === undefined || (await readState(api, agent)) === undefined)
+    return;
 
   const probe = await sendProbe(agent, hook, { trustedFolder });
   const state = await readState(api, agent);

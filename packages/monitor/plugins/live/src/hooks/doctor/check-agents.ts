@@ -1,27 +1,35 @@
 import { AGENTS } from '@aepkit/agents';
-import type { HookProblem, HookStatus } from '@aepkit/agents/hooks';
-import { findEndpoint } from '@aepkit/commands';
+import {
+  describeHooks,
+  type HookProblem,
+  type HookStatus,
+  hookStatuses,
+} from '@aepkit/agents/hooks';
+import { createClient } from '@aepkit/api/client';
+import { nodeFetch } from '@aepkit/api/node';
 import { hookFolder } from '@aepkit/config/folders';
-import type { Finding } from '@aepkit/plugin';
+import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
-import { describeHooks, readStatuses } from '../agents/agent-hooks.js';
-import { connect } from '../client/api.js';
-import type { MonitorContext, UserSettings } from '../context.js';
 import { checkArrival } from './check-arrival.js';
-import { ok, problem, warning } from './finding.js';
 
 /** Longest wait for the collector, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
-/** Checks the hooks of each agent on this machine, also those of the project in this folder. */
+/** Checks the hooks of each agent on this machine, including those of the current project. */
 export async function* checkAgents(
-  context: MonitorContext,
-  { data }: UserSettings,
+  data: string | undefined,
+  { collector, remote, cwd = process.cwd() }: DoctorContext,
 ): AsyncGenerator<Finding> {
-  const api = connect(context, await findEndpoint(context, {}), { timeoutMs: TIMEOUT_MS });
+  const target = remote ?? collector;
+  const api =
+    target &&
+    createClient({
+      ...target,
+      fetch: (url, init) => nodeFetch(url, { ...init, timeoutMs: TIMEOUT_MS }),
+    });
   let isConnected = false;
   for (const agent of AGENTS.keys()) {
-    const { user, project } = await readStatuses(context, agent);
+    const { user, project } = await hookStatuses(agent, cwd);
     const inProject = project.file !== user.file && project.hooks.length > 0;
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep agents connect ${agent}`);

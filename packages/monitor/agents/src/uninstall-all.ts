@@ -1,0 +1,38 @@
+import { findAddOns, uninstallAddOn } from './add-ons.js';
+import { AGENTS } from './list.js';
+import { uninstallHooks } from './install-hooks.js';
+import { hookedProjects } from './install-record.js';
+
+/** The result of removing `what`, such as `the hooks`, from an agent's settings. */
+export type Removal = { readonly agent: string; readonly what: string } & (
+  { readonly file: string } | { readonly error: Error }
+);
+
+/**
+ * Removes the hooks and add-ons of every agent, including the hooks that were installed in projects
+ * on this machine. It yields each change and each failure, and carries on after a failure.
+ */
+export async function* uninstallAll(): AsyncGenerator<Removal> {
+  for (const agent of AGENTS.keys()) {
+    for (const project of [undefined, ...(await hookedProjects(agent))]) {
+      const what = 'the hooks';
+      try {
+        const { file, before, after } = await uninstallHooks(agent, { project });
+        if (before !== after) yield { agent, what, file };
+      } catch (error) {
+        yield { agent, what, error: error as Error };
+      }
+    }
+    // Add-ons that share a file with the hooks are gone by now.
+    for (const { name, title, file, installed } of await findAddOns(agent)) {
+      if (!installed) continue;
+      const what = `the ${title}`;
+      try {
+        await uninstallAddOn(agent, name);
+        yield { agent, what, file };
+      } catch (error) {
+        yield { agent, what, error: error as Error };
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+import { existsSync } from 'node:fs';
+import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+import {
+  dataFolder,
+  hookFolder,
+  isInFolder,
+  settingsFile,
+  stateFolder,
+} from '@aepkit/config/folders';
+
+import { removeFolders } from './remove-folders.js';
+import { Service } from './service/service.js';
+
+/** The names that aepkit uses in a data folder. */
+export interface DataLayout {
+  /** Returns whether aepkit writes an entry of this name and kind. */
+  owns(name: string, isFolder: boolean): boolean;
+  /** For subfolders that the user may have too: the names of aepkit's files in them. */
+  readonly sharedFolders: ReadonlyMap<string, RegExp>;
+}
+
+/** The history, settings and logs that aepkit keeps for this user. */
+export class UserData {
+  readonly #data: string;
+  readonly #main: string;
+  readonly #layout: DataLayout;
+
+  /** @param main file that runs `aep`. A folder that contains it is never deleted as a whole */
+  constructor(data: string, main: string, layout: DataLayout) {
+    this.#data = resolve(data);
+    this.#main = main;
+    this.#layout = layout;
+  }
+
+  /** Returns the absolute paths of its folders and files that exist. */
+  places(): string[] {
+    return [...new Set([this.#data, ...defaultFolders(), new Service().log])].filter(
+      (path) => isAbsolute(path) && existsSync(path),
+    );
+  }
+
+  /** Deletes it for good. Stop the collector first. */
+  async delete(): Promise<void> {
+    for (const place of this.places()) {
+      // One place can be inside another.
+      if (!existsSync(place)) continue;
+      await ((await this.#isShared(place)) ? this.#deleteOwnFiles(place) : deleteWhole(place));
+    }
+  }
+
+  /**
+   * The user can choose any folder, even the home folder, with a setting or a link. Removing only
+   * the link would leave the history.
+   */
+  async #isShared(place: string): Promise<boolean> {
+    const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
+    const isChosen = place === this.#data && !defaultFolders().includes(place);
+    return isLinked || isChosen || isInFolder(this.#main, place);
+  }
+
+  async #deleteOwnFiles(folder: string): Promise<void> {
+    for (const entry of await readdir(folder, { withFileTypes: true })) {
+      if (!this.#layout.owns(entry.name, entry.isDirectory())) continue;
+      const path = join(folder, entry.name);
+      const pattern = this.#layout.sharedFolders.get(entry.name);
+      if (pattern === undefined) {
+        await deleteAll(path);
+        continue;
+      }
+      for (const name of await readdir(path).catch(() => [])) {
+        if (pattern.test(name)) await deleteAll(join(path, name));
+      }
+      await deleteIfEmpty(path);
+    }
+    await deleteIfEmpty(folder);
+  }
+}
+
+const deleteAll = (path: string) => rm(path, { recursive: true, force: true });
+const deleteIfEmpty = (folder: string) => rmdir(folder).catch(() => undefined);
+
+async function deleteWhole(place: string): Promise<void> {
+  await deleteAll(place);
+  // aepkit may have created the parents too, such as ~/.local/state.
+  const [top = ''] = relative(homedir(), place).split(sep);
+  if (isInFolder(place, homedir()) && top.startsWith('.')) {
+    await removeFolders(place, join(homedir(), top));
+  }
+}
+
+/**
+ * Returns the folders that only aepkit uses. AEP_STATE is ignored, because it can name a folder
+ * with other files.
+ */
+function defaultFolders(): readonly string[] {
+  return [
+    dataFolder(),
+    dirname(hookFolder()),
+    dirname(settingsFile()),
+    stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } }),
+  ];
+}

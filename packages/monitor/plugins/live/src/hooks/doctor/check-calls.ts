@@ -1,0 +1,33 @@
+import { formatDuration } from '@aepkit/activity';
+import { lostCalls } from '@aepkit/agents/lost-calls';
+import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { findSpools, readSpoolStats } from '@aepkit/hook-client';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
+import { formatCount } from '@aepkit/utils';
+
+/** Checks whether hook calls wait on disk, or were lost. */
+export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> {
+  const lost = lostCalls(hookFolder(data));
+  const fillGaps = 'To fill gaps from the files of your agents, run: aep history import --from all';
+  if (lost === undefined) yield ok('the collector has counted no lost calls in the last week');
+  else {
+    yield warning(
+      `${formatCount(lost.count, 'hook call')} got lost, the last one ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
+      fillGaps,
+    );
+  }
+  for (const { target, path } of await findSpools(data)) {
+    const { lines, dropped } = await readSpoolStats(path);
+    const remedy =
+      target === 'collector'
+        ? 'They arrive when the collector runs.'
+        : `Start the collector of ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
+    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
+    if (dropped > 0) {
+      yield warning(
+        `${formatCount(dropped, 'hook call')} got lost: ${path} or its disk was full`,
+        fillGaps,
+      );
+    }
+  }
+}

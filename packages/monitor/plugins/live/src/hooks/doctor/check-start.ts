@@ -1,0 +1,26 @@
+import { existsSync } from 'node:fs';
+
+import { hookFolder } from '@aepkit/config/folders';
+import { readCommandSettings } from '@aepkit/hook-client/protocol';
+import { Service } from '@aepkit/installation/service';
+import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
+
+/** Checks that hooks start the collector, unless the login service does. */
+export function* checkStart(
+  { data, autostart }: { readonly data?: string | undefined; readonly autostart: boolean },
+  { remote }: DoctorContext,
+): Generator<Finding> {
+  if (new Service().isInstalled) return;
+  if (!autostart) {
+    if (remote !== undefined) return;
+    yield warning('nothing starts aepkit when you log in', 'Run: aep collector autostart on');
+    return;
+  }
+  // The command that starts the collector begins with two files: Node and aep.
+  const missing = readCommandSettings(hookFolder(data))
+    .start?.slice(0, 2)
+    .find((file) => !existsSync(file));
+  yield missing === undefined
+    ? ok('agents start aepkit when they need it')
+    : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
+}
