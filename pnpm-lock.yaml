@@ -1973,6 +1973,10 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugin:
     dependencies:

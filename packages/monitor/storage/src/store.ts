@@ -55,7 +55,7 @@ export const historyStore = defineStore({
     await inFolder(values, () => checkFolder(values.data));
     if (values.store !== undefined) await inDatabase(() => checkDatabase(values));
   },
-  doctor: checkStorage,
+  doctor: (values, context) => checkStorage(values, context),
   async open(values, log) {
     const { id, history } = await inFolder(values, () => openData(values, log));
     if (history.backup !== undefined) {

@@ -79,7 +79,7 @@ async function respond(
   const session = question?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
-      `found no question ${request}. aep inbox lists them. If you know its session, run: aep inbox answer <session> ${request}`,
+      `found no question ${request}. To list the open ones, run: aep inbox. If you know its session, run: aep inbox answer <session> ${request}`,
     );
   }
   if (question !== undefined) rejectInvalidAnswer(question, answer);

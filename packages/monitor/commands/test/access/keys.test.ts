@@ -38,7 +38,7 @@ it('aep access pair lets a browser in, and aep access list browsers lists it and
   expect(await run('access', 'list', 'browsers')).toMatchObject({
     code: 0,
     stdout: '',
-    stderr: expect.stringContaining('aep access pair') as string,
+    stderr: expect.stringContaining('aep open') as string,
   });
   await using stranger = await tempDir();
   const phone = await aepIn(stranger.path).run(['access', 'pair', '--phone', '--url', url]);

@@ -30,7 +30,10 @@ const MAX_SOURCES = 20;
  * How `aep` names itself in the commands that it sends over a WebSocket. With the same source here,
  * the agent recognizes a repeat with `--id`.
  */
-const CLI_DISPATCHER = { source: sourceUri({ host: 'localhost', agent: 'aep-cli' }), agent: 'aep-cli' };
+const CLI_DISPATCHER = {
+  source: sourceUri({ host: 'localhost', agent: 'aep-cli' }),
+  agent: 'aep-cli',
+};
 
 /** A decision about a question, and who gives it. */
 export interface GivenDecision {
@@ -167,7 +170,10 @@ export async function sendCommand(
       ? { source: `aep://${name}/console`, agent: name }
       : { ...CLI_DISPATCHER, createId: () => cliCommand },
   );
-  const sink = { ...callbackSink((event) => dispatcher.observe(event)), close: () => dispatcher.close() };
+  const sink = {
+    ...callbackSink((event) => dispatcher.observe(event)),
+    close: () => dispatcher.close(),
+  };
   // The hub accepts commands only from a connection. This one receives no commands, so `send`
   // returns false.
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };

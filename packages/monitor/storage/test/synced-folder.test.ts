@@ -4,7 +4,7 @@ import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { findSyncProgram } from '../../src/doctor/synced-folder.js';
+import { findSyncProgram } from '../src/synced-folder.js';
 
 needs('sh');
 

@@ -1,0 +1,113 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { createTestHost } from '@aepkit/commands/testing';
+import { tempDir } from '@aepkit/testkit';
+import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
+import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { expect, it } from 'vitest';
+
+import { rejectAgent } from '../src/agent-guard.js';
+import { COMMANDS, createContext } from '../src/program.js';
+
+const ROOT = join(import.meta.dirname, '../../..');
+
+/** Loads every command, with its subcommands. `commands` has them by the words after `aep`. */
+async function loadTree(env: Record<string, string | undefined> = process.env) {
+  const context = createContext(createTestHost({ env }));
+  const root: CommandUnknownOpts = new Command('aep');
+  for (const load of Object.values(COMMANDS).flatMap((group) => Object.values(group))) {
+    root.addCommand(await load(context));
+  }
+  const walk = (parent: CommandUnknownOpts, words: string): [string, CommandUnknownOpts][] =>
+    parent.commands.flatMap((command) => {
+      const name = `${words} ${command.name()}`.trim();
+      return [[name, command], ...walk(command, name)];
+    });
+  return { context, root, commands: new Map(walk(root, '')) };
+}
+
+it('an agent may run only these commands, and no other flag opens one of the rest', async () => {
+  await using home = await tempDir();
+  using borrowed = borrowEnv(cleanEnv(home.path, { CODEX_THREAD_ID: 't' }));
+  const { context, commands } = await loadTree(borrowed.env);
+  const isAllowed = (command: CommandUnknownOpts) =>
+    rejectAgent(context, command).then(
+      () => true,
+      () => false,
+    );
+
+  const allowed: string[] = [];
+  for (const [name, command] of commands) {
+    if (await isAllowed(command)) {
+      allowed.push(name);
+      continue;
+    }
+    for (const option of command.options) {
+      command.setOptionValue(option.attributeName(), true);
+      if (await isAllowed(command)) allowed.push(`${name} --${option.name()}`);
+      command.setOptionValue(option.attributeName(), undefined);
+    }
+  }
+
+  expect(allowed).toEqual([
+    ...['collector', 'collector run', 'collector status', 'collector autostart', 'relay'],
+    ...['emit', 'tail', 'roster', 'validate', 'conformance', 'identity verify'],
+    ...['weida serve', 'weida request', 'weida push', 'weida sub', 'weida inspect'],
+    ...['status', 'inbox', 'sessions', 'search', 'show', 'usage', 'resume --print'],
+    ...['demo', 'doctor', 'help'],
+    ...['agents list', 'agents connect --dry-run', 'agents disconnect --dry-run'],
+    ...['history import', 'access list tokens', 'access list senders'],
+    ...['config list', 'config check', 'hook', 'mcp', 'mcp scope', 'completion'],
+  ]);
+});
+
+const TEXTS = [
+  '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins}/*/{src,docs}/**/*.{ts,tsx,sh,md}',
+  '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins}/*/README.md',
+  '{docs,deploy}/**/*.*',
+  '{README,SECURITY,CONTRIBUTING}.md',
+];
+
+/** `aep`, or the variable that holds its name, and the rest of the command line. */
+const MENTION = /(?:(?<![\w/.-])aep|\{aep(?:\.value)?\}) (?=([a-z][^`'"|;#()<\n]*))/g;
+/** Words that follow `aep` in an ordinary sentence. */
+const PROSE = new Set(['command', 'found', 'from', 'in', 'is', 'on', 'runs']);
+
+/** Returns the first word or flag that the command line can't have. */
+function findMistake(root: CommandUnknownOpts, line: string): string | undefined {
+  const words = line
+    .replace(/[.,:](?: .*)?$/, '')
+    .trim()
+    .split(/ +/);
+  if (PROSE.has(words[0] ?? '')) return undefined;
+
+  let command = root;
+  for (const word of words) {
+    const inner = command.commands.find((each) => each.name() === word);
+    if (inner !== undefined) command = inner;
+    else if (command.commands.length > 0 && /^[a-z-]+$/.test(word) && !word.startsWith('-'))
+      return word;
+    else break;
+  }
+  // Plugins add flags to the servers, and the hook command parses its own.
+  if (['collector', 'run', 'relay', 'hook'].includes(command.name())) return undefined;
+  const flags = ['--help', ...command.options.map(({ long }) => long)];
+  return words
+    .slice(0, words.includes('--') ? words.indexOf('--') : undefined)
+    .map((word) => /^--[a-z][a-z-]*/.exec(word)?.[0])
+    .find((flag) => flag !== undefined && !flags.includes(flag));
+}
+
+it('every command that a message, the page or a guide recommends exists, with its flags', async () => {
+  const { root } = await loadTree();
+  const mentions = globSync(TEXTS, { cwd: ROOT }).flatMap((file) =>
+    Array.from(readFileSync(join(ROOT, file), 'utf8').matchAll(MENTION), ([, line = '']) => ({
+      file,
+      line,
+      mistake: findMistake(root, line),
+    })),
+  );
+  expect(mentions.length).toBeGreaterThan(500);
+  expect(mentions.filter(({ mistake }) => mistake !== undefined)).toEqual([]);
+});
