@@ -1,0 +1,84 @@
+import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import type { History } from '@aepkit/history';
+import { RouteError } from '@aepkit/plugin';
+import type { Decide } from '@aepkit/plugin-core';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { checkConfirmation, describeFailure, sendDecision } from '../src/button-decisions.js';
+
+const DECISION = { sessionId: 7, event: 'question', option: 'deny' };
+const CONFIRMED = { ...DECISION, outcome: 'answered', answeredVia: 'control' };
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function fakeHistory(requests: readonly (typeof CONFIRMED)[]): Pick<History, 'rows'> {
+  const rows = (_table: string, query: { sessionId: number }) =>
+    Promise.resolve(requests.filter(({ sessionId }) => sessionId === query.sessionId));
+  return { rows: rows as History['rows'] };
+}
+
+it('a button decides as a caller who cannot read previews or change settings', async () => {
+  const decide = vi.fn<Decide>().mockResolvedValue(undefined);
+  await sendDecision(decide, DECISION);
+
+  expect(decide.mock.calls).toMatchObject([
+    [
+      {
+        name: 'aepkit-notification',
+        sessionId: 7,
+        event: 'question',
+        decision: { option: 'deny' },
+        principal: { ceiling: 'redacted', scopes: new Set(['observe', 'control']) },
+      },
+    ],
+  ]);
+});
+
+it('tells why a decision was refused, but keeps the text of other errors private', async () => {
+  const refusal = new RouteError(409, 'settled', 'it has ended');
+  await expect(sendDecision(() => Promise.reject(refusal), DECISION)).rejects.toBe(refusal);
+
+  expect(JSON.stringify(describeFailure(refusal))).toContain('The reason: it has ended.');
+  const failure = JSON.stringify(describeFailure(new Error('/home/ada/secret')));
+  expect(failure).toContain('the collector has failed');
+  expect(failure).not.toContain('secret');
+});
+
+it.each([
+  [{}, undefined],
+  [{ answeredVia: 'oob' }, 'Your answer did not count'],
+  [{ outcome: 'sent' }, 'Your answer is not confirmed'],
+  [{ outcome: 'expired' }, 'Your answer is not confirmed'],
+  [{ event: 'deleted', outcome: 'open' }, undefined],
+])('a question that ends with %j leads to the message %s', async (change, title) => {
+  const history = fakeHistory([
+    { ...CONFIRMED, sessionId: 8 },
+    { ...CONFIRMED, event: 'another question' },
+    { ...CONFIRMED, ...change },
+  ]);
+
+  const checking = checkConfirmation(history, DECISION, new AbortController().signal);
+  await vi.advanceTimersByTimeAsync(CONFIRM_WITHIN_MS);
+  expect((await checking)?.title).toBe(title);
+});
+
+it('accepts a confirmation at the last moment', async () => {
+  const request = { ...CONFIRMED, outcome: 'sent' };
+  const { signal } = new AbortController();
+  const checking = checkConfirmation(fakeHistory([request]), DECISION, signal);
+
+  await vi.advanceTimersByTimeAsync(CONFIRM_WITHIN_MS - 1);
+  request.outcome = 'answered';
+  await vi.advanceTimersByTimeAsync(1);
+  expect(await checking).toBeUndefined();
+});
+
+it('reports nothing if the collector stops during the wait', async () => {
+  const request = { ...CONFIRMED, outcome: 'sent' };
+  const stopping = new AbortController();
+  const checking = checkConfirmation(fakeHistory([request]), DECISION, stopping.signal);
+
+  stopping.abort();
+  expect(await checking).toBeUndefined();
+});
