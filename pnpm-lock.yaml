@@ -263,9 +263,6 @@ importers:
       '@aepkit/hook-client':
         specifier: workspace:*
         version: link:../../packages/monitor/hook-client
-      '@aepkit/identity':
-        specifier: workspace:*
-        version: link:../../packages/identity
       '@aepkit/otlp':
         specifier: workspace:*
         version: link:../../packages/monitor/otlp
@@ -275,9 +272,6 @@ importers:
       '@aepkit/spool':
         specifier: workspace:*
         version: link:../../packages/spool
-      '@aepkit/subscription-model':
-        specifier: workspace:*
-        version: link:../../packages/subscription-model
       '@aepkit/taxonomy':
         specifier: workspace:*
         version: link:../../packages/taxonomy
@@ -1552,6 +1546,9 @@ importers:
         specifier: 0.1.13
         version: 0.1.13
     devDependencies:
+      '@aepkit/binding-sse':
+        specifier: workspace:*
+        version: link:../../../binding-sse
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit
@@ -1585,6 +1582,19 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+    devDependencies:
+      '@aepkit/binding-sse':
+        specifier: workspace:*
+        version: link:../../../binding-sse
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../../envelope
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
 
   packages/monitor/plugins/live:
     dependencies:
@@ -1827,6 +1837,22 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+    devDependencies:
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../api
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../../../binding-http
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/plugin-core':
+        specifier: workspace:*
+        version: link:../core
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
 
   packages/monitor/plugins/tailscale:
     dependencies:
@@ -2020,6 +2046,19 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+    devDependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../../binding-http
+      '@aepkit/binding-ws':
+        specifier: workspace:*
+        version: link:../../binding-ws
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../endpoint
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/redact:
     dependencies:

@@ -1,14 +1,15 @@
 import { OWNER, type Principal } from '@aepkit/access';
 import type { Question } from '@aepkit/api';
-import { type Caller, startPlugins } from '@aepkit/endpoint/testing';
+import type { Caller } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, wireEvent } from '@aepkit/envelope';
 import { callbackSink, type PeerConnection } from '@aepkit/hub';
-import { historyStore } from '@aepkit/storage';
+import { definePlugin } from '@aepkit/plugin';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { buildEvent, type EventOverrides } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { apiPlugin, historyApiPlugin } from '../../src/index.js';
+import { type Decide, DECISIONS } from '../../src/index.js';
+import { startHistory } from '../support.js';
 
 const PERMISSION = {
   kind: 'permission',
@@ -28,7 +29,13 @@ interface Decision {
 
 /** Starts the routes, and connects an agent that acknowledges each command with `agent.ack`. */
 async function start() {
-  const endpoint = await startPlugins([apiPlugin, historyApiPlugin], { store: historyStore });
+  let service!: Decide;
+  const user = definePlugin({
+    name: 'user',
+    needs: { decide: DECISIONS },
+    setup: (_host, _values, { decide }) => void (service = decide),
+  });
+  const endpoint = await startHistory({}, [user]);
   onTestFinished(() => endpoint.close());
   const { hub } = endpoint.host;
   const scopes = new Set(['emit'] as const);
@@ -73,8 +80,20 @@ async function start() {
       );
       return status === 200 ? body.outcome.type : { ...body, status };
     },
+    /** Decides through the service, as a caller who gets only redacted content. */
+    decideUnderCeiling({ id }: AepEvent, option: string) {
+      const scopes = new Set(['observe', 'control'] as const);
+      const caller: Principal = { ...principal, scopes, ceiling: 'redacted' };
+      return service({
+        principal: caller,
+        name: 'button',
+        sessionId: 1,
+        event: id,
+        decision: { option },
+      });
+    },
     async list(query: string, as?: Caller) {
-      type Page = { requests: Question[]; next?: number };
+      interface Page { requests: Question[]; next?: number }
       return (await endpoint.call<Page>(`GET /api/requests?${query}`, { as })).body;
     },
   };
@@ -85,7 +104,7 @@ function useFakeClock(...toFake: ('Date' | 'setTimeout' | 'clearTimeout')[]): vo
   onTestFinished(() => void vi.useRealTimers());
 }
 
-const refusal = (status: number, code: string) => ({ status, code });
+const refusal = (status: number, error: string) => ({ status, error });
 
 describe('a decision', () => {
   it('reaches only the session and the question that it names', async () => {
@@ -128,23 +147,26 @@ describe('a decision', () => {
     expect(agent.commands).toEqual([]);
   });
 
-  it.each([
-    ['terminal', 'full'],
-    ['an-unknown-place', 'full'],
-    ['preview', 'redacted'],
-  ] as const)('only denies a call shown in %s, under the ceiling %s', async (place, ceiling) => {
+  it.each(['terminal', 'an-unknown-place'])('only denies a call shown in %s', async (place) => {
     const { agent, ask, decide } = await start();
     const question = await ask({ [SHOWN_IN]: place });
-    const as: Caller = { scopes: ['observe', 'control'], ceiling };
 
-    expect(await decide(question, { as })).toMatchObject(refusal(409, 'not-shown'));
+    expect(await decide(question)).toMatchObject(refusal(409, 'not-shown'));
     expect(agent.commands).toEqual([]);
-    expect(await decide(question, { as, option: 'deny' })).toBe('accepted');
+    expect(await decide(question, { option: 'deny' })).toBe('accepted');
   });
 
-  it('allows a call with a preview if the caller may read the preview', async () => {
-    const { ask, decide } = await start();
-    expect(await decide(await ask({ [SHOWN_IN]: 'preview' }))).toBe('accepted');
+  it('allows a call with a preview only if the caller may read the preview', async () => {
+    const { agent, ask, decide, decideUnderCeiling } = await start();
+    const [first, second] = [
+      await ask({ [SHOWN_IN]: 'preview' }),
+      await ask({ [SHOWN_IN]: 'preview' }),
+    ];
+
+    await expect(decideUnderCeiling(first, 'allow')).rejects.toMatchObject({ code: 'not-shown' });
+    expect(agent.commands).toEqual([]);
+    expect(await decideUnderCeiling(first, 'deny')).toMatchObject({ type: 'accepted' });
+    expect(await decide(second)).toBe('accepted');
   });
 
   it('is refused if a second source has sent a question with the same id', async () => {
@@ -187,7 +209,7 @@ describe('a late decision', () => {
 
   it('is refused once the question has expired, even if the agent never says so', async () => {
     const { agent, ask, decide, list } = await start();
-    const question = await ask({ timeout_ms: 60_000 });
+    const question = await ask({ expires_at: new Date(Date.now() + 60_000).toISOString() });
     expect((await list('state=open')).requests).toHaveLength(1);
 
     useFakeClock('Date');
@@ -207,7 +229,7 @@ describe('a late decision', () => {
 
     expect(await decide(question)).toMatchObject({
       ...refusal(409, 'not-accepted'),
-      outcome: { type: 'refused', code: 'no-route' },
+      outcome: { type: 'refused' },
     });
   });
 
@@ -287,7 +309,7 @@ describe('the list of questions', () => {
     await ask();
 
     expect(JSON.stringify(await list('state=open'))).toContain('rm -r build');
-    const limited = await list('state=open', { scopes: ['observe'], ceiling: 'metadata' });
+    const limited = await list('state=open', 'anonymous');
     expect(limited.requests).toMatchObject([{ command: null }]);
     expect(JSON.stringify(limited)).not.toContain('rm -r build');
     const stranger = await list('state=open', { scopes: ['observe'], ownSessions: true });

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
 import type { SettingState } from '@aepkit/api';
-import { integer, text } from '@aepkit/config';
+import { integer, string } from '@aepkit/config';
 import { type Caller, startPlugins } from '@aepkit/endpoint/testing';
 import { definePlugin } from '@aepkit/plugin';
 import { tempDir } from '@aepkit/testkit';
@@ -26,7 +26,7 @@ async function start(settings: Record<string, unknown> = {}) {
     settings: {
       brightness: integer({ ...EDITABLE, default: 0, max: 100 }),
       warmth: integer({ ...EDITABLE, default: 0 }),
-      password: text({ ...EDITABLE, secret: true }),
+      password: string({ ...EDITABLE, secret: true }),
       voltage: integer({ default: 230, live: true, help: 'Not editable.' }),
     },
     setup: () => ({
@@ -40,7 +40,7 @@ async function start(settings: Record<string, unknown> = {}) {
   const endpoint = await startPlugins(plugins, { settings, sources: { config } });
   onTestFinished(() => endpoint.close());
 
-  type List = { settings: Record<string, SettingState> };
+  interface List { settings: Record<string, SettingState> }
   return {
     endpoint,
     config,
@@ -89,7 +89,7 @@ it('lists only editable settings, and never the value of a secret', async () => 
 it.each<[Caller, number]>([
   ['anonymous', 401],
   ['owner-file', 403],
-  [{ scopes: ['emit', 'observe', 'control', 'admin'] }, 403],
+  [{ scopes: ['emit', 'observe', 'control'] }, 403],
 ])('%j can neither read nor change settings', async (as, status) => {
   const { endpoint, get, put, readConfig } = await start();
   await endpoint.authorize({ scopes: ['emit'] });
@@ -105,10 +105,10 @@ it.each([
   [{ voltage: 110 }, 400, 'invalid-setting'],
   [{ plugins: ['./evil.js'] }, 400, 'invalid-setting'],
   [{ brightness: UNLUCKY }, 409, 'setting-not-applied'],
-])('refuses %j, and with it the valid part of the change', async (change, status, code) => {
+])('refuses %j, and with it the valid part of the change', async (change, status, error) => {
   const { get, put, readConfig } = await start();
 
-  expect(await put({ warmth: 3, ...change })).toMatchObject({ status, body: { code } });
+  expect(await put({ warmth: 3, ...change })).toMatchObject({ status, body: { error } });
   expect(await readConfig()).toBe(FILE);
   expect((await get()).body.settings.warmth).toMatchObject({ value: 0 });
 });
@@ -116,7 +116,7 @@ it.each([
 it('refuses to change a setting that an option fixes, but changes another', async () => {
   const { put, readConfig } = await start({ warmth: 5 });
 
-  expect(await put({ warmth: 3 })).toMatchObject({ status: 409, body: { code: 'setting-fixed' } });
+  expect(await put({ warmth: 3 })).toMatchObject({ status: 409, body: { error: 'setting-fixed' } });
   expect(await readConfig()).toBe(FILE);
   expect((await put({ brightness: 2 })).status).toBe(200);
 });
@@ -127,7 +127,7 @@ it('leaves a file alone that someone has broken since the start', async () => {
 
   expect(await put({ warmth: 3 })).toMatchObject({
     status: 409,
-    body: { code: 'setting-not-applied' },
+    body: { error: 'setting-not-applied' },
   });
   expect(await readConfig()).toBe('brightness = [');
 });

@@ -1,12 +1,10 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
 import { type Client, createClient } from '@aepkit/api/client';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import type { JsonObject } from '@aepkit/envelope';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -15,25 +13,16 @@ interface Step {
   readonly data?: JsonObject;
 }
 
-let dir: TempDir;
-let collector: Collector;
+let collector: TestEndpoint;
 let api: Client;
 
-async function start(): Promise<void> {
-  collector = await startCollector({ port: 0, data: dir.path });
-  const owner = await readOwnerToken(ownerTokenFile(dir.path));
-  api = createClient({ url: collector.url, token: owner?.token });
-}
-
 beforeAll(async () => {
-  dir = await tempDir();
-  await start();
+  collector = await startHistory();
+  const { authorization } = await collector.authorize('owner-file');
+  api = createClient({ url: collector.url, token: authorization?.slice('Bearer '.length) });
 });
 
-afterAll(async () => {
-  await collector.close();
-  await dir.remove();
-});
+afterAll(() => collector.close());
 
 /** Sends one turn of a new session, and returns the id of that session. */
 async function sendTurn(session: string, steps: readonly Step[], time = Date.now()) {
@@ -122,35 +111,4 @@ it('a session from the future does not stay at the top of the list', async () =>
   expect(session.clockAheadMs).toBeGreaterThan(8759 * HOUR_MS);
   const { sessions } = await api.call('GET /api/sessions', { until: now + HOUR_MS });
   expect(sessions.map((each) => each.sessionId)).toContain(sessionId);
-});
-
-it('the API counts a hook call that cannot be read as lost', async () => {
-  expect((await api.call('GET /api/agents')).lost).toBeUndefined();
-  await fetch(`${collector.url}/hooks/qwen-code`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: '{}',
-  });
-  expect((await api.call('GET /api/agents')).lost).toMatchObject({ count: 1 });
-});
-
-it('the time of the last hook call survives a restart', async () => {
-  const findLastCall = async () => {
-    const { agents } = await api.call('GET /api/agents');
-    return agents.find(({ agent }) => agent === 'codex')?.hooks?.lastCallAt;
-  };
-  expect(await findLastCall()).toBeNull();
-  for (const session_id of ['first', 'second']) {
-    await fetch(`${collector.url}/hooks/codex`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ session_id, hook_event_name: 'SessionStart' }),
-    });
-  }
-  const before = await findLastCall();
-  expect(before).toBeTypeOf('number');
-
-  await collector.close();
-  await start();
-  expect(await findLastCall()).toBe(before);
 });

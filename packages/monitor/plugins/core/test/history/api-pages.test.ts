@@ -1,15 +1,12 @@
-import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 const START = Date.UTC(2026, 0, 1);
 
-let dir: TempDir;
-let collector: Collector;
+let collector: TestEndpoint;
 let authorization: string;
 
 async function get(
@@ -49,9 +46,8 @@ function eventsOf(
 }
 
 beforeAll(async () => {
-  dir = await tempDir();
-  collector = await startCollector({ port: 0, data: dir.path });
-  authorization = `Bearer ${(await proveOwner(ownerTokenFile(dir.path)))?.token}`;
+  collector = await startHistory();
+  authorization = (await collector.authorize('owner')).authorization!;
   const tool = { name: 'Bash', call_id: 'c' };
   const questions = [4, 4, 5].map(
     (second) => [second, 'attention.requested', { kind: 'input' }] as const,
@@ -78,7 +74,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await collector.close();
-  await dir.remove();
 });
 
 it('the output of a call comes in pages of whole characters', async () => {

@@ -1,13 +1,11 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 /** Clocks in Berlin went forward on 29 March 2026, so that day had 23 hours. */
 const SUNDAY = Date.parse('2026-03-29T00:00:00+01:00');
@@ -15,8 +13,7 @@ const MONDAY = Date.parse('2026-03-30T00:00:00+02:00');
 const HOUR = 3_600_000;
 const PERIOD = `since=${SUNDAY}&until=${MONDAY + 24 * HOUR}&zone=Europe/Berlin`;
 
-let dir: Awaited<ReturnType<typeof tempDir>>;
-let collector: Collector;
+let collector: TestEndpoint;
 let token = '';
 
 /** Events of a session, from a time on, a second after each other. */
@@ -49,9 +46,8 @@ const answer = (model: string, input: number, output: number, cacheRead = 0): ob
 });
 
 beforeAll(async () => {
-  dir = await tempDir();
-  collector = await startCollector({ port: 0, data: dir.path });
-  token = (await proveOwner(ownerTokenFile(dir.path)))?.token ?? '';
+  collector = await startHistory();
+  token = (await collector.authorize('owner')).authorization!.slice('Bearer '.length);
   const events = [
     // One second before midnight.
     ...session('shop', 'claude-code', MONDAY - 5000, [
@@ -87,7 +83,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await collector.close();
-  await dir.remove();
 });
 
 async function get(

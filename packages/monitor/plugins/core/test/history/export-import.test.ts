@@ -1,11 +1,11 @@
 import { chmod, writeFile } from 'node:fs/promises';
 
+import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { openData } from '@aepkit/storage/maintenance';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { ndjson, post, readReplay } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 const command = buildWire({
   type: 'control.cancel',
@@ -52,7 +52,7 @@ async function get(
 describe('export', () => {
   it('export returns all stored Events unchanged, in pages, up to an offset', async () => {
     await using dir = await tempDir();
-    const collector = await startCollector({ port: 0, data: dir.path, buffer: 2 });
+    const collector = await startHistory({ data: dir.path, buffer: 2 });
     const events = buildSession(3000, {
       session: 's',
       data: { tool: { name: 'x'.repeat(500), big: 9007199254740993n.toString() } },
@@ -91,7 +91,7 @@ describe('export', () => {
 
   it('export rejects invalid parameters', async () => {
     await using dir = await tempDir();
-    const collector = await startCollector({ port: 0, data: dir.path });
+    const collector = await startHistory({ data: dir.path });
     for (const query of [
       'filter={"seq":1}',
       'filter=x',
@@ -116,8 +116,7 @@ describe('export', () => {
 
 describe('import', () => {
   it('import stores Events and commands, counts duplicates, and routes no command', async () => {
-    await using dir = await tempDir();
-    const collector = await startCollector({ port: 0, data: dir.path });
+    const collector = await startHistory({}, [ssePlugin]);
     const events = [...buildSession(3, { session: 's' }), command, heartbeat];
     expect((await post(collector.url, ndjson(events))).status).toBe(403);
     const first = await give(collector.url, ndjson(events));
@@ -131,9 +130,12 @@ describe('import', () => {
       ndjson([...buildSession(1, { session: 't' }), ...events]),
     );
     expect([again.status, again.headers.get('aep-duplicates')]).toEqual([202, '5']);
-    expect(
-      (await readReplay(collector.url, { from: 'all', filter: '{"session":"s"}' })).data,
-    ).toEqual(events.slice(0, 4).map(({ json }) => json));
+    const replay = await collector.call<string>(
+      'GET /stream?live=0&from=all&filter={"session":"s"}',
+    );
+    expect(replay.body.match(/(?<=^data: ).*/gm)).toEqual(
+      events.slice(0, 4).map(({ json }) => json),
+    );
     const bad = await give(collector.url, `${events[0]?.json ?? ''}\n{}\n`);
     expect([bad.status, await bad.json(), bad.headers.get('aep-duplicates')]).toEqual([
       400,
@@ -152,8 +154,7 @@ describe('import', () => {
       `writer emit ${tokenOf('writer')}\nadmin emit,observe,control ${tokenOf('admin')}\n`,
     );
     await chmod(tokens, 0o600);
-    const collector = await startCollector({
-      port: 0,
+    const collector = await startHistory({
       data: dir.file('data'),
       'token-file': tokens,
     });

@@ -2,7 +2,11 @@
 import { writeFileSync } from 'node:fs';
 
 import { createClient } from '@aepkit/api/client';
+import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
+import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
+import { historyStore } from '@aepkit/storage';
 import {
   type ConsumerItem,
   DELIVERY_MODES,
@@ -14,8 +18,7 @@ import { openWebSocket } from '@aepkit/subscription-model/websocket';
 import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { asOwner, ndjson, post } from './support.js';
+import { subscriptionsPlugin } from '../src/index.js';
 
 const RIGHTS = {
   all: 'emit,observe',
@@ -38,9 +41,15 @@ function writeTokens(wanted: readonly Name[]): void {
 }
 writeTokens(names);
 
-const settings = { spool: 'off', subscriptions: true, 'max-connections': 24 } as const;
+const PLUGINS = [httpPlugin, subscriptionsPlugin, apiPlugin, historyApiPlugin];
+const start = (settings: Record<string, unknown>) =>
+  startPlugins(PLUGINS, { settings, store: historyStore });
+const ownerTokenOf = async (endpoint: TestEndpoint) =>
+  (await endpoint.authorize('owner')).authorization?.slice('Bearer '.length) ?? '';
+
+const settings = { 'shutdown-ms': 1000, subscriptions: true, 'max-connections': 24 } as const;
 const files = { data: dir.file('data'), 'token-file': dir.file('tokens') };
-let collector = await startCollector({ ...settings, ...files, port: await reservePort() });
+let collector = await start({ ...settings, ...files, port: await reservePort() });
 const { url, port } = collector;
 afterAll(async () => {
   await collector.close();
@@ -48,8 +57,15 @@ afterAll(async () => {
 });
 
 async function send(events: readonly WireEvent[], name: Name = 'all'): Promise<void> {
-  const headers = { authorization: `Bearer ${tokenOf(name)}`, connection: 'close' };
-  expect((await post(url, ndjson(events), headers)).status).toBe(202);
+  const headers = {
+    authorization: `Bearer ${tokenOf(name)}`,
+    'aep-version': '0.1',
+    'content-type': 'application/x-ndjson',
+  };
+  const body = events.map(({ json }) => `${json}\n`).join('');
+  expect((await collector.call('POST /events', { as: 'anonymous', headers, body })).status).toBe(
+    202,
+  );
 }
 
 function subscribe(name: Name, options: SubscribeOptions = {}) {
@@ -69,7 +85,7 @@ async function take<T>(items: AsyncIterable<T>, count: number): Promise<T[]> {
 }
 
 async function ownerApi() {
-  return createClient({ url, token: (await asOwner(collector)).authorization.slice(7) });
+  return createClient({ url, token: await ownerTokenOf(collector) });
 }
 
 describe('the subscription model', () => {
@@ -101,7 +117,9 @@ describe('the subscription model', () => {
           saved = cursor;
         },
       };
-      const options = { filter: only(delivery), from: 'all', delivery, cursorStore } as const;
+      const session = `cursor-${delivery}`;
+      await send(buildSession(5, { session }));
+      const options = { filter: only(session), from: 'all', delivery, cursorStore } as const;
       const first = await take(subscribe('all', options), 3);
       const second = await take(subscribe('all', options), 1);
       expect(second[0]?.id).toBe(first[2]?.id);
@@ -112,7 +130,7 @@ describe('the subscription model', () => {
     const subscription = subscribe('all', { filter: only('restart') });
     await subscription.opened;
     await collector.close();
-    collector = await startCollector({ ...settings, ...files, port });
+    collector = await start({ ...settings, ...files, port });
     await send([buildWire({ session: 'restart', type: 'x.claude-code.message.replied' })]);
     expect(await take(subscription.items(), 4)).toMatchObject([
       { type: 'open' },
@@ -146,6 +164,7 @@ describe('the subscription model', () => {
   });
 
   it('a consumer that never acknowledges loses its session, and not the Event', async () => {
+    await send([buildWire({ session: 'unacknowledged' })]);
     const duplex = await openWebSocket(`${url}/subscriptions`, { token: tokenOf('all') });
     const items: ConsumerItem[] = [];
     const consumer = new SubscriptionConsumer({
@@ -160,7 +179,7 @@ describe('the subscription model', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
     onTestFinished(() => void vi.useRealTimers());
     const subscription = consumer.subscribe({
-      ...only('kept'),
+      ...only('unacknowledged'),
       delivery_mode: 'at_least_once',
       from_cursor: 'earliest',
     });
@@ -191,11 +210,10 @@ describe('the rights of a consumer', () => {
   });
 
   it('no part of a message has content above the ceiling of its reader', async () => {
-    await using open = await tempDir();
-    const local = await startCollector({ ...settings, data: open.path, port: 0 });
+    await using local = await start(settings);
     const data = { kind: 'input', prompt: 'a secret plan' };
-    await post(local.url, buildWire({ type: 'attention.requested', capture: 'full', data }).json);
-    const token = (await asOwner(local)).authorization.slice(7);
+    await local.emit([buildWire({ type: 'attention.requested', capture: 'full', data }).event]);
+    const token = await ownerTokenOf(local);
     const read = async (caller: { token?: string }, more: SubscribeOptions = {}) => {
       const subscription = connect(local.url, caller).subscribe({
         from: 'all',
@@ -208,7 +226,6 @@ describe('the rights of a consumer', () => {
     expect(await read({ token })).toEqual([true, true]);
     expect(await read({ token }, { capture: 'metadata' })).toEqual([true, false]);
     expect(await read({}, { capture: 'full' })).toEqual([true, false]);
-    await local.close();
   });
 
   it.each([

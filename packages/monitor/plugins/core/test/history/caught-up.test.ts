@@ -1,16 +1,15 @@
 import { DatabaseSync } from 'node:sqlite';
 
-import { askData } from '@aepkit/plugin-core';
 import { historyFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { askData } from '../../src/index.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 it('the API shows each acknowledged Event, and so does a data folder in which nothing was derived yet', async () => {
   await using dir = await tempDir();
-  const collector = await startCollector({ port: 0, data: dir.path });
+  const collector = await startHistory({ data: dir.path });
   const get = async (path: string): Promise<unknown> =>
     (await fetch(`${collector.url}/api/sessions/1/${path}`)).json();
   const tool = { name: 'Bash', call_id: 'c' };

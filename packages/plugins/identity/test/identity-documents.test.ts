@@ -1,25 +1,28 @@
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 
+import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
+import { startPlugins } from '@aepkit/endpoint/testing';
 import { createKeyPair, signCard } from '@aepkit/identity';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { post } from './support.js';
+import { identityPlugin } from '../src/index.js';
+
+const start = (settings: Record<string, unknown>) =>
+  startPlugins([httpPlugin, webSocketPlugin, identityPlugin], { settings });
 
 const dir = await tempDir();
 const [acme, forger] = await Promise.all([createKeyPair('acme'), createKeyPair('acme')]);
 await writeFile(dir.file('keys'), JSON.stringify(acme.publicKey));
-const collector = await startCollector({
-  port: 0,
-  data: dir.file('data'),
+const endpoint = await start({
   'identity-keys': dir.file('keys'),
   'identity-required': ['bot', 'other-bot'],
 });
 afterEach(() => vi.useRealTimers());
 afterAll(async () => {
-  await collector.close();
+  await endpoint.close();
   await dir[Symbol.asyncDispose]();
 });
 
@@ -29,7 +32,7 @@ let sessions = 0;
 
 /** Connects an emitter. `send` returns `stored`, or the detail of the error. */
 async function connectAs(agent: string, card: unknown) {
-  const socket = new WebSocket(`${collector.url.replace('http', 'ws')}/socket`);
+  const socket = new WebSocket(`${endpoint.url.replace('http', 'ws')}/socket`);
   const frames: { type: string; detail?: string }[] = [];
   socket.addEventListener('message', ({ data }) =>
     frames.push(JSON.parse(data as string) as never),
@@ -56,7 +59,7 @@ async function connectAs(agent: string, card: unknown) {
 }
 
 async function listIdentities(): Promise<unknown> {
-  return ((await (await fetch(`${collector.url}/identities`)).json()) as { identities: unknown })
+  return ((await (await fetch(`${endpoint.url}/identities`)).json()) as { identities: unknown })
     .identities;
 }
 
@@ -95,13 +98,16 @@ it.each([
 );
 
 it('a POST cannot use a reserved name', async () => {
-  const response = await post(collector.url, buildWire({ agent: 'bot', session: 'posted' }).json);
+  const response = await endpoint.call('POST /events', {
+    as: 'anonymous',
+    headers: { 'aep-version': '0.1' },
+    body: buildWire({ agent: 'bot', session: 'posted' }).json,
+  });
   expect(response.status).toBe(403);
 });
 
-it('a collector does not start with a private key, or with reserved names and no keys', async () => {
+it('an endpoint does not start with a private key, or with reserved names and no keys', async () => {
   await writeFile(dir.file('private'), JSON.stringify(acme.privateKey));
-  const start = (settings: object) => startCollector({ port: 0, data: dir.file('2'), ...settings });
   await expect(start({ 'identity-keys': dir.file('private') })).rejects.toThrow(/public key/);
   await expect(start({ 'identity-required': ['bot'] })).rejects.toThrow(/identity-keys/);
 });
