@@ -12,7 +12,7 @@ export function defineServers({ main, hookProgram }: App, sources: SettingSource
   const collector = defineProgram(program);
   return {
     collector: { ...collector, sources: { ...sources, foreign: collectSettings(RELAY) } },
-    // The settings file of the user is for the collector. A relay reads a file only if you name one.
+    // The user's settings file is for the collector. A relay reads a file only if you name one.
     relay: { ...RELAY, sources: { env: sources.env ?? {}, foreign: collectSettings(collector) } },
     runCollector: (withFlags, options) =>
       runCollector({ ...program, sources: withFlags }, { ...options, page: consoleFolder() }),

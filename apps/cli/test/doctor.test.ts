@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 
 import type { Finding } from '@aepkit/plugin';
-import { launch, type Launched, tempDir, type TempDir } from '@aepkit/testkit';
+import { launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { cleanEnv, lines, silentServer, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -11,8 +11,8 @@ import {
   type Launched,
   launchNode,
   reservePort,
-  tempDir,
   type TempDir,
+  tempDir,
 } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-import { type Launched, reservePort, tempDir, type TempDir } from '@aepkit/testkit';
+import { type Launched, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { cleanEnv, lines } from '@aepkit/testkit/commands';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 

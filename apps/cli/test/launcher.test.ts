@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 
-import { type Exit, launch, type Launched, tempDir, type TempDir } from '@aepkit/testkit';
+import { type Exit, launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';

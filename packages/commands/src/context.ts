@@ -106,7 +106,7 @@ export class Context {
 
   /** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program. */
   interruptSignal(): AbortSignal {
-    // There must never be two listeners: once the only one has fired, Node exits at the next signal.
+    // Keep to one listener: once it has fired, Node exits at the next signal.
     for (const name of ['SIGINT', 'SIGTERM'] as const) {
       this.host.off(name, this.#interrupt);
       this.host.once(name, this.#interrupt);

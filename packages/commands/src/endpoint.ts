@@ -55,8 +55,8 @@ function localUrl({ local }: Context): string {
 }
 
 /**
- * Returns whether a token is from `aep access create-token`. Any other `AEP_TOKEN` might merely configure
- * a collector, which reads the same variable.
+ * Returns whether a token is from `aep access create-token`. Any other `AEP_TOKEN` might merely
+ * configure a collector, which reads the same variable.
  */
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
 

@@ -80,10 +80,11 @@ export function startInProcess(main: (host: Host) => Promise<number>, options?: 
       for (;;) {
         const match = pattern.exec(written.stdout) ?? pattern.exec(written.stderr);
         if (match !== null) return match;
-        if (hasEnded)
+        if (hasEnded) {
           throw new Error(
             `the output ended without ${pattern}:\n${written.stdout}\n${written.stderr}`,
           );
+        }
         await changed.wait();
       }
     },

@@ -181,7 +181,8 @@ export async function* storedEvents(
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.
-    if (item.type === 'closed' && item.retryInMs !== undefined)
+    if (item.type === 'closed' && item.retryInMs !== undefined) {
       throw closedError(context, endpoint, item);
+    }
   }
 }

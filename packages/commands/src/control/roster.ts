@@ -25,8 +25,9 @@ export function rosterCommand(context: Context) {
       } else if (flags.json === true) {
         await context.print(entries.map(exactJson));
       } else {
-        if (context.stdout.isTTY)
+        if (context.stdout.isTTY) {
           await context.print(paint.dim('session  agent  instance  accepts'));
+        }
         await context.print(entries.map(entryLine));
       }
     });

@@ -91,8 +91,9 @@ async function emitFile(context: Context, file: string, flags: EmitFlags): Promi
 }
 
 async function printLines(context: Context, input: EventLines): Promise<void> {
-  for await (const lines of input.batches())
+  for await (const lines of input.batches()) {
     await context.print(lines.map(({ event }) => event.json));
+  }
 }
 
 function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promise<void> {

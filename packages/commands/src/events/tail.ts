@@ -274,8 +274,9 @@ function reportItem(context: Context, { url }: Endpoint, item: ResumeItem): void
       'Events come without their text. To read it, set AEP_TOKEN to a token with the scope observe',
     );
   }
-  if (item.type === 'invalid')
+  if (item.type === 'invalid') {
     context.say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
+  }
   if (item.type === 'rejected') throw rejectedError(url, item);
 }
 

@@ -309,12 +309,18 @@ async function runServer(
     onError: (error) => warn(context, error),
   });
   for (const path of echo) server.reply(path, (message) => message);
-  for (const path of pull)
-    printMessages(context, server.pull(path), flags).catch((error) => warn(context, error));
+  for (const path of pull) {
+    printMessages(context, server.pull(path), flags).catch((error: unknown) =>
+      warn(context, error),
+    );
+  }
   // The broker adds its queues to the server.
   new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
-  if (publish !== undefined)
-    publishLines(context, server.publisher(publish), signal).catch((error) => warn(context, error));
+  if (publish !== undefined) {
+    publishLines(context, server.publisher(publish), signal).catch((error: unknown) =>
+      warn(context, error),
+    );
+  }
   context.say(`listening at ${server.addresses.join()}`);
   await stopped;
 }
@@ -331,8 +337,9 @@ async function publishLines(
     const { dropped } = publisher;
     try {
       publisher.publish(topic, line.slice(topic.length + 1));
-      if (publisher.dropped > dropped)
+      if (publisher.dropped > dropped) {
         warn(context, `a slow subscriber missed a message of ${topic}`);
+      }
     } catch (error) {
       warn(context, error);
     }

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-import { buildSession, buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines, silentServer } from '@aepkit/testkit/commands';
 import { afterAll, describe, expect, it } from 'vitest';
 

@@ -44,7 +44,9 @@ const PROGRAM = { commands: { 'Commands:': { ...protocolCommands, ...monitorComm
 
 export type Aep = ReturnType<typeof aepIn>;
 
-/** Returns functions that run commands in this process, with this home folder and these variables. */
+/**
+ * Returns functions that run commands in this process, with this home folder and these variables.
+ */
 export function aepIn(home: string, shared: Host['env'] = {}) {
   function start(args: readonly string[], options: TestHostOptions = {}) {
     const borrowed = borrowEnv(cleanEnv(home, { ...shared, ...options.env }));

@@ -17,8 +17,9 @@ export function listSendersCommand(context: MonitorContext) {
         await context.print(found.map((each) => JSON.stringify(each)));
         return;
       }
-      if (found.length === 0)
+      if (found.length === 0) {
         context.say('found no sessions. To add past ones, run: aep history import --from all');
+      }
       const width = Math.max(...found.map((each) => describeSender(each).length));
       await context.print(
         found.map((each) => `${column(describeSender(each), width)}  ${describeShare(each)}`),

@@ -165,10 +165,11 @@ async function install(
   await adviseOnUrl(context, title);
   if (hold === undefined) await adviseOnHold(context, agent, title);
   if (project !== true) await adviseOnAddOns(context, agent);
-  if (isChanged)
+  if (isChanged) {
     context.sayOnce(
       'hooks report new sessions. To add past ones, run: aep history import --from all',
     );
+  }
 }
 
 function warnOfDoubleHooks(
@@ -209,9 +210,9 @@ async function uninstall(
   const change = await uninstallHooks(agent, { project: project && context.cwd(), dryRun });
   if (dryRun === true) return showDiff(context, change);
   sayBackup(context, change);
-  if (change.before === change.after)
+  if (change.before === change.after) {
     context.say(`nothing to do: no hooks of aep in ${change.file}`);
-  else if (change.after === undefined) {
+  } else if (change.after === undefined) {
     context.say(`removed ${change.file}, which had nothing but hooks of aep`);
   } else context.say(`removed the hooks of aep from ${change.file}`);
 }
@@ -233,9 +234,9 @@ function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
     const change = await uninstallAddOn(agent, addOn, { dryRun });
     if (dryRun === true) return showDiff(context, change);
     sayBackup(context, change);
-    if (change.before === change.after)
+    if (change.before === change.after) {
       context.say(`nothing to do: no add-on ${addOn} in ${change.file}`);
-    else context.say(`removed the add-on ${addOn} from ${change.file}`);
+    } else context.say(`removed the add-on ${addOn} from ${change.file}`);
   };
 }
 

@@ -83,9 +83,9 @@ async function show(
   const allowProblem = findAllowProblem(shownIn(event.data), preview !== undefined);
   await context.print(requestLines(event, Date.now(), preview));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
-  if (isAnswerable(event) === false)
+  if (isAnswerable(event) === false) {
     await context.print('  answer it in the terminal of the agent');
-  else if (allowProblem !== undefined) await context.print(paint.red(`  ${allowProblem}`));
+  } else if (allowProblem !== undefined) await context.print(paint.red(`  ${allowProblem}`));
   return allowProblem;
 }
 

@@ -9,8 +9,8 @@ import {
   PLAIN_SECRET_NOTE,
   type Preview,
 } from '@aepkit/preview';
-import { shownIn } from '@aepkit/taxonomy';
 import { type Line, toLines } from '@aepkit/preview/lines';
+import { shownIn } from '@aepkit/taxonomy';
 
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';

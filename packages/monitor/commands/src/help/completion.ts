@@ -80,8 +80,9 @@ Add one line to the profile of your shell.
         if (word === undefined) return context.print(SCRIPTS[shell]);
         for (const [value, about] of await suggest(context, self.parent ?? self, before, word)) {
           const firstSentence = about.replace(/\.(?: .*)?$/s, '');
-          // Other programs choose the ids of sessions, and bash puts a suggestion into the command line
-          // without quotes. So a value with special characters could run a command, and is left out.
+          // Other programs choose the ids of sessions, and bash puts a suggestion into the command
+          // line without quotes. So a value with special characters could run a command, and is
+          // left out.
           if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
             await context.print(`${value}\t${escapeText(firstSentence)}`);
           }

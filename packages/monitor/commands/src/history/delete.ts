@@ -75,8 +75,9 @@ async function deleteSessions(
   // folder lacks the hook calls that still wait in the spool.
   const history = new HistoryClient(context, { url: endpoint.url });
   const sessions = await selectSessions(history, ids, flags);
-  if (flags.yes !== true && sessions.length > 0)
+  if (flags.yes !== true && sessions.length > 0) {
     await confirmDeletion(context, sessions, history.now);
+  }
 
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
   await printDeleted(context, await sendDeletions(context, endpoint, sessionIds), flags);

@@ -26,8 +26,9 @@ export function createFormatter(
 function createCloudEventFormatter(context: MonitorContext): Formatter {
   const dropped = new Set<string>();
   const onDropped = (name: string): void => {
-    if (!dropped.has(name))
+    if (!dropped.has(name)) {
       context.say(`left out the attribute ${name}: a CloudEvent needs that name`);
+    }
     dropped.add(name);
   };
   return (events) => events.map((wire) => toCloudEvent(wire, { onDropped }));

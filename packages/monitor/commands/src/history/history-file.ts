@@ -12,8 +12,8 @@ export const dataCommand = (name: string) =>
 export const loadHistory = () => import('@aepkit/storage/maintenance');
 
 /**
- * Warns that the old file may not last: `aep history delete` removes it, because it would still contain the
- * deleted text.
+ * Warns that the old file may not last: `aep history delete` removes it, because it would still
+ * contain the deleted text.
  */
 export function reportOldFile(
   context: MonitorContext,

@@ -119,8 +119,9 @@ async function sendJsonl(
 ) {
   const leftOut: string[] = [];
   const groups = await findLogs(paths, (path) => leftOut.push(path));
-  for (const path of leftOut.slice(0, MAX_NAMED))
+  for (const path of leftOut.slice(0, MAX_NAMED)) {
     context.say(`skipped, because it is not a log: ${path}`);
+  }
   if (leftOut.length > MAX_NAMED) {
     context.say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
   }

@@ -10,8 +10,9 @@ export function repairCommand(context: MonitorContext) {
     .action(async ({ data = ownData(context), json }) => {
       const { rescueData } = await loadHistory();
       const { events, lost, damaged } = rescueData(data);
-      if (json === true)
+      if (json === true) {
         await context.print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
+      }
       context.say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost.`);
       if (damaged !== undefined) reportOldFile(context, 'damaged', damaged);
       context.say('When you are ready, start the collector again.');

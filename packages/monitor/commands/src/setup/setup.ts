@@ -164,8 +164,9 @@ async function offerHooks(
 
 async function offerCommand(context: MonitorContext): Promise<void> {
   const { state, file, profile } = await context.installation.commandStatus();
-  if (state === 'taken')
+  if (state === 'taken') {
     await context.print(`aep is the name of another program: ${escapeText(file)}`);
+  }
   if (state !== 'missing') return;
 
   const line = profile === undefined ? '' : `, and adds a line to ${profile.file}`;
@@ -195,6 +196,7 @@ async function offerImport(context: MonitorContext): Promise<void> {
     { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' },
     '1',
   );
-  if (period !== '3')
+  if (period !== '3') {
     await importHistory(context, period === '1' ? { since: pastTime('30d') } : {});
+  }
 }

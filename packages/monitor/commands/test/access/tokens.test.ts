@@ -1,7 +1,7 @@
 import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { tempDir, type TempDir } from '@aepkit/testkit';
+import { type TempDir, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { beforeEach, expect, it } from 'vitest';

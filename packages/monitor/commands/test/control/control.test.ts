@@ -1,7 +1,7 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
 import type { RunningCommand } from '@aepkit/commands/testing';
-import { buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 

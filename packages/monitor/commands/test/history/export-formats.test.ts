@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 
 import { startCollector } from '@aepkit/collector';
 import { decodeTraces } from '@aepkit/otlp';
-import { buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn } from '../support.js';

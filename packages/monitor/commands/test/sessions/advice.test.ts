@@ -1,4 +1,4 @@
-import { buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 

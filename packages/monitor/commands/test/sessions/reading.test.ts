@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
-import { buildWire, tempDir, type TempDir } from '@aepkit/testkit';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
