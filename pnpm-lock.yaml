@@ -1735,6 +1735,18 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
     devDependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../../../binding-http
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/plugin-live':
+        specifier: workspace:*
+        version: link:../live
+      '@aepkit/plugin-redact':
+        specifier: workspace:*
+        version: link:../../../plugins/redact
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit

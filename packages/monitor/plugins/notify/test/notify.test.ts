@@ -1,37 +1,47 @@
 import { createHmac } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
-import { proveOwner } from '@aepkit/access/owner-token';
 import type { Session, SessionList } from '@aepkit/api';
+import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
+import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import { type Message } from '@aepkit/plugin-notify';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
+import { LIVE_PLUGINS } from '@aepkit/plugin-live';
+import { redactPlugin } from '@aepkit/plugin-redact';
+import { historyStore } from '@aepkit/storage';
+import { buildEvent, type Receiver, startReceiver, tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { COLLECTOR, type Collector, startCollector } from '../src/index.js';
-import { type Receiver, receiver } from './notify-support.js';
-import { ndjson, post } from './support.js';
+import { type Message, notifyPlugin } from '../src/index.js';
 
-vi.setConfig({ testTimeout: 60_000 });
-
+const PLUGINS = [
+  httpPlugin,
+  apiPlugin,
+  historyApiPlugin,
+  redactPlugin,
+  notifyPlugin,
+  ...LIVE_PLUGINS,
+];
 const SECRET = 'a secret of the webhook';
 const TOPIC = 'a-topic-that-nobody-guesses';
 const PATIENCE = { timeout: 30_000 };
 
 let home: Awaited<ReturnType<typeof tempDir>>;
-let collector: Collector;
-let server: Receiver;
+let collector: TestEndpoint;
+/** A webhook or an ntfy server. */
+let server: Receiver<Message & { readonly actions: Message['buttons'] }>;
 let authorization: string;
 /** Next `seq` of each session. */
 const sessions = new Map<string, number>();
 
-beforeAll(async () => {
+beforeEach(async () => {
+  sessions.clear();
+  server = await startReceiver();
   home = await tempDir();
   stubHome(home.path);
   vi.stubEnv('AEP_STATE', home.file('state'));
@@ -39,35 +49,23 @@ beforeAll(async () => {
 });
 
 async function start(): Promise<void> {
-  const program = {
+  collector = await startPlugins(PLUGINS, {
+    store: historyStore,
     sources: { userConfig: home.file('config.toml') },
-    hookCommand: import.meta.filename,
-    main: '/aep.js',
-  };
-  collector = await startCollector(
-    {
-      port: 0,
+    settings: {
       data: home.file('data'),
       spool: 'off',
       'public-url': ['http://aep.localhost'],
       'shutdown-ms': 100,
     },
-    { program },
-  );
-  authorization = `Bearer ${(await proveOwner(ownerTokenFile(collector.data)))?.token}`;
+  });
+  authorization = (await collector.authorize('owner')).authorization!;
 }
 
-beforeEach(async () => {
-  server = await receiver();
-});
-
-afterEach(() => {
+afterEach(async () => {
   vi.useRealTimers();
   vi.restoreAllMocks();
   server.close();
-});
-
-afterAll(async () => {
   await collector.close();
   vi.unstubAllEnvs();
   await home.remove();
@@ -78,7 +76,7 @@ async function configure(changes: SettingChanges): Promise<unknown> {
   await replaceFile(
     home.file('config.toml'),
     changeSettings(
-      collectSettings(COLLECTOR),
+      collectSettings({ role: 'collector', store: historyStore, plugins: PLUGINS }),
       { text: '', name: 'test' },
       { 'notify-delay-ms': 0, ...changes },
     ),
@@ -111,7 +109,7 @@ async function tell(
   const first = sessions.get(session) ?? 0;
   sessions.set(session, first + types.length);
   const events = types.map((type, index) =>
-    buildWire({
+    buildEvent({
       session,
       agent: 'codex',
       seq: first + index,
@@ -122,7 +120,7 @@ async function tell(
       time: new Date(time).toISOString(),
     }),
   );
-  expect((await post(collector.url, ndjson(events), { authorization })).status).toBe(202);
+  await collector.emit(events);
 }
 
 async function ask(session: string, command: string, key = createId()): Promise<string> {
@@ -348,8 +346,10 @@ it('a person who has pressed a button learns that the agent has not confirmed th
 it('a session that was sent without a key causes no notification', async () => {
   await useWebhook();
   const time = new Date().toISOString();
-  const forged = buildWire({ session: 'forged', seq: 0, type: 'attention.requested', time });
-  expect((await post(collector.url, ndjson([forged]))).status).toBe(202);
+  const forged = buildEvent({ session: 'forged', seq: 0, type: 'attention.requested', time });
+  const headers = { 'aep-version': '0.1' };
+  const posted = await collector.call('POST /events', { as: 'anonymous', headers, body: forged });
+  expect(posted.status).toBe(202);
   await untilState('forged', 'asks-you');
   await tell('real', ['run.started', 'run.finished']);
   expect((await server.next()).json.session).toBe('real');
