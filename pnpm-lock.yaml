@@ -1756,9 +1756,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
       '@aepkit/adapter-kit':
         specifier: workspace:^
         version: link:../../adapter-kit
@@ -1895,9 +1892,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../../../access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../activity
       '@aepkit/api':
         specifier: workspace:^
         version: link:../../api
