@@ -111,3 +111,20 @@ it('a hook command does not run the start command of a folder that AEP_DATA name
   await aepIn(home.path).run(['hook', 'claude-code'], { input: CALL, env });
   expect(await readdir(home.file('project/hook'))).toEqual(['settings.json', 'spool']);
 });
+
+it('collector start runs one collector in the background, until collector stop', async () => {
+  needs('sh');
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  await writeFiles(home, { [SETTINGS]: `port = ${await reservePort()}\n` });
+  const status = async () => (await aep.call(['collector', 'status'])).stderr;
+
+  try {
+    expect(await aep.run(['collector', 'start'])).toMatchObject({ code: 0 });
+    expect(await status()).toContain('The collector is running at http://127.0.0.1');
+    expect((await aep.run(['collector', 'start'])).stderr).toContain('already running');
+  } finally {
+    await aep.run(['collector', 'stop']);
+  }
+  expect(await status()).toContain("The collector isn't running");
+}, 120_000);

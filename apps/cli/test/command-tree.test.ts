@@ -86,9 +86,9 @@ function findMistake(root: CommandUnknownOpts, line: string): string | undefined
   for (const word of words) {
     const inner = command.commands.find((each) => each.name() === word);
     if (inner !== undefined) command = inner;
-    else if (command.commands.length > 0 && /^[a-z-]+$/.test(word) && !word.startsWith('-'))
+    else if (command.commands.length > 0 && /^[a-z-]+$/.test(word) && !word.startsWith('-')) {
       return word;
-    else break;
+    } else break;
   }
   // Plugins add flags to the servers, and the hook command parses its own.
   if (['collector', 'run', 'relay', 'hook'].includes(command.name())) return undefined;

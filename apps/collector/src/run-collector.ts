@@ -150,8 +150,8 @@ function greeting(
 /** Returns advice on how to get a key for the page. It contains no secret, so it is safe to log. */
 function keyAdvice(data: string, sources: SettingSources, aep: string): string {
   const { flags, env = {}, userConfig } = sources;
-  // `aep access pair` finds a collector by its data folder, and does not know the flags, variables and
-  // settings file of this run.
+  // `aep access pair` finds a collector by its data folder, and does not know the flags, variables
+  // and settings file of this run.
   const variable =
     (flags?.data ?? env.AEP_DATA) === undefined && configPath(sources) === userConfig
       ? ''

@@ -8,8 +8,8 @@ import { nodePath } from '@aepkit/installation';
 import { ignoreErrors, quoteWord } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-import { AGENTS } from './list.js';
 import { HookError } from './errors.js';
+import { AGENTS } from './list.js';
 
 /** Name of the hook command in the hook folder. */
 export const PROGRAM_NAME = 'aep.mjs';

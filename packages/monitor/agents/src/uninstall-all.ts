@@ -1,7 +1,7 @@
 import { findAddOns, uninstallAddOn } from './add-ons.js';
-import { AGENTS } from './list.js';
 import { uninstallHooks } from './install-hooks.js';
 import { hookedProjects } from './install-record.js';
+import { AGENTS } from './list.js';
 
 /** The result of removing `what`, such as `the hooks`, from an agent's settings. */
 export type Removal = { readonly agent: string; readonly what: string } & (

@@ -1,5 +1,5 @@
-// Works on a data folder without a collector, for commands such as `aep status`, `aep history export` and
-// `aep history backup`.
+// Works on a data folder without a collector, for commands such as `aep status`, `aep history
+// export` and `aep history backup`.
 import { existsSync, rmSync } from 'node:fs';
 
 import { wrapErrors } from '@aepkit/endpoint';

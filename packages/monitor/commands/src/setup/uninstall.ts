@@ -90,10 +90,11 @@ async function disconnectAgents(context: MonitorContext): Promise<string[]> {
   for await (const removal of uninstallAll()) {
     const { agent, what } = removal;
     if ('file' in removal) context.say(`Removed ${what} from ${removal.file}.`);
-    else
+    else {
       failures.push(
         `${what} of ${agent}: ${removal.error.message}. Correct that, and run this command again`,
       );
+    }
   }
   return failures;
 }

@@ -42,7 +42,7 @@ export interface GivenDecision {
   readonly principal: Principal;
   /** Name of the sender. The question has it as `decidedBy` afterwards. */
   readonly name: string;
-  /** Id that `aep inbox` has chosen for the command. It then comes from `aep`, whatever `name` says. */
+  /** Id that `aep inbox` has chosen for the command, which then comes from `aep` and not `name`. */
   readonly cliCommand?: string | undefined;
   readonly sessionId: number;
   /** Id of the Event with the question. */

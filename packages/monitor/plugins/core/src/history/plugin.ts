@@ -1,9 +1,9 @@
 import type { AddRoute } from '@aepkit/api/server';
 import { type HistoryReader } from '@aepkit/history';
 import { definePlugin, defineService, toBatchLimits } from '@aepkit/plugin';
-import { API } from '../api/index.js';
 import { HISTORY, mapHistoryError } from '@aepkit/storage';
 
+import { API } from '../api/index.js';
 import { afterCatchingUp } from './catch-up.js';
 import { changeRoutes } from './change-routes.js';
 import { chartRoutes } from './chart-routes.js';

@@ -1,11 +1,11 @@
 import { ROUTES } from '@aepkit/api';
 import { agentFolderVariables } from '@aepkit/hook-client';
+import { Service, ServiceError } from '@aepkit/installation/service';
 import { definePlugin, optional, RouteError } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { API } from '@aepkit/plugin-core';
 
 import { PROGRAM } from '../hooks/index.js';
-import { Service, ServiceError } from '@aepkit/installation/service';
 
 /** Adds the routes at `/api/setup/service`, which start the collector at each login. */
 export const loginServicePlugin = definePlugin({

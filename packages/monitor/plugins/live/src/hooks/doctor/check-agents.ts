@@ -18,18 +18,12 @@ const TIMEOUT_MS = 10_000;
 /** Checks the hooks of each agent on this machine, including those of the current project. */
 export async function* checkAgents(
   data: string | undefined,
-  { collector, remote, cwd = process.cwd() }: DoctorContext,
+  context: DoctorContext,
 ): AsyncGenerator<Finding> {
-  const target = remote ?? collector;
-  const api =
-    target &&
-    createClient({
-      ...target,
-      fetch: (url, init) => nodeFetch(url, { ...init, timeoutMs: TIMEOUT_MS }),
-    });
+  const api = connect(context);
   let isConnected = false;
   for (const agent of AGENTS.keys()) {
-    const { user, project } = await hookStatuses(agent, cwd);
+    const { user, project } = await hookStatuses(agent, findFolder(context));
     const inProject = project.file !== user.file && project.hooks.length > 0;
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep agents connect ${agent}`);
@@ -49,6 +43,18 @@ export async function* checkAgents(
     }
   }
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
+}
+
+const findFolder = ({ cwd }: DoctorContext): string => cwd ?? process.cwd();
+
+/** Returns a client for the collector that hooks send to, if there is one. */
+function connect({ collector, remote }: DoctorContext) {
+  const target = remote ?? collector;
+  if (target === undefined) return undefined;
+  return createClient({
+    ...target,
+    fetch: (url, init) => nodeFetch(url, { ...init, timeoutMs: TIMEOUT_MS }),
+  });
 }
 
 function isWorking({ hooks, problems }: HookStatus): boolean {

@@ -21,8 +21,9 @@ export async function* checkArrival(
   { agent, status: { title, hooks }, trustedFolder }: WorkingHooks,
 ): AsyncGenerator<Finding> {
   const [hook] = hooks;
-  if (api === undefined || hook === undefined || (await readState(api, agent)) === undefined)
+  if (api === undefined || hook === undefined || (await readState(api, agent)) === undefined) {
     return;
+  }
 
   const probe = await sendProbe(agent, hook, { trustedFolder });
   const state = await readState(api, agent);

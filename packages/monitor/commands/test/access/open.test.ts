@@ -1,0 +1,17 @@
+import { createTestHost } from '@aepkit/commands/testing';
+import { tempDir } from '@aepkit/testkit';
+import { expect, it, vi } from 'vitest';
+
+import { aepIn, createContext, startCollector } from '../support.js';
+
+it('aep open starts the browser with the address that it prints, and aep access pair does not', async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  await using _collector = await startCollector(aep);
+  using openBrowser = vi.spyOn(createContext(createTestHost()).app, 'openBrowser');
+
+  expect((await aep.run(['access', 'pair'])).stdout).toContain('#code=');
+  const { stdout } = await aep.run(['open']);
+  expect(stdout).toContain('#code=');
+  expect(openBrowser.mock.calls).toEqual([[stdout.trim()]]);
+});
