@@ -143,10 +143,11 @@ export interface History extends EventLog, HistoryReader {
    * have it as well.
    *
    * A rescue (`aep history repair`) saves the readable parts of a damaged file. It treats a
-   * checkpoint specially if the name begins with: - `received from `: the checkpoint says which
-   * Events have arrived. If the rescue loses Events,   it removes the checkpoint, so that the
-   * sender starts again. - `sent to `: the checkpoint is the offset up to which you have sent
-   * Events. After the rescue,   new Events get higher offsets than this one.
+   * checkpoint specially if the name begins with:
+   * - `received from `: the checkpoint says which Events have arrived. If the rescue loses Events,
+   *   it removes the checkpoint, so that the sender starts again.
+   * - `sent to `: the checkpoint is the offset up to which you have sent Events. After the rescue,
+   *   new Events get higher offsets than this one.
    */
   setCheckpoint(name: string, value: number): Promise<void>;
   /**
