@@ -6,7 +6,7 @@ import type { IncomingRequest } from '@aepkit/weida';
 
 import type { ReadBody } from './read-body.js';
 
-interface IngestParts {
+interface IngestDeps {
   readonly hub: Pick<Hub, 'ingest'>;
   readonly readBody: ReadBody;
   readonly limits: EventBounds & { readonly maxBodyBytes: number };
@@ -20,7 +20,7 @@ export function createIngest({
   hub,
   readBody,
   limits,
-}: IngestParts): (request: IncomingRequest, caller: Principal) => Promise<number> {
+}: IngestDeps): (request: IncomingRequest, caller: Principal) => Promise<number> {
   return (request, caller) =>
     readBody(request, { caller, maxBytes: limits.maxBodyBytes }, async (body) => {
       const { events, lines } = await readEvents(body, 'batch', limits);

@@ -29,7 +29,7 @@ export const STREAM_LIMITS = {
 const MAX_REQUEST_BYTES = 1_048_576;
 const MEMBERS = ['filter', 'capture', 'from', 'live'];
 
-interface StreamParts {
+interface StreamDeps {
   readonly hub: Pick<Hub, 'connect'>;
   readonly readBody: ReadBody;
   readonly sync: (() => Promise<void>) | undefined;
@@ -42,7 +42,7 @@ export function createStreams({
   readBody,
   sync,
   limits,
-}: StreamParts): (request: IncomingRequest, caller: Principal) => Promise<StreamSink> {
+}: StreamDeps): (request: IncomingRequest, caller: Principal) => Promise<StreamSink> {
   const streams = new FairBudget(limits.maxConnections);
   return async (request, caller) => {
     const wanted = await readBody(request, { caller, maxBytes: MAX_REQUEST_BYTES }, parseRequest);
@@ -88,7 +88,7 @@ function parseRequest(body: Buffer): SubscribeRequest {
   });
 }
 
-function connect(hub: StreamParts['hub'], sink: StreamSink, principal: Principal): Connection {
+function connect(hub: StreamDeps['hub'], sink: StreamSink, principal: Principal): Connection {
   try {
     return hub.connect({ sink, principal, positions: false });
   } catch (error) {

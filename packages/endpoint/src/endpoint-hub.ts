@@ -16,8 +16,8 @@ import type { Watermarks } from './limits.js';
  */
 const FAILED_MS = 10_000;
 
-/** Parts of an endpoint that most others need. */
-export interface EndpointParts {
+/** Dependencies of an endpoint that most others need. */
+export interface EndpointDeps {
   /** Settings in force. A reload changes this object. */
   readonly values: EndpointValues;
   readonly access: EndpointAccess;
@@ -27,7 +27,7 @@ export interface EndpointParts {
 }
 
 /** Options of {@link EndpointHub}. */
-export interface EndpointHubOptions extends EndpointParts {
+export interface EndpointHubOptions extends EndpointDeps {
   readonly id: string;
   /** Returns `capabilities.experimental`. */
   readonly experimental: () => JsonObject;
@@ -64,7 +64,7 @@ export class EndpointHub extends Hub {
     500: 0,
     503: 0,
   };
-  readonly #parts: EndpointParts;
+  readonly #deps: EndpointDeps;
   #failedAt = -Infinity;
   #failure: unknown;
 
@@ -109,7 +109,7 @@ export class EndpointHub extends Hub {
         log.error({ incident: type, connection, err: error }, 'a consumer could not be served');
       },
     });
-    this.#parts = { values, access, watermarks, log };
+    this.#deps = { values, access, watermarks, log };
   }
 
   /** Why the endpoint is not ready for Events. Undefined if it is. */
@@ -117,7 +117,7 @@ export class EndpointHub extends Hub {
     if (this.state !== 'running') return `the endpoint is ${this.state}`;
     const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
     return (
-      this.#parts.watermarks.problem ??
+      this.#deps.watermarks.problem ??
       (hasFailed ? describeStoreError('Events could not be stored', this.#failure) : undefined)
     );
   }
@@ -130,7 +130,7 @@ export class EndpointHub extends Hub {
   override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
       this.#checkRoom();
-      this.#parts.access.rates.countEvents(events.length, from);
+      this.#deps.access.rates.countEvents(events.length, from);
       const started = performance.now();
       const receipt = await super.ingest(events, from);
       this.onStored?.((performance.now() - started) / 1000);
@@ -151,7 +151,7 @@ export class EndpointHub extends Hub {
   }
 
   #checkRoom(): void {
-    const { problem } = this.#parts.watermarks;
+    const { problem } = this.#deps.watermarks;
     // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`, or
     // it would never stop.
     if (problem !== undefined) {
@@ -161,7 +161,7 @@ export class EndpointHub extends Hub {
 
   #noteFailure(error: HubError): void {
     // Logs only the first of a series of failures.
-    if (this.problem === undefined) this.#parts.log.error({ err: error }, 'cannot store Events');
+    if (this.problem === undefined) this.#deps.log.error({ err: error }, 'cannot store Events');
     this.#failedAt = performance.now();
     this.#failure = error.cause;
   }

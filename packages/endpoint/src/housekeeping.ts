@@ -1,13 +1,13 @@
 import { coalesced } from '@aepkit/utils';
 
 import { parseTokens, readTokenFile } from './endpoint-access.js';
-import type { EndpointHub, EndpointParts } from './endpoint-hub.js';
+import type { EndpointDeps, EndpointHub } from './endpoint-hub.js';
 import { errorMessage } from './errors.js';
 import type { Listening } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 
 /** Options of {@link createHousekeeping}. */
-export interface HousekeepingOptions extends EndpointParts {
+export interface HousekeepingOptions extends EndpointDeps {
   readonly tokenFile: string | undefined;
   /** Content of `tokenFile` at the start. */
   readonly tokenText: string;

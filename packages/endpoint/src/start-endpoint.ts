@@ -83,7 +83,7 @@ export async function startConfigured(
   }
 }
 
-interface Parts extends Prepared {
+interface Deps extends Prepared {
   readonly configuration: Configuration;
   readonly store: OpenStore;
   readonly log: Log;
@@ -92,7 +92,7 @@ interface Parts extends Prepared {
 
 /** Knows the order in which the parts of an endpoint start and end. */
 class Server {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #advertised: Advertised;
   readonly #hub: EndpointHub;
   readonly #router: Router;
@@ -104,32 +104,32 @@ class Server {
   #unwatch: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: Parts) {
-    const { configuration, store, access, values, log } = parts;
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    const { configuration, store, access, values, log } = deps;
+    this.#deps = deps;
     this.#advertised = new Advertised(() => this.#settings.values['public-url']);
     this.#hub = new EndpointHub({
-      ...parts,
+      ...deps,
       id: store.id,
       role: configuration.role,
       events: store.events,
       experimental: this.#advertised.experimental,
       // A token file counts even if it is missing, since tokens can be added while the endpoint
       // runs.
-      authenticates: (values.token ?? parts.tokenFile ?? parts.owner) !== undefined,
+      authenticates: (values.token ?? deps.tokenFile ?? deps.owner) !== undefined,
     });
     this.#router = new Router(access, this.#onError);
     this.#plugins = new PluginRunner(store.services ?? {}, log);
     this.#settings = new LiveSettings(configuration, this.#plugins, access, log);
     this.#housekeeping = createHousekeeping({
-      ...parts,
+      ...deps,
       hub: this.#hub,
       listening: () => this.#listening,
     });
   }
 
   async start(signal: AbortSignal | undefined): Promise<Endpoint> {
-    const { configuration, store, watermarks } = this.#parts;
+    const { configuration, store, watermarks } = this.#deps;
     await watermarks.measure();
     const host = this.#createHost();
     for (const plugin of configuration.plugins) {
@@ -166,7 +166,7 @@ class Server {
 
   /** Adds the routes that every endpoint has, and returns what plugins can use. */
   #createHost(): Omit<Host, 'provide'> {
-    const { configuration, store, access, watermarks, owner, log } = this.#parts;
+    const { configuration, store, access, watermarks, owner, log } = this.#deps;
     const hub = this.#hub;
     const { route, mount, upgrade, mapErrors, onRejected } = this.#router;
     const { advertise, endpoints, announce } = this.#advertised;
@@ -207,7 +207,7 @@ class Server {
   }
 
   async #listen(): Promise<Listening> {
-    const { values, tls, ownsProcess } = this.#parts;
+    const { values, tls, ownsProcess } = this.#deps;
     this.#listening = await listen({
       app: this.#router.app,
       upgrades: this.#router.upgrades,
@@ -226,8 +226,8 @@ class Server {
 
   /** Puts the limited token where the other programs of the owner find it. */
   async #writeOwnerToken(url: string): Promise<void> {
-    if (this.#parts.owner === undefined) return;
-    const { file, limitedToken: token } = this.#parts.owner;
+    if (this.#deps.owner === undefined) return;
+    const { file, limitedToken: token } = this.#deps.owner;
     const write = () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
     await wrapErrors(
       'owner-token-unusable',
@@ -237,12 +237,12 @@ class Server {
   }
 
   readonly #onError = (error: unknown): void => {
-    this.#parts.log.error({ err: error }, 'a request failed');
+    this.#deps.log.error({ err: error }, 'a request failed');
   };
 
   async #onForeignWorker(request: IncomingMessage): Promise<void> {
     const info = requestInfo(request);
-    this.#parts.access.checkOrigin(info);
+    this.#deps.access.checkOrigin(info);
     // A plugin reacts by signing all browsers out. The request needs no token, so only requests
     // from this machine count.
     if (isLocal(info)) await this.#plugins.foreignWorker();
@@ -250,12 +250,12 @@ class Server {
 
   async #reload(): Promise<void> {
     const read = await this.#settings.reload();
-    for (const key of RELOADED_SETTINGS) Object.assign(this.#parts.values, { [key]: read[key] });
+    for (const key of RELOADED_SETTINGS) Object.assign(this.#deps.values, { [key]: read[key] });
     await this.#housekeeping();
   }
 
   async #shutDown(): Promise<void> {
-    const { store, values, owner } = this.#parts;
+    const { store, values, owner } = this.#deps;
     this.#hub.state = 'stopping';
     this.#unwatch?.();
     await this.#plugins.stop();

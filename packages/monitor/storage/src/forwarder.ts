@@ -47,8 +47,8 @@ export interface Destination {
   send(batch: readonly Outgoing[], through: number): Promise<void>;
 }
 
-/** Parts of a {@link Forwarder}. */
-export interface ForwarderParts {
+/** Dependencies of a {@link Forwarder}. */
+export interface ForwarderDeps {
   readonly history: Pick<History, 'events' | 'offset' | 'onCommit'>;
   readonly log: Log;
   readonly destination: Destination;
@@ -85,21 +85,21 @@ export class SentOffset {
 export class Forwarder {
   /** Resolves after the signal has aborted, when the forwarder has ended. Never rejects. */
   readonly ended: Promise<void>;
-  readonly #parts: ForwarderParts;
+  readonly #deps: ForwarderDeps;
   /** Offset of the last Event that was sent or left out. */
   #read = 0;
   #error: string | null = null;
   #failures = 0;
 
   /** Starts at once. */
-  constructor(parts: ForwarderParts) {
-    this.#parts = parts;
+  constructor(deps: ForwarderDeps) {
+    this.#deps = deps;
     this.ended = this.#run();
   }
 
   /** Number of Events that are not sent yet. */
   get waiting(): number {
-    return this.#parts.history.offset() - this.#read;
+    return this.#deps.history.offset() - this.#read;
   }
 
   /** Why the last attempt has failed. Null if it has not. */
@@ -116,7 +116,7 @@ export class Forwarder {
   }
 
   async #run(): Promise<void> {
-    const { history, signal } = this.#parts;
+    const { history, signal } = this.#deps;
     const commits = new Wakeup();
     const stopListening = history.onCommit(() => commits.wake());
     let mustResume = true;
@@ -139,13 +139,13 @@ export class Forwarder {
   }
 
   async #resume(): Promise<void> {
-    const { destination } = this.#parts;
+    const { destination } = this.#deps;
     this.#read = await destination.readOffset();
     this.#read = (await destination.agree?.(this.#read)) ?? this.#read;
   }
 
   async #sendNext(): Promise<void> {
-    const { history, destination } = this.#parts;
+    const { history, destination } = this.#deps;
     const { maxEvents, maxChars } = destination.batch;
     const batch: Outgoing[] = [];
     const slices = new Slices();
@@ -167,7 +167,7 @@ export class Forwarder {
   }
 
   #recordSuccess(): void {
-    const { log, destination } = this.#parts;
+    const { log, destination } = this.#deps;
     if (this.#error !== null) log.info({ url: destination.url }, `${destination.name} works again`);
     this.#error = null;
     this.#failures = 0;
@@ -178,7 +178,7 @@ export class Forwarder {
    * failed together do not return together.
    */
   #recordFailure(error: unknown): number {
-    const { log, destination, signal } = this.#parts;
+    const { log, destination, signal } = this.#deps;
     const reason = describeSendError(error);
     if (reason !== this.#error && !signal.aborted) {
       const message = `${destination.name} cannot send. Events wait in the history`;

@@ -27,7 +27,7 @@ const TOKEN = /\{"token":"(aepk_[\w-]{43})"\}/g;
  */
 const OVERLAP_CHARS = 100;
 
-interface ButtonParts {
+interface ButtonDeps {
   readonly sent: SentLog;
   readonly log: Log;
   /** Carries out the action of a button. */
@@ -40,13 +40,13 @@ interface ButtonParts {
  */
 export class Buttons {
   readonly #values: NotifyValues;
-  readonly #parts: ButtonParts;
+  readonly #deps: ButtonDeps;
   readonly #signal: AbortSignal;
   #isListening = false;
 
-  constructor(values: NotifyValues, parts: ButtonParts, signal: AbortSignal) {
+  constructor(values: NotifyValues, deps: ButtonDeps, signal: AbortSignal) {
     this.#values = values;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#signal = signal;
   }
 
@@ -57,7 +57,7 @@ export class Buttons {
 
     const token = createSecret();
     const button = { ...action, hash: this.#hash(token), expiresAt: Date.now() + LIFETIME_MS };
-    this.#parts.sent.buttons.set(button.hash, button);
+    this.#deps.sent.buttons.set(button.hash, button);
 
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
@@ -75,7 +75,7 @@ export class Buttons {
    * Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does.
    */
   async press(token: string): Promise<void> {
-    const { sent, onPress } = this.#parts;
+    const { sent, onPress } = this.#deps;
     const button = sent.buttons.get(this.#hash(token));
     if (button === undefined || button.expiresAt <= Date.now()) {
       throw new RouteError(
@@ -110,7 +110,7 @@ export class Buttons {
   async #listen(url: string): Promise<void> {
     this.#isListening = true;
     let hasFailed = false;
-    while (this.#parts.sent.listButtons().length > 0 && !this.#signal.aborted) {
+    while (this.#deps.sent.listButtons().length > 0 && !this.#signal.aborted) {
       // The pause runs during the connection, so it delays only the attempt after a quick failure.
       const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);
@@ -118,7 +118,7 @@ export class Buttons {
         () => timeout.aborted || this.#signal.aborted,
       );
       if (!isRead && !hasFailed) {
-        this.#parts.log.warn(
+        this.#deps.log.warn(
           {},
           'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers',
         );

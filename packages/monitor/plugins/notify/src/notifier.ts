@@ -25,8 +25,8 @@ const MAX_PENDING = 1000;
 /** Delay before each attempt to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
 
-/** Parts of the collector that {@link Notifier} needs. */
-interface NotifierParts {
+/** Dependencies of the collector that {@link Notifier} needs. */
+interface NotifierDeps {
   readonly history: History;
   readonly decide: Decide;
   readonly sent: SentLog;
@@ -45,7 +45,7 @@ interface TestResult {
 export class Notifier {
   readonly buttons: Buttons;
   readonly #values: NotifyValues;
-  readonly #parts: NotifierParts;
+  readonly #deps: NotifierDeps;
   readonly #ownChannels: readonly Channel[];
   readonly #closing = new AbortController();
   readonly #revision: number;
@@ -53,19 +53,19 @@ export class Notifier {
   #pending = 0;
   #sentAt: readonly number[] = [];
 
-  constructor(values: NotifyValues, parts: NotifierParts) {
+  constructor(values: NotifyValues, deps: NotifierDeps) {
     const { signal } = this.#closing;
     // Each notification that waits listens to this signal.
     setMaxListeners(Infinity, signal);
     this.#values = values;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#ownChannels = createChannels(values);
     this.buttons = new Buttons(
       values,
-      { ...parts, onPress: (action) => this.#press(action) },
+      { ...deps, onPress: (action) => this.#press(action) },
       signal,
     );
-    this.#revision = parts.history.revision();
+    this.#revision = deps.history.revision();
   }
 
   /** Whether it looks for triggers. It does not if it had no channel at its start. */
@@ -74,7 +74,7 @@ export class Notifier {
   }
 
   get #channels(): readonly Channel[] {
-    return [...this.#ownChannels, ...this.#parts.listAdded()];
+    return [...this.#ownChannels, ...this.#deps.listAdded()];
   }
 
   /**
@@ -83,11 +83,11 @@ export class Notifier {
   start(): void {
     const { signal } = this.#closing;
     const values = this.#values;
-    const parts = this.#parts;
+    const deps = this.#deps;
     const onError = (error: unknown): void => this.#logError(error);
     const onTrigger = (trigger: Trigger): void => {
       if (!values['notify-on'].includes(trigger.reason) || this.#pending >= MAX_PENDING) return;
-      if (parts.sent.questions.has(trigger.id)) return;
+      if (deps.sent.questions.has(trigger.id)) return;
       this.#pending += 1;
       void this.#notify(trigger)
         .catch(onError)
@@ -98,10 +98,10 @@ export class Notifier {
     if (this.#channels.length === 0) return;
 
     this.#isWatching = true;
-    const askedSince = parts.sent.since;
-    watchTriggers(parts.history, { since: this.#revision, askedSince, signal, onTrigger, onError });
+    const askedSince = deps.sent.since;
+    watchTriggers(deps.history, { since: this.#revision, askedSince, signal, onTrigger, onError });
     this.buttons.listen();
-    void parts.sent.save();
+    void deps.sent.save();
   }
 
   /**
@@ -128,12 +128,12 @@ export class Notifier {
   /** Drops the notifications that wait, and stops reading decisions. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
-    if (this.#isWatching) await this.#parts.sent.save();
+    if (this.#isWatching) await this.#deps.sent.save();
   }
 
   #logError(error: unknown): void {
     if (this.#closing.signal.aborted) return;
-    this.#parts.log.error({ err: error }, 'cannot prepare a notification');
+    this.#deps.log.error({ err: error }, 'cannot prepare a notification');
   }
 
   async #testChannel(channel: Channel): Promise<TestResult> {
@@ -152,7 +152,7 @@ export class Notifier {
   async #notify(trigger: Trigger): Promise<void> {
     if (await this.#repeatsQuestion(trigger)) return;
     if (!(await this.#waitUntilDue(trigger))) return;
-    const { message, options } = await composeMessage(this.#parts.history, trigger, this.#values);
+    const { message, options } = await composeMessage(this.#deps.history, trigger, this.#values);
     const [publicUrl] = this.#values['public-url'];
     const url =
       publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
@@ -163,8 +163,8 @@ export class Notifier {
         );
         const isSent = await this.#deliver(channel, { ...message, url, buttons }, trigger);
         if (!isSent || trigger.reason !== 'asks-you') return;
-        this.#parts.sent.questions.set(trigger.id, true);
-        await this.#parts.sent.save();
+        this.#deps.sent.questions.set(trigger.id, true);
+        await this.#deps.sent.save();
       }),
     );
   }
@@ -172,7 +172,7 @@ export class Notifier {
   /** A question that moves from aepkit to the terminal gets a new request, but is no news. */
   async #repeatsQuestion(trigger: Trigger): Promise<boolean> {
     if (trigger.reason !== 'asks-you') return false;
-    const { history, sent } = this.#parts;
+    const { history, sent } = this.#deps;
     const stored = await history.event(trigger.activity.source, trigger.request.event);
     const replaced = ownString(stored?.event.data, 'replaces');
     return replaced !== undefined && sent.questions.has(toTriggerId(trigger.sessionId, replaced));
@@ -201,7 +201,7 @@ export class Notifier {
   /** Waits, and returns whether the session still needs a person for the same reason. */
   async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
-    return trigger === undefined || isStillNeeded(this.#parts.history, trigger);
+    return trigger === undefined || isStillNeeded(this.#deps.history, trigger);
   }
 
   /** Returns whether the channel has taken the message. */
@@ -214,7 +214,7 @@ export class Notifier {
         return true;
       } catch (error) {
         if (!signal.aborted) {
-          this.#parts.log.warn(
+          this.#deps.log.warn(
             { channel: channel.name },
             `cannot send a notification: ${(error as Error).message}`,
           );
@@ -234,7 +234,7 @@ export class Notifier {
 
   /** Carries out the action of a button. Rejects if its decision cannot be sent. */
   async #press({ channel: name, decision }: ButtonAction): Promise<void> {
-    const { decide, history } = this.#parts;
+    const { decide, history } = this.#deps;
     const channel = this.#channels.find((each) => each.name === name);
     const report = async (message: Message | undefined): Promise<void> => {
       if (channel !== undefined && message !== undefined) await this.#deliver(channel, message);

@@ -14,8 +14,8 @@ import { SpanFinder } from './span-finder.js';
 /** Limits of one batch. Receivers commonly take 4 MiB in a request. */
 const BATCH = { maxEvents: 1000, maxChars: 1_048_576 };
 
-/** Parts of an {@link Exporter}. */
-interface ExporterParts {
+/** Dependencies of an {@link Exporter}. */
+interface ExporterDeps {
   readonly settings: ExportSettings;
   readonly history: History;
   readonly log: Log;
@@ -26,7 +26,7 @@ interface ExporterParts {
  * Otherwise an import would send months of history to a paid service.
  */
 export class Exporter {
-  readonly #parts: ExporterParts;
+  readonly #deps: ExporterDeps;
   readonly #closing = new AbortController();
   readonly #client: OtlpClient;
   readonly #spans: SpanFinder;
@@ -38,9 +38,9 @@ export class Exporter {
   #forwarder: Forwarder | undefined;
   #hasWarnedOfFull = false;
 
-  constructor(parts: ExporterParts) {
-    const { settings, history, log } = parts;
-    this.#parts = parts;
+  constructor(deps: ExporterDeps) {
+    const { settings, history, log } = deps;
+    this.#deps = deps;
     this.#client = new OtlpClient(settings, log, this.#closing.signal);
     this.#spans = new SpanFinder(history, settings.capture);
     this.#sentOffset = new SentOffset(history, settings.url);
@@ -48,7 +48,7 @@ export class Exporter {
   }
 
   get state(): OtlpExportState {
-    const { signal, url, capture } = this.#parts.settings;
+    const { signal, url, capture } = this.#deps.settings;
     const { waiting = 0, error = null } = this.#forwarder ?? {};
     const { sent, rejected } = this.#client;
     return { signal, url, capture, waiting, sent, rejected, error };
@@ -61,7 +61,7 @@ export class Exporter {
 
   /** Reads where the export has begun. The first time, it stores that. */
   async load(): Promise<void> {
-    const { history, settings } = this.#parts;
+    const { history, settings } = this.#deps;
     const name = `exported to ${settings.url} since`;
     const since = await history.checkpoint(name);
     if (since !== undefined) {
@@ -73,7 +73,7 @@ export class Exporter {
   }
 
   start(): void {
-    const { history, log, settings } = this.#parts;
+    const { history, log, settings } = this.#deps;
     const { signal, url, capture } = settings;
     log.info({ url, capture }, `this collector exports ${signal} by OTLP`);
     this.#forwarder = new Forwarder({
@@ -100,7 +100,7 @@ export class Exporter {
 
   /** All that is sent is made from the result, so nothing above the ceiling can leave. */
   #select(stored: StoredEvent): WireEvent | undefined {
-    const { capture, filter } = this.#parts.settings;
+    const { capture, filter } = this.#deps.settings;
     const { event } = stored;
     // The sender of a trace can export it itself. Sending it on could form a loop.
     if (isFromTraces(event.source) || timeMs(event.time) < this.#since) return undefined;
@@ -110,7 +110,7 @@ export class Exporter {
   }
 
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
-    const { signal, capture: maxCapture } = this.#parts.settings;
+    const { signal, capture: maxCapture } = this.#deps.settings;
     if (signal === 'traces') {
       await this.#client.send(await this.#spans.find(batch, through), encodeTraces);
     } else {
@@ -123,8 +123,8 @@ export class Exporter {
   #warnOfFull(): void {
     if (this.#hasWarnedOfFull) return;
     this.#hasWarnedOfFull = true;
-    this.#parts.log.warn(
-      { url: this.#parts.settings.url },
+    this.#deps.log.warn(
+      { url: this.#deps.settings.url },
       'otlp-capture is redacted, so Events that are stored in full are exported without their text',
     );
   }

@@ -22,8 +22,8 @@ import { OpenTraces } from './open-traces.js';
 type Context = Parameters<RouteHandler>[0];
 type UseBody = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
 
-/** Parts of a {@link Receiver}. */
-interface ReceiverParts {
+/** Dependencies of a {@link Receiver}. */
+interface ReceiverDeps {
   readonly steps: TraceSteps;
   readonly log: Log;
   readonly maxBodyBytes: number;
@@ -37,7 +37,7 @@ export class Receiver {
   readonly #bodies: BodyReader;
   readonly #turns = new FairQueue();
 
-  constructor({ steps, log, maxBodyBytes }: ReceiverParts) {
+  constructor({ steps, log, maxBodyBytes }: ReceiverDeps) {
     this.traces = new OpenTraces(steps, log);
     this.#bodies = bodyReader({ maxBodyBytes });
   }

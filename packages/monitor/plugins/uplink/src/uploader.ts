@@ -18,8 +18,8 @@ const BATCH = { maxEvents: 500, maxChars: 131_072 };
 /** Longest wait for the central collector in {@link UplinkUploader.check}, in milliseconds. */
 const CHECK_MS = 5000;
 
-/** Parts of an {@link UplinkUploader}. */
-export interface UploaderParts {
+/** Dependencies of an {@link UplinkUploader}. */
+export interface UploaderDeps {
   readonly settings: UplinkSettings;
   /** Identity of this collector. */
   readonly id: string;
@@ -51,7 +51,7 @@ function leftOutName(url: string): string {
  * either side only repeats Events, which the central collector stores once.
  */
 export class UplinkUploader {
-  readonly #parts: UploaderParts;
+  readonly #deps: UploaderDeps;
   readonly #closing = new AbortController();
   readonly #central: ReturnType<typeof createCentralClient>;
   readonly #sentOffset: SentOffset;
@@ -61,10 +61,10 @@ export class UplinkUploader {
   #leftOut = 0;
   #checking: Promise<string | null> | undefined;
 
-  constructor(parts: UploaderParts) {
-    const { settings, id, history, log } = parts;
+  constructor(deps: UploaderDeps) {
+    const { settings, id, history, log } = deps;
     const { signal } = this.#closing;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#central = createCentralClient(settings, id, signal);
     this.#sentOffset = new SentOffset(history, settings.url);
     this.#forwarder = new Forwarder({
@@ -87,7 +87,7 @@ export class UplinkUploader {
   }
 
   get state(): UplinkState {
-    const { url, capture } = this.#parts.settings;
+    const { url, capture } = this.#deps.settings;
     const { waiting, error } = this.#forwarder;
     return { url, capture, waiting, leftOut: this.#leftOut, error };
   }
@@ -123,7 +123,7 @@ export class UplinkUploader {
 
   /** Returns the lower one of the offsets that both sides have stored. */
   async #agreeOnOffset(sent: number): Promise<number> {
-    const { history, settings, log } = this.#parts;
+    const { history, settings, log } = this.#deps;
     this.#sent = sent;
     this.#leftOut = (await history.checkpoint(leftOutName(settings.url))) ?? 0;
     const offset = await this.#central.offset();
@@ -159,7 +159,7 @@ export class UplinkUploader {
       const stored = await this.#central.send(events, range);
       if (stored.length < events.length) await this.#countLeftOut(events.length - stored.length);
       await this.#save(through);
-      if (!range.isKeyless) this.#parts.onSent?.(stored);
+      if (!range.isKeyless) this.#deps.onSent?.(stored);
     } catch (error) {
       if (!(error instanceof CentralError && error.code === 'events-rejected')) throw error;
       if (batch.length > 1) await this.#sendInHalves(batch, through);
@@ -185,7 +185,7 @@ export class UplinkUploader {
     // wait.
     if (wire === undefined) throw error;
 
-    this.#parts.log.warn(
+    this.#deps.log.warn(
       { id: wire.event.id, reason: error.message },
       'the central collector rejects an Event, so the uplink sends it with less content',
     );
@@ -199,8 +199,8 @@ export class UplinkUploader {
 
   async #countLeftOut(events: number): Promise<void> {
     if (this.#leftOut === 0) {
-      this.#parts.log.warn(
-        { uplink: this.#parts.settings.url },
+      this.#deps.log.warn(
+        { uplink: this.#deps.settings.url },
         'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep access move',
       );
     }
@@ -208,7 +208,7 @@ export class UplinkUploader {
   }
 
   async #saveLeftOut(events: number): Promise<void> {
-    await this.#parts.history.setCheckpoint(leftOutName(this.#parts.settings.url), events);
+    await this.#deps.history.setCheckpoint(leftOutName(this.#deps.settings.url), events);
     this.#leftOut = events;
   }
 }

@@ -28,7 +28,7 @@ interface Violation {
 }
 
 /** What {@link Guardrails} depends on. */
-export interface GuardrailsParts {
+export interface GuardrailsDeps {
   readonly history: Pick<HistoryReader, 'sessions' | 'rows' | 'usage'>;
   readonly live: Pick<LiveSessions, 'find'>;
   readonly pauses: Pauses;
@@ -39,19 +39,19 @@ export interface GuardrailsParts {
 export class Guardrails {
   /** The settings in force. */
   values: GuardrailValues;
-  readonly #parts: GuardrailsParts;
+  readonly #deps: GuardrailsDeps;
   readonly #allowances = new BoundedMap<Allowance>(MAX_TURNS);
   /** Cost that a person has accepted for the day that began at `since`. */
   #day = { since: 0, usd: 0 };
 
-  constructor(parts: GuardrailsParts, values: GuardrailValues) {
-    this.#parts = parts;
+  constructor(deps: GuardrailsDeps, values: GuardrailValues) {
+    this.#deps = deps;
     this.values = values;
   }
 
   /** Rejects with errors of the history. */
   async check(name: SessionName): Promise<void> {
-    const { history, live, pauses } = this.#parts;
+    const { history, live, pauses } = this.#deps;
     const session = live.find(name);
     // Without numbers, a question would have no payload, and nobody could answer it.
     if (session?.allowsNumbers !== true || !pauses.canAsk(name)) return;
@@ -86,7 +86,7 @@ export class Guardrails {
   async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
     const limit = this.values['guardrail-failures'];
     if (limit === 0 || open.turn.failedCalls < limit) return undefined;
-    const loop = await findLoop(this.#parts.history, open, allowance.afterCall);
+    const loop = await findLoop(this.#deps.history, open, allowance.afterCall);
     if (loop === undefined || loop.newTimes < limit) return undefined;
     const { tool, times, lastCall } = loop;
     return {
@@ -100,7 +100,7 @@ export class Guardrails {
   async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
     const limit = this.values['guardrail-turn-usd'];
     if (limit === 0) return undefined;
-    const usd = await sumTurn(this.#parts.history, open, await this.#parts.prices());
+    const usd = await sumTurn(this.#deps.history, open, await this.#deps.prices());
     const reason = checkCost('turn-cost', usd, { limit, allowed: allowance.usd });
     if (reason === undefined) return undefined;
     return {
@@ -117,7 +117,7 @@ export class Guardrails {
     const since = new Date().setHours(0, 0, 0, 0);
     if (this.#day.since !== since) this.#day = { since, usd: 0 };
     const day = this.#day;
-    const usd = await sumSince(this.#parts.history, since, await this.#parts.prices());
+    const usd = await sumSince(this.#deps.history, since, await this.#deps.prices());
     const reason = checkCost('day-cost', usd, { limit, allowed: day.usd });
     if (reason === undefined) return undefined;
     return {

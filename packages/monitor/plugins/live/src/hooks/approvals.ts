@@ -52,8 +52,8 @@ const RECONNECT_POLL_INTERVAL_MS = 100;
  */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 
-/** Parts of {@link Approvals}. */
-export interface ApprovalsParts {
+/** Dependencies of {@link Approvals}. */
+export interface ApprovalsDeps {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
   readonly history: RequestHistory;
@@ -148,7 +148,7 @@ export function createApprovals({
   showsDialog,
   mayBeExiting,
   log,
-}: ApprovalsParts) {
+}: ApprovalsDeps) {
   /** By {@link requestKey}. */
   const open = new Map<string, Pending>();
   const inputs = new HeldInputs();

@@ -7,8 +7,8 @@ import type { HookIngest } from './ingest.js';
 import type { SessionName } from './session-name.js';
 import { FROM_TRANSCRIPTS } from './transcripts/import-file.js';
 
-/** Parts of {@link claimWorkingSessions}. */
-export interface ClaimParts {
+/** Dependencies of {@link claimWorkingSessions}. */
+export interface ClaimDeps {
   readonly history: Pick<History, 'events'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly targets: Pick<ControlTargets, 'find'>;
@@ -21,7 +21,7 @@ export interface ClaimParts {
  */
 export async function claimWorkingSessions(
   names: readonly SessionName[],
-  { history, hookIngest, targets }: ClaimParts,
+  { history, hookIngest, targets }: ClaimDeps,
 ): Promise<void> {
   for (const name of names) {
     const connection = targets.find(name.agent);

@@ -60,8 +60,8 @@ export function rejectCommand(
   return { events: [adapter.createEvent(command.session ?? '', draft)] };
 }
 
-/** Parts of {@link ControlTargets}. */
-export interface ControlTargetsParts {
+/** Dependencies of {@link ControlTargets}. */
+export interface ControlTargetsDeps {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   /** Identity of this collector, for the roster. */
@@ -74,7 +74,7 @@ export interface ControlTargetsParts {
  * hub then passes it the commands for that session.
  */
 export class ControlTargets {
-  readonly #parts: ControlTargetsParts;
+  readonly #deps: ControlTargetsDeps;
   readonly #handlers: CommandHandler[] = [];
   readonly #peers = new Map<string, PeerConnection | undefined>();
   readonly #connections: Connection[] = [];
@@ -82,8 +82,8 @@ export class ControlTargets {
   readonly #acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   #isClosed = false;
 
-  constructor(parts: ControlTargetsParts) {
-    this.#parts = parts;
+  constructor(deps: ControlTargetsDeps) {
+    this.#deps = deps;
   }
 
   /** Adds a handler. Call it before the first hook call: a target declares its types once. */
@@ -104,7 +104,7 @@ export class ControlTargets {
   }
 
   #connect(agent: string): PeerConnection | undefined {
-    const { hub, instance } = this.#parts;
+    const { hub, instance } = this.#deps;
     const types = this.#handlers.toReversed().flatMap((handler) => handler.accepts(agent));
     if (types.length === 0) return undefined;
 
@@ -146,10 +146,10 @@ export class ControlTargets {
 
     try {
       for (const handler of this.#handlers) await handler.prepare?.(command);
-      await this.#parts.hookIngest.add({ agent, session }, createEvents);
+      await this.#deps.hookIngest.add({ agent, session }, createEvents);
       verdict?.onStored?.();
     } catch (error) {
-      this.#parts.log.error({ agent, err: error }, 'cannot store the answer to a command');
+      this.#deps.log.error({ agent, err: error }, 'cannot store the answer to a command');
       // Nobody has seen the ack, so the next delivery of the command is a new one.
       if (verdict !== undefined) this.#acks.delete(commandKey);
       verdict?.onFailed?.();

@@ -59,7 +59,7 @@ import type { ReadTasks } from './transcripts/read-tasks.js';
 const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
 
 /** What a {@link HookServer} needs. */
-export interface HookServerParts {
+export interface HookServerDeps {
   readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log'>;
   readonly history: History;
   readonly data: string;
@@ -83,7 +83,7 @@ export class HookServer {
   readonly take: RouteHandler;
   /** The POST routes of the sockets, by path. */
   readonly socketRoutes = new Map<string, RouteHandler>();
-  readonly #parts: HookServerParts;
+  readonly #deps: HookServerDeps;
   readonly #adapters = new Map<string, HookAdapter>();
   /** How long a permission prompt of each agent may wait for a decision, in milliseconds. */
   readonly #approvalTimes: ReadonlyMap<string, number>;
@@ -103,11 +103,11 @@ export class HookServer {
   #folders: readonly string[] = [];
   #socketClosers: readonly (() => Promise<void>)[] = [];
 
-  constructor(parts: HookServerParts, values: HookValues) {
-    const { history, data, limits, agents } = parts;
-    const { id, hub, access, log } = parts.host;
+  constructor(deps: HookServerDeps, values: HookValues) {
+    const { history, data, limits, agents } = deps;
+    const { id, hub, access, log } = deps.host;
     const adapters = this.#adapters;
-    this.#parts = parts;
+    this.#deps = deps;
     this.values = values;
     this.#adapterOptions = loadAdapterOptions(values);
     this.redaction = redactorOptions(values);
@@ -286,15 +286,15 @@ export class HookServer {
 
   /** Returns the hook calls that were lost in the last week. */
   readLostCalls(): LostCalls | undefined {
-    return lostCalls(hookFolder(this.#parts.data));
+    return lostCalls(hookFolder(this.#deps.data));
   }
 
   /** Opens the ways by which hook commands find the collector at `url`. */
   async start(url: string): Promise<void> {
     const { values } = this;
-    const { log } = this.#parts.host;
+    const { log } = this.#deps.host;
 
-    this.#folders = hookFolders(this.#parts.data, url);
+    this.#folders = hookFolders(this.#deps.data, url);
     markArmed(this.#folders, false);
     // Hook commands cannot know the setting `spool`. So it does not apply to the hook folders.
     const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
@@ -308,7 +308,7 @@ export class HookServer {
     );
     this.#socketClosers = closers.filter((close) => close !== undefined);
 
-    const ownFolder = hookFolder(this.#parts.data);
+    const ownFolder = hookFolder(this.#deps.data);
     if (values.spool !== 'off') await this.#spools.keepReserve(join(ownFolder, 'spool'));
     prepareLostCalls(ownFolder);
 
@@ -327,7 +327,7 @@ export class HookServer {
     });
     void this.#approvals.recover();
     void this.imports.watch(() => this.values['keep-importing']);
-    const { history } = this.#parts;
+    const { history } = this.#deps;
     const claiming = { history, hookIngest: this.#hookIngest, targets: this.#targets };
     await claimWorkingSessions(this.#reconciler.list(), claiming).catch((error: unknown) => {
       log.warn(
@@ -368,20 +368,20 @@ export class HookServer {
   }
 
   #createAdapters(): void {
-    for (const { adapter } of this.#parts.agents) {
+    for (const { adapter } of this.#deps.agents) {
       this.#adapters.set(adapter.agent, adapter.create(this.#adapterOptions));
     }
   }
 
   /** In a transcript, a call belongs to the turn that it names, even if another one is open. */
   #createTranscriptAdapter(agent: string): HookAdapter | undefined {
-    const found = this.#parts.agents.find(({ adapter }) => adapter.agent === agent);
+    const found = this.#deps.agents.find(({ adapter }) => adapter.agent === agent);
     return found?.adapter.create({ ...this.#adapterOptions, namedRuns: true });
   }
 
   /** Writes the settings that hook commands obey while no collector runs. */
   async #informCommands(values: HookValues): Promise<void> {
-    const start = values.autostart ? await this.#parts.startCommand?.() : undefined;
+    const start = values.autostart ? await this.#deps.startCommand?.() : undefined;
     const startEnv = start && pickStartVariables(process.env);
     const settings = defined({ env: captureVariables(values), start, startEnv });
     await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));
@@ -394,13 +394,13 @@ export class HookServer {
   }
 
   #countLost(count: number, reason: string): void {
-    countLostCalls(hookFolder(this.#parts.data), count, reason);
+    countLostCalls(hookFolder(this.#deps.data), count, reason);
   }
 
   #reportUnreadable(agent: string, reason: string): void {
     this.#countRejected(agent);
     this.#countLost(1, `a call of ${agent} was unreadable`);
-    this.#parts.host.log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
+    this.#deps.host.log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
   }
 }
 

@@ -62,8 +62,8 @@ export interface RecordsTaken {
  */
 export type HookIngest = ReturnType<typeof createHookIngest>;
 
-/** Parts of a {@link HookIngest}. */
-export interface HookIngestParts {
+/** Dependencies of a {@link HookIngest}. */
+export interface HookIngestDeps {
   /** By name of the agent. */
   readonly adapters: { get(agent: string): HookAdapter | undefined; keys(): Iterable<string> };
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
@@ -101,7 +101,7 @@ export function createHookIngest({
   onStored,
   onProbe,
   onRejected,
-}: HookIngestParts) {
+}: HookIngestDeps) {
   const queues = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const copies = new DuplicateCalls();
@@ -415,7 +415,7 @@ export function isFinal(error: unknown): error is RejectedRecord['error'] {
  * the last Event of any type, from which the adapter learns the next free position.
  */
 async function* readStateEvents(
-  history: HookIngestParts['history'],
+  history: HookIngestDeps['history'],
   { agent, stateTypes }: HookAdapter,
   session: string,
 ): AsyncGenerator<AepEvent> {

@@ -26,7 +26,7 @@ import type { Previews } from './previews.js';
 import { readPayload } from './read-payload.js';
 import type { Reconciler } from './reconciler/reconciler.js';
 import { type HookSpools, parseLine } from './spools.js';
-import { respondAfterWait, WAIT_HEADER, type WaitParts, writeProcessing } from './waits.js';
+import { respondAfterWait, WAIT_HEADER, type WaitDeps, writeProcessing } from './waits.js';
 
 /**
  * Media type of records, one per line: calls that a hook command has reduced to their capture
@@ -38,8 +38,8 @@ const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
 /** Header with the parent process of the hook, if that runs on this machine. */
 const PARENT_HEADER = 'aep-parent';
 
-/** Parts of {@link hookRoute}. */
-export interface HookRouteParts extends WaitParts {
+/** Dependencies of {@link hookRoute}. */
+export interface HookRouteDeps extends WaitDeps {
   readonly limits: BatchLimits;
   /** Returns the settings in force. */
   readonly settings: () => CaptureSettings;
@@ -80,7 +80,7 @@ export function hookRoute({
   pauseController,
   listeners,
   onUnreadable,
-}: HookRouteParts): RouteHandler {
+}: HookRouteDeps): RouteHandler {
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
   const turns = new FairQueue();

@@ -20,7 +20,7 @@ import type { Installation } from '@aepkit/installation';
 import { RouteError } from '@aepkit/utils/http';
 
 /** What the routes of this file need. */
-export interface SetupParts {
+export interface SetupDeps {
   readonly api: AddRoute;
   readonly data: string;
   /** Without it, agents cannot be connected. */
@@ -29,8 +29,8 @@ export interface SetupParts {
 }
 
 /** Adds the routes under `/api/setup` that connect agents. Only the owner may use them. */
-export function setupRoutes(parts: SetupParts): void {
-  const { api, data } = parts;
+export function setupRoutes(deps: SetupDeps): void {
+  const { api, data } = deps;
 
   api(ROUTES['GET /api/setup'], async () => {
     const agents = await Promise.all(
@@ -41,23 +41,23 @@ export function setupRoutes(parts: SetupParts): void {
 
   for (const action of ['connect', 'disconnect', 'hide'] as const) {
     api(ROUTES[`GET /api/setup/agents/{agent}/${action}`], async (input) => {
-      const preview = await changeHooks(parts, { ...input, action, dryRun: true });
+      const preview = await changeHooks(deps, { ...input, action, dryRun: true });
       return { file: preview.file, diff: textDiff(preview) };
     });
 
     api(ROUTES[`POST /api/setup/agents/{agent}/${action}`], async (input) => {
-      const { backup } = await changeHooks(parts, { ...input, action, dryRun: false });
+      const { backup } = await changeHooks(deps, { ...input, action, dryRun: false });
       return { agent: await readAgentSetup(input.agent, data), backup };
     });
   }
-  addOnRoutes(parts);
+  addOnRoutes(deps);
 }
 
-function addOnRoutes(parts: SetupParts): void {
-  const { api, data } = parts;
+function addOnRoutes(deps: SetupDeps): void {
+  const { api, data } = deps;
   const install = (agent: string, addOn: AddOnName, dryRun: boolean): Promise<HookChange> => {
     checkAgent(agent);
-    const { hookCommand, installation } = requireProgram(parts);
+    const { hookCommand, installation } = requireProgram(deps);
     return installAddOn(agent, addOn, { data, program: hookCommand, installation, dryRun });
   };
 
@@ -83,7 +83,7 @@ function checkAgent(agent: string): void {
   throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
 }
 
-function requireProgram({ program }: SetupParts): NonNullable<SetupParts['program']> {
+function requireProgram({ program }: SetupDeps): NonNullable<SetupDeps['program']> {
   if (program !== undefined) return program;
   throw new RouteError(
     409,
@@ -103,15 +103,15 @@ interface HookRequest {
 }
 
 async function changeHooks(
-  parts: SetupParts,
+  deps: SetupDeps,
   { agent, action, holdS: chosenS, dryRun }: HookRequest,
 ): Promise<HookChange> {
-  const { data } = parts;
+  const { data } = deps;
   checkAgent(agent);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
   if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
-  const program = requireProgram(parts);
+  const program = requireProgram(deps);
   const { hookCommand, installation } = program;
   const holdS = chosenS === 0 ? undefined : (chosenS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });

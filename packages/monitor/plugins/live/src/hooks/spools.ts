@@ -33,8 +33,8 @@ const SPOOL: Ingress = {
   via: 'adapter',
 };
 
-/** Parts of {@link HookSpools}. */
-export interface HookSpoolsParts {
+/** Dependencies of {@link HookSpools}. */
+export interface HookSpoolsDeps {
   readonly hookIngest: Pick<HookIngest, 'takeAll'>;
   readonly log: Log;
   /** Counts calls that cannot be stored. */
@@ -47,7 +47,7 @@ export interface HookSpoolsParts {
  * block the others for ever.
  */
 export class HookSpools {
-  readonly #parts: HookSpoolsParts;
+  readonly #deps: HookSpoolsDeps;
   readonly #inOrder = serial();
   readonly #closing = new AbortController();
   /** Spools whose error is in the log. It is logged once, not every second. */
@@ -56,8 +56,8 @@ export class HookSpools {
   /** The spool that keeps room for a full disk. */
   #reserved: string | undefined;
 
-  constructor(parts: HookSpoolsParts) {
-    this.#parts = parts;
+  constructor(deps: HookSpoolsDeps) {
+    this.#deps = deps;
   }
 
   /** Takes calls from these folders until `close`. It does not create them. Never rejects. */
@@ -112,7 +112,7 @@ export class HookSpools {
   }
 
   async #drain(path: string, maxTries: number): Promise<void> {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const { signal } = this.#closing;
     try {
       for (
@@ -143,18 +143,19 @@ export class HookSpools {
 
   #reportDropped(spool: string, dropped: number): void {
     if (dropped === 0) return;
-    const { log, onLost } = this.#parts;
+    const { log, onLost } = this.#deps;
     onLost(dropped, 'the disk was full, or too many calls waited for the collector');
     log.warn({ spool, dropped }, 'hook calls are lost: the spool or its disk was full');
   }
 
   async #store(spool: string, lines: readonly string[]): Promise<void> {
-    const { hookIngest, log, onLost } = this.#parts;
+    const { hookIngest, log, onLost } = this.#deps;
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
     const taken = rejected.filter(({ error }) => error.code === 'session-taken').length;
-    if (taken > 0)
+    if (taken > 0) {
       onLost(taken, 'its session belongs to another sender: see aep access list senders');
+    }
     if (rejected.length > taken) {
       onLost(rejected.length - taken, 'a call that waited for the collector was unreadable');
     }

@@ -49,8 +49,8 @@ export interface TraceSteps {
 /** See {@link TraceSteps}. Collectors that share a database have none. */
 export const TRACE_STEPS = defineService<TraceSteps | undefined>('@aepkit/plugin-live/trace-steps');
 
-/** Parts of a {@link TraceWriter}. */
-interface TraceWriterParts {
+/** Dependencies of a {@link TraceWriter}. */
+interface TraceWriterDeps {
   readonly history: History;
   readonly hub: Hub;
   readonly largeCalls: LargeCalls;
@@ -64,17 +64,17 @@ interface TraceWriterParts {
 
 /** Implements {@link TraceSteps}. */
 export class TraceWriter implements TraceSteps {
-  readonly #parts: TraceWriterParts;
+  readonly #deps: TraceWriterDeps;
   readonly #adapters = new BoundedMap<HookAdapter>(MAX_ADAPTERS);
   readonly #ingest: HookIngest;
 
-  constructor(parts: TraceWriterParts) {
-    const { history, hub } = parts;
+  constructor(deps: TraceWriterDeps) {
+    const { history, hub } = deps;
     const adapters = {
       get: (agent: string) => this.#findAdapter(agent),
       keys: () => this.#adapters.keys(),
     };
-    this.#parts = parts;
+    this.#deps = deps;
     this.#ingest = createHookIngest({ adapters, history, hub });
   }
 
@@ -84,7 +84,7 @@ export class TraceWriter implements TraceSteps {
   }
 
   has(agent: string, step: string, caller: Principal): Promise<boolean> {
-    return this.#parts.history.has(undefined, toKey(agent, step, caller));
+    return this.#deps.history.has(undefined, toKey(agent, step, caller));
   }
 
   async store({ agent, session, steps }: SessionSteps, caller: Principal): Promise<Error[]> {
@@ -116,7 +116,7 @@ export class TraceWriter implements TraceSteps {
 
   /** Hooks report a turn when it starts, and so before its trace. They also tell more. */
   async #isReportedElsewhere(agent: string, session: string): Promise<boolean> {
-    const { history, hookAdapters, flushSpools } = this.#parts;
+    const { history, hookAdapters, flushSpools } = this.#deps;
     const hookAdapter = hookAdapters.get(agent);
     if (hookAdapter !== undefined) await flushSpools();
     if (hookAdapter?.knows(session) === true) return true;
@@ -125,7 +125,7 @@ export class TraceWriter implements TraceSteps {
   }
 
   #read(agent: string, step: TranscriptStep, caller: Principal): Promise<HookRecord> {
-    const { largeCalls, settings } = this.#parts;
+    const { largeCalls, settings } = this.#deps;
     return largeCalls.readStep(step, {
       adapter: this.#findAdapter(agent),
       caller,
@@ -139,7 +139,7 @@ export class TraceWriter implements TraceSteps {
     const known = this.#adapters.touch(agent);
     if (known !== undefined) return known;
     const adapter = defineAdapter(commonSpec(agent)).create({
-      ...this.#parts.adapterOptions(),
+      ...this.#deps.adapterOptions(),
       host: TRACE_HOST,
       namedRuns: true,
       maxSessions: MAX_SESSIONS,

@@ -15,8 +15,8 @@ export const WAIT_HEADER = 'aep-hold';
 /** Maximum size of a ticket or the id of a session, in bytes. */
 const MAX_BODY_BYTES = 4096;
 
-/** Parts of {@link respondAfterWait}. */
-export interface WaitParts {
+/** Dependencies of {@link respondAfterWait}. */
+export interface WaitDeps {
   readonly pauseController: () => PauseController;
   readonly listeners: PluginListeners;
 }
@@ -39,7 +39,7 @@ export function writeProcessing(c: Context): void {
  */
 export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
-  { pauseController, listeners }: WaitParts,
+  { pauseController, listeners }: WaitDeps,
 ): Promise<Response> {
   // A message can be a prompt, and a wait can end a pause. An agent can read the owner token.
   if (senderOf(principal) !== OWNER || principal.needsProof === true) {

@@ -37,8 +37,8 @@ export interface Recipient {
   readonly isInterrupted: boolean;
 }
 
-/** Parts of {@link findChannel}. */
-export interface ChannelParts {
+/** Dependencies of {@link findChannel}. */
+export interface ChannelDeps {
   readonly live: Pick<LiveSessions, 'find'>;
   readonly plugins: AgentPlugins;
   readonly findTerminal: FindTerminal;
@@ -51,38 +51,38 @@ export interface ChannelParts {
  * @param kind the kind that the person has chosen. A prompt must never become a note
  */
 export async function findChannel(
-  parts: ChannelParts,
+  deps: ChannelDeps,
   recipient: Recipient,
   kind?: Channel['kind'],
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
-  if (parts.live.find(name) === undefined && !parts.plugins.isListening(name)) return 'elsewhere';
+  if (deps.live.find(name) === undefined && !deps.plugins.isListening(name)) return 'elsewhere';
 
-  const prompt = kind === 'note' ? 'no-way' : await findPromptChannel(parts, recipient);
+  const prompt = kind === 'note' ? 'no-way' : await findPromptChannel(deps, recipient);
   if (typeof prompt !== 'string' || kind === 'prompt') return prompt;
-  if (replies.note === undefined || !parts.plugins.isListening(name)) return prompt;
-  return { kind: 'note', send: (text) => parts.plugins.send(name, { type: 'note', text }) };
+  if (replies.note === undefined || !deps.plugins.isListening(name)) return prompt;
+  return { kind: 'note', send: (text) => deps.plugins.send(name, { type: 'note', text }) };
 }
 
 async function findPromptChannel(
-  parts: ChannelParts,
+  deps: ChannelDeps,
   recipient: Recipient,
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
-  if (plugin === true && parts.plugins.isListening(name)) {
-    return { kind: 'prompt', send: (text) => parts.plugins.send(name, { type: 'prompt', text }) };
+  if (plugin === true && deps.plugins.isListening(name)) {
+    return { kind: 'prompt', send: (text) => deps.plugins.send(name, { type: 'prompt', text }) };
   }
   if (command !== undefined && PLAIN_ID.test(name.session)) {
     if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
-    const send: Channel['send'] = (text) => runCommand(command(name.session, text), parts.log);
+    const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
     return { kind: 'prompt', isSlow: true, send };
   }
-  return terminal === undefined ? 'no-way' : await findTerminalChannel(parts, recipient, terminal);
+  return terminal === undefined ? 'no-way' : await findTerminalChannel(deps, recipient, terminal);
 }
 
 async function findTerminalChannel(
-  { findTerminal }: ChannelParts,
+  { findTerminal }: ChannelDeps,
   { name, isWorking }: Recipient,
   input: TerminalInput,
 ): Promise<Channel | ObstacleCode> {

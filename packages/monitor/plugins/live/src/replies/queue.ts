@@ -49,8 +49,8 @@ export interface NewReply extends Pick<Entry, 'id' | 'kind' | 'turn'> {
   readonly after: string | null;
 }
 
-/** Parts of a {@link ReplyQueue}. */
-export interface QueueParts {
+/** Dependencies of a {@link ReplyQueue}. */
+export interface QueueDeps {
   readonly isOn: () => boolean;
   /** Returns whether an earlier caller still has the right to reply. */
   readonly mayReply: (author: CallerId) => boolean;
@@ -67,18 +67,18 @@ export interface QueueParts {
 
 /** Keeps replies until their agents wait for a prompt, and sends each at most once. */
 export class ReplyQueue {
-  readonly #parts: QueueParts;
+  readonly #deps: QueueDeps;
   readonly #entries = new BoundedMap<Entry>(MAX_SESSIONS);
   /** By session id: the task that follows its reply. */
   readonly #followers = new Map<number, Promise<void>>();
   readonly #closing = new AbortController();
   readonly #save = coalesced(() =>
-    this.#parts.save([...this.#entries.values()].map((entry) => this.#toSaved(entry))),
+    this.#deps.save([...this.#entries.values()].map((entry) => this.#toSaved(entry))),
   );
 
   /** @param saved the entries of the previous collector */
-  constructor(parts: QueueParts, saved: readonly Entry[]) {
-    this.#parts = parts;
+  constructor(deps: QueueDeps, saved: readonly Entry[]) {
+    this.#deps = deps;
     for (const entry of saved) {
       const isLost = entry.state === 'queued' && entry.text === null;
       const changes = isLost ? notSent('restarted') : { blockedAt: undefined };
@@ -120,8 +120,9 @@ export class ReplyQueue {
     if (typeof channel === 'string') {
       throw new RouteError(409, channel, describeObstacle(channel, session.title).message);
     }
-    if (channel.kind !== reply.kind)
+    if (channel.kind !== reply.kind) {
       throw changed(`your reply would now arrive as a ${channel.kind}`);
+    }
     if (session.turn !== reply.turn) throw changed('another turn has started');
 
     const queued = latest?.state === 'queued' ? latest : undefined;
@@ -163,7 +164,7 @@ export class ReplyQueue {
   }
 
   async #findSession(sessionId: number): Promise<SessionState> {
-    const session = await this.#parts.readSession(sessionId);
+    const session = await this.#deps.readSession(sessionId);
     if (session !== undefined) return session;
     throw new RouteError(404, 'unknown-session', 'there is no such session');
   }
@@ -181,7 +182,7 @@ export class ReplyQueue {
     const obstacle = this.#findObstacle(session);
     if (obstacle !== undefined) return obstacle;
     const entry = this.#find(sessionId, session);
-    const channel = await this.#parts.findChannel(
+    const channel = await this.#deps.findChannel(
       session,
       entry?.state === 'queued' ? entry.kind : undefined,
     );
@@ -191,7 +192,7 @@ export class ReplyQueue {
 
   #findObstacle({ obstacle }: SessionState): ObstacleCode | undefined {
     const lasts = obstacle !== undefined && obstacle !== 'asks-you';
-    return lasts || this.#parts.isOn() ? obstacle : 'replies-off';
+    return lasts || this.#deps.isOn() ? obstacle : 'replies-off';
   }
 
   #follow(sessionId: number): void {
@@ -200,7 +201,7 @@ export class ReplyQueue {
     const follow = async (): Promise<void> => {
       do {
         await this.#poll(sessionId).catch((error: unknown) => {
-          this.#parts.log.debug({ err: error }, 'cannot look at the session of a reply');
+          this.#deps.log.debug({ err: error }, 'cannot look at the session of a reply');
         });
       } while (
         (await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) &&
@@ -218,7 +219,7 @@ export class ReplyQueue {
 
   async #poll(sessionId: number): Promise<void> {
     const before = this.#entries.get(String(sessionId));
-    const session = await this.#parts.readSession(sessionId);
+    const session = await this.#deps.readSession(sessionId);
     const entry = this.#find(sessionId, session);
     // A reply that has come meanwhile is newer than this state of the session.
     if (session === undefined || entry === undefined || entry !== before) return;
@@ -229,7 +230,7 @@ export class ReplyQueue {
   }
 
   async #sendIfDue(entry: Entry, session: SessionState): Promise<void> {
-    if (!entry.authors.every((author) => this.#parts.mayReply(author))) {
+    if (!entry.authors.every((author) => this.#deps.mayReply(author))) {
       // The text may be that of a thief, so it must not return to the box of another person.
       return void this.#replace(entry, { ...notSent('revoked'), text: null });
     }
@@ -237,7 +238,7 @@ export class ReplyQueue {
     if (obstacle === 'asks-you' || (obstacle === undefined && session.isWorking)) return;
     if (obstacle !== undefined) return void this.#replace(entry, notSent(obstacle));
 
-    const channel = await this.#parts.findChannel(session, entry.kind);
+    const channel = await this.#deps.findChannel(session, entry.kind);
     if (typeof channel !== 'string') await this.#send(entry, channel);
     else if (entry.blockedAt === undefined) this.#replace(entry, { blockedAt: Date.now() });
     else if (Date.now() - entry.blockedAt > READY_WITHIN_MS) this.#replace(entry, notSent(channel));
@@ -251,7 +252,7 @@ export class ReplyQueue {
       const mayBeSent = (await this.#trySave()) && (await channel.send(entry.text ?? ''));
       this.#replace(entry, mayBeSent ? {} : notSent('not-taken'));
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'a reply may not have reached its agent');
+      this.#deps.log.warn({ err: error }, 'a reply may not have reached its agent');
       this.#replace(entry, { state: 'unconfirmed' });
     }
   }
@@ -279,7 +280,7 @@ export class ReplyQueue {
   }
 
   #lower({ name, text }: Entry): string | undefined {
-    return text === null ? undefined : this.#parts.lowerPrompt(name, text);
+    return text === null ? undefined : this.#deps.lowerPrompt(name, text);
   }
 
   /** The file has a text only while it is needed, and only if the history could have all of it. */
@@ -294,7 +295,7 @@ export class ReplyQueue {
       await this.#save();
       return true;
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'cannot save the replies, so none is sent');
+      this.#deps.log.error({ err: error }, 'cannot save the replies, so none is sent');
       return false;
     }
   }

@@ -39,8 +39,8 @@ export interface StopChannel {
   readonly interrupt: (run: string, isOpen: () => boolean) => Promise<unknown>;
 }
 
-/** Parts of {@link Channels}. */
-export interface ChannelsParts {
+/** Dependencies of {@link Channels}. */
+export interface ChannelsDeps {
   /** By name. */
   readonly agents: ReadonlyMap<string, Agent>;
   readonly live: LiveSessions;
@@ -50,24 +50,24 @@ export interface ChannelsParts {
 
 /** The channels through which live sessions are stopped and paused. */
 export class Channels {
-  readonly #parts: ChannelsParts;
+  readonly #deps: ChannelsDeps;
   /** By session: the process that no person attends. A person can resume it in another one. */
   readonly #unattended = new BoundedMap<Pick<LiveSessionInfo, 'process'>>(MAX_UNATTENDED);
 
-  constructor(parts: ChannelsParts) {
-    this.#parts = parts;
+  constructor(deps: ChannelsDeps) {
+    this.#deps = deps;
   }
 
   /** Returns the pause point at a hook. Undefined if the agent does not wait there. */
   findPausePoint({ agent, hook }: PausePointId): PausePoint | undefined {
-    const { plugin, pausePoints = {} } = this.#parts.agents.get(agent)?.steering ?? {};
+    const { plugin, pausePoints = {} } = this.#deps.agents.get(agent)?.steering ?? {};
     if (hook === PLUGIN_HOOK) return plugin === true ? { pauses: true } : undefined;
     return Object.hasOwn(pausePoints, hook) ? pausePoints[hook] : undefined;
   }
 
   /** Returns whether the agent would wait before its next call. */
   canPause(name: SessionName): boolean {
-    const { agents, live } = this.#parts;
+    const { agents, live } = this.#deps;
     const session = live.find(name);
     if (session === undefined) return false;
     const unattended = this.#unattended.get(toSessionKey(name));
@@ -78,7 +78,7 @@ export class Channels {
 
   /** Notes that no person attends a session. Only its hook can tell, at an armed pause point. */
   markAsUnattended(name: SessionName): void {
-    this.#unattended.set(toSessionKey(name), { process: this.#parts.live.find(name)?.process });
+    this.#unattended.set(toSessionKey(name), { process: this.#deps.live.find(name)?.process });
   }
 
   /**
@@ -87,12 +87,12 @@ export class Channels {
   async armPausePoint(name: SessionName): Promise<void> {
     if (!this.#hasPlugin(name)) return;
     const ticket = formatTicket({ ...name, hook: PLUGIN_HOOK });
-    await this.#parts.plugins.send(name, { type: 'gate', ticket });
+    await this.#deps.plugins.send(name, { type: 'gate', ticket });
   }
 
   /** Returns the fastest channel that can end a session's turn. Never rejects. */
   async findStop(name: SessionName): Promise<StopChannel | undefined> {
-    const { agents, live, plugins } = this.#parts;
+    const { agents, live, plugins } = this.#deps;
     const agent = agents.get(name.agent);
     if (agent === undefined || live.find(name) === undefined) return undefined;
     if (this.#hasPlugin(name)) {
@@ -122,12 +122,12 @@ export class Channels {
   }
 
   async #findPane(name: SessionName): Promise<SessionPane | undefined> {
-    const pane = await this.#parts.findTerminal(name);
+    const pane = await this.#deps.findTerminal(name);
     return pane !== undefined && (await acceptsKeystrokes(pane)) ? pane : undefined;
   }
 
   #hasPlugin(name: SessionName): boolean {
-    const { agents, plugins } = this.#parts;
+    const { agents, plugins } = this.#deps;
     return agents.get(name.agent)?.steering?.plugin === true && plugins.isListening(name);
   }
 }

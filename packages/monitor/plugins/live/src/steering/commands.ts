@@ -20,8 +20,8 @@ export const COMMAND_TYPES = {
   resume: 'control.resume',
 } as const;
 
-/** Parts of {@link createCommandHandler}. */
-export interface CommandParts {
+/** Dependencies of {@link createCommandHandler}. */
+export interface CommandDeps {
   readonly agents: ReadonlyMap<string, Agent>;
   readonly steerer: Steerer;
   readonly channels: Channels;
@@ -35,7 +35,7 @@ interface TurnCommand extends ReceivedCommand {
 }
 
 /** Creates the handler of cancel, pause and resume, and of the answer to a pause that asks. */
-export function createCommandHandler({ agents, steerer, channels }: CommandParts): CommandHandler {
+export function createCommandHandler({ agents, steerer, channels }: CommandDeps): CommandHandler {
   const cancel = async (received: TurnCommand) => {
     const { name, run, cause } = received;
     const channel = await channels.findStop(name);

@@ -13,8 +13,8 @@ import { sendCommand } from '@aepkit/plugin-core';
 import type { Channels } from './channels.js';
 import { COMMAND_TYPES } from './commands.js';
 
-/** Parts of {@link commandRoutes}. */
-export interface RouteParts {
+/** Dependencies of {@link commandRoutes}. */
+export interface RouteDeps {
   readonly history: HistoryReader;
   readonly hub: Hub;
   /** Identity of this collector. */
@@ -23,12 +23,12 @@ export interface RouteParts {
 }
 
 /** Adds the routes at `/api/sessions/{sessionId}/commands`. */
-export function commandRoutes(api: AddRoute, parts: RouteParts): void {
-  const { history, hub } = parts;
+export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
+  const { history, hub } = deps;
   api(
     ROUTES['GET /api/sessions/{sessionId}/commands'],
     async ({ sessionId }, caller) =>
-      findAbilities(await findSession(history, sessionId, caller), caller, parts),
+      findAbilities(await findSession(history, sessionId, caller), caller, deps),
     { obeysSenders: true },
   );
 
@@ -63,7 +63,7 @@ async function findSession(history: HistoryReader, sessionId: number, caller: Pr
 async function findAbilities(
   { agent, session, sender }: SessionSummary,
   principal: Principal,
-  { hub, instance, channels }: RouteParts,
+  { hub, instance, channels }: RouteDeps,
 ): Promise<Abilities> {
   // Only a caller who can send commands makes the collector look at terminals and servers.
   if (!principal.scopes.has('control')) return { stop: null, pause: false };

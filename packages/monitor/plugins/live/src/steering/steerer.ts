@@ -42,8 +42,8 @@ const STOP_MARGIN_MS = 15_000;
 /** Time in which an agent that has taken a stop can report the end itself, in milliseconds. */
 const OWN_END_MS = 1500;
 
-/** Parts of a {@link Steerer}. */
-export interface SteererParts {
+/** Dependencies of a {@link Steerer}. */
+export interface SteererDeps {
   readonly control: Pick<HookControl, 'addEvents' | 'markArmed'>;
   readonly live: Pick<LiveSessions, 'find'>;
   readonly channels: Channels;
@@ -52,14 +52,14 @@ export interface SteererParts {
 
 /** Stops, pauses and resumes turns, and controls the pause points. No method throws or rejects. */
 export class Steerer {
-  readonly #parts: SteererParts;
+  readonly #deps: SteererDeps;
   readonly #turns = new BoundedMap<SteeredTurn>(MAX_TURNS, {
     onEvict: (turn) => void this.#finish(turn, 'go'),
   });
   #isArmed = false;
 
-  constructor(parts: SteererParts) {
-    this.#parts = parts;
+  constructor(deps: SteererDeps) {
+    this.#deps = deps;
   }
 
   /** Returns the turn of a session, if it is steered. */
@@ -73,7 +73,7 @@ export class Steerer {
     const turn = this.#findOrAdd(name, run, question);
     if (turn.phase === 'working') turn.phase = 'pausing';
     if (turn.phase !== 'cancelling') turn.cause = cause;
-    void this.#parts.channels.armPausePoint(name);
+    void this.#deps.channels.armPausePoint(name);
     void this.#report(turn);
   }
 
@@ -114,13 +114,13 @@ export class Steerer {
 
   isArmed(place: PausePointId): boolean {
     const turn = this.#turns.get(toSessionKey(place));
-    const pausePoint = turn && this.#parts.channels.findPausePoint(place);
+    const pausePoint = turn && this.#deps.channels.findPausePoint(place);
     return pausePoint !== undefined && (turn?.phase === 'cancelling' || pausePoint.pauses === true);
   }
 
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
     const turn = this.#turns.get(toSessionKey(arrival));
-    const pausePoint = this.#parts.channels.findPausePoint(arrival);
+    const pausePoint = this.#deps.channels.findPausePoint(arrival);
     if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival)) {
       return { verdict: 'go' };
     }
@@ -143,7 +143,7 @@ export class Steerer {
     if (known !== undefined) void this.#finish(known, 'go');
     const turn = createTurn(name, run, question);
     this.#turns.set(toSessionKey(name), turn);
-    this.#parts.control.markArmed(true);
+    this.#deps.control.markArmed(true);
     return turn;
   }
 
@@ -155,7 +155,7 @@ export class Steerer {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
       // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
       if (turn.phase === 'paused') return 'stop';
-      this.#parts.channels.markAsUnattended(arrival);
+      this.#deps.channels.markAsUnattended(arrival);
       void this.#finish(turn, 'go');
       return 'go';
     }
@@ -184,14 +184,14 @@ export class Steerer {
 
   /** Nobody has allowed the call that waits. So stop the turn, or at least deny that call. */
   async #expire(turn: SteeredTurn): Promise<void> {
-    const channel = await this.#parts.channels.findStop(turn.name);
+    const channel = await this.#deps.channels.findStop(turn.name);
     if (turn.phase !== 'paused') return;
     turn.answer = 'timeout';
     this.stop(turn.name, turn.run, channel);
   }
 
   async #interrupt(turn: SteeredTurn, channel: StopChannel): Promise<void> {
-    const { channels, log } = this.#parts;
+    const { channels, log } = this.#deps;
     turn.interruptedAt = Date.now();
     // If an output ends the turn, a key would come too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
@@ -211,7 +211,7 @@ export class Steerer {
   #assumeEnd({ name, run }: SteeredTurn): void {
     const observation = { state: 'idle', since: Date.now() } as const;
     after(backgroundTimers, OWN_END_MS, () => {
-      if (this.#isArmed || this.#parts.live.find(name)?.observe().state !== 'unknown') return;
+      if (this.#isArmed || this.#deps.live.find(name)?.observe().state !== 'unknown') return;
       void this.#store(name, (adapter) =>
         adapter.openRun(name.session) === run ? adapter.reconcile(name.session, observation) : [],
       );
@@ -221,7 +221,7 @@ export class Steerer {
   #finish(turn: SteeredTurn, verdict: PauseVerdict): Promise<void> {
     const key = toSessionKey(turn.name);
     if (this.#turns.get(key) === turn) this.#turns.delete(key);
-    if (this.#turns.size === 0) this.#parts.control.markArmed(false);
+    if (this.#turns.size === 0) this.#deps.control.markArmed(false);
     turn.phase = 'working';
     turn.cancelTimer();
     release(turn, verdict);
@@ -232,7 +232,7 @@ export class Steerer {
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(turn.name, async (adapter: HookAdapter) => {
       const asks = turn.phase === 'paused' && turn.question !== undefined;
-      const canStop = asks && (await this.#parts.channels.findStop(turn.name)) !== undefined;
+      const canStop = asks && (await this.#deps.channels.findStop(turn.name)) !== undefined;
       return [
         ...closeRequest(adapter, turn),
         ...reportPhase(adapter, turn),
@@ -242,8 +242,8 @@ export class Steerer {
   }
 
   async #store(name: SessionName, create: Parameters<HookControl['addEvents']>[1]): Promise<void> {
-    await this.#parts.control.addEvents(name, create).catch((error: unknown) => {
-      this.#parts.log.error({ err: error, agent: name.agent }, 'cannot store the phase of a turn');
+    await this.#deps.control.addEvents(name, create).catch((error: unknown) => {
+      this.#deps.log.error({ err: error, agent: name.agent }, 'cannot store the phase of a turn');
     });
   }
 }

@@ -23,7 +23,12 @@ interface Row {
 }
 type Call = Row & { readonly number: number; readonly outcome: string };
 type Usage = Row & { readonly time: number; readonly sender: string };
-type Turn = { number: number; run: string | null; outcome: string; startedAt: number };
+interface Turn {
+  number: number;
+  run: string | null;
+  outcome: string;
+  startedAt: number;
+}
 
 /** The plugin, on a history that only has turns, calls and costs. */
 async function start(settings: Record<string, number>) {

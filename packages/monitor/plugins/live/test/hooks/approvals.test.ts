@@ -21,7 +21,7 @@ import { describe, expect, it } from 'vitest';
 
 import {
   type Approvals,
-  type ApprovalsParts,
+  type ApprovalsDeps,
   createApprovals,
   type PendingApproval,
 } from '../../src/hooks/approvals.js';
@@ -91,11 +91,11 @@ let lastCommit: Promise<unknown> = Promise.resolve();
 
 async function bench(
   use: (fixture: Bench) => Promise<void>,
-  parts: Partial<ApprovalsParts> & { ceiling?: Capture } = {},
+  deps: Partial<ApprovalsDeps> & { ceiling?: Capture } = {},
 ): Promise<void> {
   await using dir = await tempDir();
   const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000 });
-  const { ceiling, ...more } = parts;
+  const { ceiling, ...more } = deps;
   const clock = fakeClock();
   const log: EventLog = {
     append: async (batch) => {
@@ -692,7 +692,7 @@ describe('the wait of a permission prompt', () => {
   });
 
   it('a prompt does not count as answered if its hook command ends while the agent may be exiting', async () => {
-    const parts = { mayBeExiting: () => true };
+    const deps = { mayBeExiting: () => true };
     await bench(async ({ clock, events, hold }) => {
       const { pending } = await hold();
       pending!.abandon();
@@ -702,7 +702,7 @@ describe('the wait of a permission prompt', () => {
         { type: 'attention.resolved', data: { resolution: 'auto' } },
         { type: 'attention.requested', data: { respond_via: ['oob'] } },
       ]);
-    }, parts);
+    }, deps);
   });
 
   it('a pending approval ends immediately when the collector stops, and later commands are rejected', async () => {

@@ -10,7 +10,7 @@ import { createHookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/hooks/reconciler/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../../src/hooks/transcripts/import-file.js';
 import { Imports } from '../../src/hooks/transcripts/import-job.js';
-import { createParts } from './transcript-support.js';
+import { createDeps } from './transcript-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 40_000 };
@@ -30,7 +30,7 @@ async function machine(agent: string, variable: string, folder: string) {
   });
   const adapters = new Map([[agent, live]]);
   const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
-  const parts = createParts({ adapter, history, hookIngest });
+  const parts = createDeps({ adapter, history, hookIngest });
   const place = { data: dir.path, log: SILENT_LOG };
   const reconciler = new Reconciler({ ...parts, ...place, agents: [loaded], adapters });
   await reconciler.load();

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { createHookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/hooks/reconciler/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../../src/hooks/transcripts/import-file.js';
-import { createParts } from './transcript-support.js';
+import { createDeps } from './transcript-support.js';
 
 /** Hook calls have this time, so that a state after them has lasted long enough. */
 const BEFORE = Date.now() - 60_000;
@@ -79,7 +79,7 @@ async function follow(agent = 'claude-code') {
       agents: [loaded],
       adapters,
       data,
-      ...createParts({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
+      ...createDeps({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
     });
     await reconciler.load();
     return { hookIngest, reconciler };

@@ -237,10 +237,10 @@ it('warm-up subagents of Claude Code 2.0.65 add tokens to their session even if 
 });
 
 it('an import that was stopped in the middle of a file continues with the rest', async () => {
-  await withMachine(async ({ runImport, imports, parts, history, past }) => {
+  await withMachine(async ({ runImport, imports, deps, history, past }) => {
     writeOnly(past, { 'blog/s.jsonl': claudeTurns(100) });
-    const { add } = parts.hookIngest;
-    vi.spyOn(parts.hookIngest, 'add').mockImplementationOnce((...batch) => {
+    const { add } = deps.hookIngest;
+    vi.spyOn(deps.hookIngest, 'add').mockImplementationOnce((...batch) => {
       void imports.stop();
       return add(...batch);
     });
@@ -270,7 +270,7 @@ function claudeCallLines(id: string): string[] {
 const claudeCalls = (...ids: string[]): string => ids.flatMap(claudeCallLines).join('');
 
 it('an import of a file that has grown compares only its new calls, also after a restart', async () => {
-  await withMachine(async ({ runImport, parts, history, events, past, data }) => {
+  await withMachine(async ({ runImport, deps, history, events, past, data }) => {
     const lines = ['1', '2', '3'].flatMap(claudeCallLines);
     // The second call is still open.
     writeOnly(past, { 'blog/s.jsonl': lines.slice(0, 6).join('') });
@@ -279,7 +279,7 @@ it('an import of a file that has grown compares only its new calls, also after a
 
     appendFileSync(join(past, 'blog/s.jsonl'), lines.slice(6).join(''));
     const has = vi.spyOn(history, 'has');
-    const restarted = new Imports(data, parts);
+    const restarted = new Imports(data, deps);
     restarted.start(ALL);
     await untilEnd(restarted);
     const stored = await events();
@@ -330,9 +330,9 @@ it.for([
 );
 
 it('an import of a file that has grown adds its earlier messages if the capture level has risen', async () => {
-  await withMachine(async ({ runImport, parts, events, past }) => {
+  await withMachine(async ({ runImport, deps, events, past }) => {
     const levels = { ceiling: 'metadata', ceilings: {} } as const;
-    vi.spyOn(parts, 'planCapture').mockReturnValueOnce({ levels, redaction: {} });
+    vi.spyOn(deps, 'planCapture').mockReturnValueOnce({ levels, redaction: {} });
     for (const text of [claudeCalls('1'), claudeCalls('1', '2')]) {
       writeOnly(past, { 'blog/s.jsonl': text });
       await runImport();
@@ -427,7 +427,7 @@ it('an import stores the newest session first, and a subagent right after its se
 });
 
 it('after an import, the collector adds sessions without hooks, and reads no file twice', async () => {
-  await withMachine(async ({ imports, parts, history, hook, past }) => {
+  await withMachine(async ({ imports, deps, history, hook, past }) => {
     writeOnly(past, {});
     writeSession(past, 'first', 3);
     await imports.keepUp();
@@ -443,7 +443,7 @@ it('after an import, the collector adds sessions without hooks, and reads no fil
     await imports.keepUp();
     expect(await listArrivals(history)).toEqual(['first', 'hooked', 'second']);
 
-    const calls = vi.spyOn(parts.thread, 'call');
+    const calls = vi.spyOn(deps.thread, 'call');
     appendFileSync(growing, claudeTurn('more', 'Again', { sessionId: 'second' }));
     appendFileSync(hooked, claudeTurn('more2', 'Again', { sessionId: 'hooked' }));
     await imports.keepUp();
@@ -456,13 +456,13 @@ it('after an import, the collector adds sessions without hooks, and reads no fil
 });
 
 it('an import that a full disk has ended continues by itself, unless a person stops it', async () => {
-  await withMachine(async ({ imports, parts, history, past, data }) => {
+  await withMachine(async ({ imports, deps, history, past, data }) => {
     writeOnly(past, {});
     for (const [days, id] of ['a', 'b', 'c'].entries()) writeSession(past, id, days + 1);
-    const { add } = parts.hookIngest;
+    const { add } = deps.hookIngest;
     const storeOneBatch = () =>
       vi
-        .spyOn(parts.hookIngest, 'add')
+        .spyOn(deps.hookIngest, 'add')
         .mockRejectedValue(new HubError('overloaded', 'the disk is almost full'))
         .mockImplementationOnce(add);
     storeOneBatch();
@@ -471,7 +471,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     expect(imports.progress()).toMatchObject({ error: 'the disk is almost full', filesDone: 1 });
 
     storeOneBatch();
-    const restarted = new Imports(data, parts);
+    const restarted = new Imports(data, deps);
     void restarted.watch(() => false);
     await untilEnd(restarted, 'failed');
     expect(restarted.progress()).toMatchObject({ sessions: 1, filesDone: 2 });
@@ -479,7 +479,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     await restarted.close();
 
     storeOneBatch();
-    const afterStop = new Imports(data, parts);
+    const afterStop = new Imports(data, deps);
     const isWanted = vi.fn(() => true);
     void afterStop.watch(isWanted);
     await expect.poll(() => isWanted).toHaveBeenCalled();
@@ -489,11 +489,11 @@ it('an import that a full disk has ended continues by itself, unless a person st
 });
 
 it('an import reads all files again if the history has lost its last commits', async () => {
-  await withMachine(async ({ runImport, parts, history, data }) => {
+  await withMachine(async ({ runImport, deps, history, data }) => {
     await runImport();
-    expect(await new Imports(data, parts).find(ALL)).toMatchObject([{ newFiles: 0 }]);
+    expect(await new Imports(data, deps).find(ALL)).toMatchObject([{ newFiles: 0 }]);
     vi.spyOn(history, 'offset').mockReturnValueOnce(1);
-    const [found] = await new Imports(data, parts).find(ALL);
+    const [found] = await new Imports(data, deps).find(ALL);
     expect(found?.newFiles).toBe(found?.files);
   });
 });
@@ -517,7 +517,7 @@ it('an import stores what it can read of damaged files, and says what it has lef
 });
 
 it('if the thread dies in a file, the import says so in one line, and reads the next file', async () => {
-  await withMachine(async ({ parts, past, data }) => {
+  await withMachine(async ({ deps, past, data }) => {
     writeOnly(past, {});
     writeSession(past, 'fatal', 1);
     writeSession(past, 'next', 2);
@@ -535,7 +535,7 @@ it('if the thread dies in a file, the import says so in one line, and reads the 
         return result;
       },
     };
-    const imports = new Imports(data, { ...parts, thread: dying });
+    const imports = new Imports(data, { ...deps, thread: dying });
     imports.start(ALL);
     await untilEnd(imports);
     expect(imports.progress()).toMatchObject({
@@ -552,9 +552,9 @@ it('if the thread dies in a file, the import says so in one line, and reads the 
 });
 
 it('an import leaves the last turn open in a file that has grown since it was found', async () => {
-  await withMachine(async ({ runImport, parts, events, past }) => {
+  await withMachine(async ({ runImport, deps, events, past }) => {
     writeOnly(past, { 'blog/s.jsonl': claudeTurns(1) });
-    vi.spyOn(parts, 'flushSpools').mockImplementationOnce(() => {
+    vi.spyOn(deps, 'flushSpools').mockImplementationOnce(() => {
       appendFileSync(
         join(past, 'blog/s.jsonl'),
         `${claudeLine('user', 'p', { content: 'Go' })}{"ty`,

@@ -2,10 +2,10 @@ import { cpSync, readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import type { AdapterDefinition } from '@aepkit/adapter-kit';
 import { adapter } from '@aepkit/adapters/claude-code';
 import { adapter as codex } from '@aepkit/adapters/codex';
 import { adapter as gemini } from '@aepkit/adapters/gemini-cli';
-import type { AdapterDefinition } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import type { ImportProgress } from '@aepkit/api';
 import { SILENT_LOG } from '@aepkit/endpoint';
@@ -17,9 +17,9 @@ import { expect, vi } from 'vitest';
 
 import { createHookIngest, type HookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/hooks/reconciler/reconciler.js';
-import type { TranscriptParts } from '../../src/hooks/reconciler/store-steps.js';
+import type { TranscriptDeps } from '../../src/hooks/reconciler/store-steps.js';
 import { Imports } from '../../src/hooks/transcripts/import-job.js';
-import type { ImportParts } from '../../src/hooks/transcripts/import-run.js';
+import type { ImportDeps } from '../../src/hooks/transcripts/import-run.js';
 import type { ImportQuery } from '../../src/hooks/transcripts/imported-files.js';
 import { createReadTasks } from '../../src/hooks/transcripts/read-tasks.js';
 
@@ -39,7 +39,7 @@ export function findRecordings(agent: string): string {
 
 interface Machine {
   readonly history: History;
-  readonly parts: TranscriptParts & ImportParts;
+  readonly deps: TranscriptDeps & ImportDeps;
   /** The data folder. */
   readonly data: string;
   /** Folder with all transcripts of the agent. */
@@ -78,12 +78,12 @@ interface PartOptions {
 }
 
 /** Returns the parts of a collector that read transcripts. They work in this thread, on sources. */
-export function createParts({
+export function createDeps({
   adapter,
   history,
   hookIngest,
   ceiling = 'metadata',
-}: PartOptions): TranscriptParts & ImportParts {
+}: PartOptions): TranscriptDeps & ImportDeps {
   const tasks = createReadTasks();
   return {
     createAdapter: () => adapter.create({ host: 'box', ceiling, namedRuns: true }),
@@ -122,11 +122,11 @@ export async function withMachine<T>(
   });
   const adapters = new Map([[adapter.agent, adapter.create(options)]]);
   const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
-  const parts = createParts({ adapter, history, hookIngest, ceiling });
-  const imports = new Imports(dir.path, parts);
+  const deps = createDeps({ adapter, history, hookIngest, ceiling });
+  const imports = new Imports(dir.path, deps);
   const agents = [await loadAgent(adapter.agent)];
   const reconciler = new Reconciler({
-    ...parts,
+    ...deps,
     agents,
     adapters,
     data: dir.path,
@@ -150,7 +150,7 @@ export async function withMachine<T>(
   try {
     return await use({
       history,
-      parts,
+      deps,
       data: dir.path,
       past,
       folder: dir.file('projects', '-home-dev-shop'),

@@ -29,7 +29,7 @@ import {
   storeMissedCalls,
   storeResume,
   storeUnreported,
-  type TranscriptParts,
+  type TranscriptDeps,
 } from './store-steps.js';
 
 /** Poll interval for each session, in milliseconds. */
@@ -40,8 +40,8 @@ const MAX_PATH_LENGTH = 4096;
 /** A hook call that is younger than this, in milliseconds, is about the present. */
 const FRESH_CALL_MS = 2000;
 
-/** Parts of a {@link Reconciler}. */
-export interface ReconcilerParts extends TranscriptParts {
+/** Dependencies of a {@link Reconciler}. */
+export interface ReconcilerDeps extends TranscriptDeps {
   readonly agents: readonly Agent[];
   /** The adapters that take hook calls, by name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
@@ -52,7 +52,7 @@ export interface ReconcilerParts extends TranscriptParts {
 
 /** Makes the stored state of live sessions follow their agents. It does nothing before `load`. */
 export class Reconciler implements LiveSessions {
-  readonly #parts: ReconcilerParts;
+  readonly #deps: ReconcilerDeps;
   readonly #sources = new Map<string, AgentSources>();
   readonly #sessions = new BoundedMap<LiveSession>(MAX_SESSIONS);
   /** By agent: the session with the latest turn. */
@@ -64,19 +64,19 @@ export class Reconciler implements LiveSessions {
   /** The sessions in the file, as JSON. */
   #savedText = '[]';
 
-  constructor(parts: ReconcilerParts) {
-    this.#parts = parts;
+  constructor(deps: ReconcilerDeps) {
+    this.#deps = deps;
   }
 
   /** Takes over the sessions of the previous collector. Call it before the first hook call. */
   async load(): Promise<void> {
-    for (const agent of this.#parts.agents) {
+    for (const agent of this.#deps.agents) {
       const name = agent.adapter.agent;
       const format = await TRANSCRIPT_FORMATS.get(name)?.();
       const followed = format?.lacksIds === true ? undefined : format;
       this.#sources.set(name, { observer: createObserver(agent), format: followed });
     }
-    const { savedAt, sessions } = await loadSessions(this.#parts.data);
+    const { savedAt, sessions } = await loadSessions(this.#deps.data);
     this.#savedText = JSON.stringify(sessions);
     for (const saved of sessions) this.#follow(saved, savedAt);
   }
@@ -96,7 +96,7 @@ export class Reconciler implements LiveSessions {
     const sessions = [...this.#sessions.values()].filter((live) => !this.#polls.has(live));
     if (sessions.length === 0) return;
     // Hook calls that wait on disk are older than what is seen now.
-    const flushed = this.#parts.flushSpools();
+    const flushed = this.#deps.flushSpools();
     const polls = sessions.map((live) => {
       const poll = flushed.then(() => this.#poll(live)).finally(() => this.#polls.delete(live));
       this.#polls.set(live, poll);
@@ -189,7 +189,7 @@ export class Reconciler implements LiveSessions {
     const lowerPrompt = (prompt: string): string | undefined => {
       const payload = { session_id: name.session, hook_event_name: 'Prompt' };
       const events = [promptEvent(prompt)];
-      const record = this.#parts.adapters.get(name.agent)?.read(payload, { ...levels, events });
+      const record = this.#deps.adapters.get(name.agent)?.read(payload, { ...levels, events });
       return ownString(record?.events[0]?.data, 'prompt');
     };
     const allowsNumbers = levels.ceiling !== 'none';
@@ -214,7 +214,7 @@ export class Reconciler implements LiveSessions {
 
   /** Returns which signals of an agent have worked in its latest session. */
   describeSignals(name: string): HookState['signals'] {
-    const agent = this.#parts.agents.find(({ adapter }) => adapter.agent === name);
+    const agent = this.#deps.agents.find(({ adapter }) => adapter.agent === name);
     const declared = agent?.coverage.signals ?? {};
     // Commands are looked at only during a request, and need no more than the process.
     const others = (['status', 'transcript'] as const).filter((signal) => signal in declared);
@@ -252,7 +252,7 @@ export class Reconciler implements LiveSessions {
   }
 
   #isWorking({ saved: { agent, session } }: LiveSession): boolean {
-    return this.#parts.adapters.get(agent)?.runStartedAt(session) !== undefined;
+    return this.#deps.adapters.get(agent)?.runStartedAt(session) !== undefined;
   }
 
   async #poll(live: LiveSession): Promise<void> {
@@ -262,7 +262,7 @@ export class Reconciler implements LiveSessions {
     await this.#readTranscript(live).catch((error: unknown) => errors.push(error));
     this.#reportGauges(live);
     await this.#readBranch(live).catch((error: unknown) => errors.push(error));
-    await this.#parts.hookIngest
+    await this.#deps.hookIngest
       .add(live.saved, (adapter) => this.#reconcile(live, adapter), FROM_TRANSCRIPTS)
       .then((stored) => {
         if (stored.some(({ event }) => event.type.endsWith('session.ended'))) live.end();
@@ -271,7 +271,7 @@ export class Reconciler implements LiveSessions {
 
     const [err] = errors;
     if (errors.length > 0 && !live.isFailing) {
-      this.#parts.log.warn({ err, agent: live.saved.agent }, 'cannot follow a session');
+      this.#deps.log.warn({ err, agent: live.saved.agent }, 'cannot follow a session');
     }
     live.isFailing = errors.length > 0;
     if (live.isOver) this.#sessions.delete(toSessionKey(live.saved));
@@ -281,15 +281,15 @@ export class Reconciler implements LiveSessions {
     const { saved, transcript } = live;
     if (transcript === undefined) return;
     if ((await live.resumeIfRewound()) && (await this.#isStored(live))) {
-      await storeResume(this.#parts, saved);
+      await storeResume(this.#deps, saved);
     }
     const isWorking = this.#isWorking(live);
     if (isWorking || live.expectsLines) await transcript.open(saved.session, saved.transcript);
     if (transcript.isOpen) live.signals.add('transcript');
 
     for await (const { steps, missedCalls } of transcript.readOn(isWorking)) {
-      await storeMissedCalls(this.#parts, saved, missedCalls);
-      await storeUnreported(this.#parts, saved, steps);
+      await storeMissedCalls(this.#deps, saved, missedCalls);
+      await storeUnreported(this.#deps, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
   }
@@ -302,7 +302,7 @@ export class Reconciler implements LiveSessions {
 
   async #readBranch({ saved, branch, hasEnded }: LiveSession): Promise<void> {
     const changed = hasEnded ? undefined : await branch.findChange(saved.folder);
-    if (changed !== undefined) await storeBranch(this.#parts, saved, changed);
+    if (changed !== undefined) await storeBranch(this.#deps, saved, changed);
   }
 
   /**
@@ -324,11 +324,11 @@ export class Reconciler implements LiveSessions {
     const events = adapter.reconcile(session, { ...observation, name: newName }, levels);
     if (isGone && events.length === 0) live.end();
     if (events.length > 0) return events;
-    return reopenIfAnswerIsLost(this.#parts.history, adapter, { ...observation, session });
+    return reopenIfAnswerIsLost(this.#deps.history, adapter, { ...observation, session });
   }
 
   async #isStored({ saved: { agent, session } }: LiveSession): Promise<boolean> {
-    const summaries = await this.#parts.history.sessions({ session });
+    const summaries = await this.#deps.history.sessions({ session });
     return summaries.some((summary) => summary.agent === agent);
   }
 
@@ -341,8 +341,8 @@ export class Reconciler implements LiveSessions {
     const isLast = this.#closing.signal.aborted && sessions.length > 0;
     if (text === this.#savedText && !isLast) return;
     this.#savedText = text;
-    await saveSessions(this.#parts.data, sessions).catch((error: unknown) => {
-      this.#parts.log.warn(
+    await saveSessions(this.#deps.data, sessions).catch((error: unknown) => {
+      this.#deps.log.warn(
         { err: error },
         'cannot save the live sessions: after a restart, they are followed from their next hook call',
       );

@@ -19,8 +19,8 @@ import { toStepIdempotencyKey } from '../transcripts/read-file.js';
 import { isImported } from '../transcripts/stored-session.js';
 import type { SavedSession } from './saved-sessions.js';
 
-/** Parts of the collector that store the steps of live sessions. */
-export interface TranscriptParts {
+/** Dependencies of the collector that store the steps of live sessions. */
+export interface TranscriptDeps {
   /**
    * Creates an adapter with the capture levels and the redaction of hooks. It assigns each call to
    * the turn that the transcript names.
@@ -47,16 +47,16 @@ const UNREPORTED =
  * the session: people import the past if they want it.
  */
 export async function storeUnreported(
-  parts: TranscriptParts,
+  deps: TranscriptDeps,
   { agent, session, run, levels }: SavedSession,
   steps: readonly TranscriptStep[],
 ): Promise<void> {
   const unreported = steps.filter(({ events = [] }) =>
     events.some(({ type = '' }) => UNREPORTED.test(type)),
   );
-  const adapter = unreported.length === 0 ? undefined : parts.createAdapter(agent);
+  const adapter = unreported.length === 0 ? undefined : deps.createAdapter(agent);
   if (adapter === undefined) return;
-  const summaries = await parts.history.sessions({ session });
+  const summaries = await deps.history.sessions({ session });
   const known = summaries.find((summary) => summary.agent === agent);
   if (known === undefined) return;
 
@@ -67,22 +67,22 @@ export async function storeUnreported(
   );
   const fresh: AepEvent[] = [];
   const seen = new Set<string>();
-  for await (const event of toEvents(parts, adapter, { steps: present, levels })) {
+  for await (const event of toEvents(deps, adapter, { steps: present, levels })) {
     if (event.session !== session) continue;
-    if (seen.has(event.id) || (await parts.history.has(undefined, event.id))) continue;
+    if (seen.has(event.id) || (await deps.history.has(undefined, event.id))) continue;
     seen.add(event.id);
-    if (await isReportedPrompt(parts.history, event)) continue;
-    const placed = run === undefined ? await assignRunByTime(parts.history, event) : event;
-    if (!(await isStoredAnswer(parts.history, placed))) fresh.push(placed);
+    if (await isReportedPrompt(deps.history, event)) continue;
+    const placed = run === undefined ? await assignRunByTime(deps.history, event) : event;
+    if (!(await isStoredAnswer(deps.history, placed))) fresh.push(placed);
   }
   if (fresh.length === 0) return;
   const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, fresh);
-  await parts.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
 }
 
 /** Yields the Events of some steps. Skips a step that is not what a hook could have sent. */
 async function* toEvents(
-  { readStep }: TranscriptParts,
+  { readStep }: TranscriptDeps,
   adapter: HookAdapter,
   { steps, levels }: { readonly steps: readonly TranscriptStep[] } & Pick<SavedSession, 'levels'>,
 ): AsyncGenerator<AepEvent> {
@@ -101,7 +101,7 @@ async function* toEvents(
 
 /** Returns whether an Event is a prompt during a turn that a hook call has reported as well. */
 async function isReportedPrompt(
-  history: TranscriptParts['history'],
+  history: TranscriptDeps['history'],
   { session, type, data }: AepEvent,
 ): Promise<boolean> {
   if (!type.endsWith(`.${ADDED_PROMPT}`)) return false;
@@ -113,7 +113,7 @@ async function isReportedPrompt(
 
 /** Returns whether an Event adds the answer to the end of a run, and that end has it already. */
 async function isStoredAnswer(
-  history: TranscriptParts['history'],
+  history: TranscriptDeps['history'],
   { session, run, type, data }: AepEvent,
 ): Promise<boolean> {
   if (!type.endsWith(`.${OTHER_ANSWER}`) || data?.is_answer !== true) return false;
@@ -126,7 +126,7 @@ async function isStoredAnswer(
 
 /** Stores steps in place of hook calls that the agent has not made, unless they are outdated. */
 export async function storeMissedCalls(
-  parts: TranscriptParts,
+  deps: TranscriptDeps,
   live: SavedSession,
   steps: readonly TranscriptStep[],
 ): Promise<void> {
@@ -137,15 +137,15 @@ export async function storeMissedCalls(
     for (const step of steps) {
       if (isOutdated(step, live.run, adapter.runStartedAt(session))) continue;
       const payload = { ...step.payload, session_id: session };
-      const made = adapter.place(await parts.readStep({ ...step, payload }, adapter, levels));
+      const made = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
       live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
       events.push(...made);
     }
     return events;
   };
 
-  await parts.flushSpools();
-  await parts.hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+  await deps.flushSpools();
+  await deps.hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
 }
 
 /**
@@ -165,21 +165,21 @@ function isOutdated(step: TranscriptStep, run: string | undefined, startedAt = I
 
 /** Stores that a session continues, although its agent has reported its end. */
 export async function storeResume(
-  parts: TranscriptParts,
+  deps: TranscriptDeps,
   { agent, session, levels }: SavedSession,
 ): Promise<void> {
   const payload = { session_id: session, hook_event_name: 'SessionStart' };
   const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, levels);
-  await parts.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
 }
 
 /** Stores the Git branch of a session, unless the history has it. */
 export async function storeBranch(
-  parts: TranscriptParts,
+  deps: TranscriptDeps,
   { agent, session, levels }: SavedSession,
   branch: string,
 ): Promise<void> {
-  const summaries = await parts.history.sessions({ session });
+  const summaries = await deps.history.sessions({ session });
   const activity = summaries.find((summary) => summary.agent === agent)?.activity;
   // A capture level that leaves out the folder would leave out the branch, too.
   if (typeof activity?.folder !== 'string' || activity.branch === branch) return;
@@ -188,7 +188,7 @@ export async function storeBranch(
   const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };
   const payload = { session_id: session, hook_event_name: 'Branch' };
   const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, options);
-  await parts.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
 }
 
 /**
@@ -196,7 +196,7 @@ export async function storeBranch(
  * transcripts do not name runs alike.
  */
 async function assignRunByTime(
-  history: TranscriptParts['history'],
+  history: TranscriptDeps['history'],
   event: AepEvent,
 ): Promise<AepEvent> {
   const starts = history.events({

@@ -28,8 +28,8 @@ export const FROM_TRANSCRIPTS: Ingress = {
   via: 'adapter',
 };
 
-/** Parts of the collector that store what transcripts say. */
-export interface StoreParts {
+/** Dependencies of the collector that store what transcripts say. */
+export interface StoreDeps {
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: History;
   readonly hub: Pick<Hub, 'prepare'>;
@@ -71,12 +71,12 @@ export class FileImport {
   missingSession: string | undefined;
   /** The sessions that start in this file. */
   readonly startedSessions: Set<string> = new Set<string>();
-  readonly #parts: StoreParts;
+  readonly #deps: StoreDeps;
   readonly #options: FileOptions;
   readonly #sessions = new BoundedMap<StoredSession>(MAX_SESSIONS);
 
-  constructor(parts: StoreParts, options: FileOptions) {
-    this.#parts = parts;
+  constructor(deps: StoreDeps, options: FileOptions) {
+    this.#deps = deps;
     this.#options = options;
   }
 
@@ -89,7 +89,7 @@ export class FileImport {
   }
 
   async #storeSession(session: string, events: readonly AepEvent[]): Promise<void> {
-    const { history, hookIngest } = this.#parts;
+    const { history, hookIngest } = this.#deps;
     const { agent, totals, wantedSessions, addsText } = this.#options;
     if (events.some(({ type }) => type === 'session.started')) {
       this.startedSessions.add(session);
@@ -121,7 +121,7 @@ export class FileImport {
   ): Promise<readonly AepEvent[] | undefined> {
     const { agent, skipsHooked, adopts, canWait } = this.#options;
     const stored =
-      this.#sessions.get(session) ?? new StoredSession(this.#parts.history, agent, session);
+      this.#sessions.get(session) ?? new StoredSession(this.#deps.history, agent, session);
     this.#sessions.set(session, stored);
 
     const found = await stored.findNew(events, { adopt: adopts, canWait });
@@ -135,7 +135,7 @@ export class FileImport {
 
   /** Stored Events keep their positions and links. Only their data changes. */
   async #addText(source: string, events: readonly AepEvent[]): Promise<void> {
-    const { history, hub } = this.#parts;
+    const { history, hub } = this.#deps;
     const richer: WireEvent[] = [];
     for (const event of events) {
       const stored = (await history.event(source, event.id))?.event;

@@ -4,7 +4,7 @@ import type { FoundTranscripts, ImportProgress } from '@aepkit/api';
 import { HubError } from '@aepkit/hub';
 import { backgroundTimers, delay, ownString, serial } from '@aepkit/utils';
 
-import { type ImportParts, ImportRun, saveImported } from './import-run.js';
+import { type ImportDeps, ImportRun, saveImported } from './import-run.js';
 import { ImportedFiles, type ImportQuery } from './imported-files.js';
 import { describeTranscripts, IMPORTABLE } from './new-files.js';
 import { createProgress } from './progress.js';
@@ -27,7 +27,7 @@ interface Job {
 
 /** Imports the past of agents. One import runs at a time. */
 export class Imports {
-  readonly #parts: ImportParts;
+  readonly #deps: ImportDeps;
   readonly #imported: ImportedFiles;
   readonly #loaded: Promise<void>;
   readonly #inOrder = serial();
@@ -38,10 +38,10 @@ export class Imports {
   #automatic: Job | undefined;
 
   /** Create it before the collector stores Events. */
-  constructor(folder: string, parts: ImportParts) {
-    this.#parts = parts;
+  constructor(folder: string, deps: ImportDeps) {
+    this.#deps = deps;
     this.#imported = new ImportedFiles(folder);
-    this.#loaded = this.#imported.load(parts.history.offset());
+    this.#loaded = this.#imported.load(deps.history.offset());
   }
 
   /** Returns what an import would read. */
@@ -75,7 +75,7 @@ export class Imports {
     await this.#loaded;
     if (this.#imported.unfinished === undefined || this.#progress?.state === 'running') return;
     this.#imported.unfinished = undefined;
-    await saveImported(this.#imported, this.#parts);
+    await saveImported(this.#imported, this.#deps);
   }
 
   /**
@@ -107,7 +107,7 @@ export class Imports {
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all([this.#started?.done, this.#automatic?.done]);
-    await this.#parts.thread.stop();
+    await this.#deps.thread.stop();
   }
 
   async #poll(isWanted: () => boolean): Promise<boolean> {
@@ -123,7 +123,7 @@ export class Imports {
     const signal = AbortSignal.any([stopping.signal, this.#closing.signal]);
     const done = this.#inOrder(async () => {
       // The thread may be in the middle of a line of gigabytes.
-      const stopThread = (): void => void this.#parts.thread.stop();
+      const stopThread = (): void => void this.#deps.thread.stop();
       signal.addEventListener('abort', stopThread);
       await this.#loaded;
       return await work(signal).finally(() => signal.removeEventListener('abort', stopThread));
@@ -138,24 +138,24 @@ export class Imports {
   ): Promise<boolean> {
     const imported = this.#imported;
     imported.unfinished = query;
-    await saveImported(imported, this.#parts);
+    await saveImported(imported, this.#deps);
 
     let state: ImportProgress['state'] = 'done';
     try {
       const options = { query, isAutomatic: false, imported, progress, signal };
-      await new ImportRun(this.#parts, options).run();
+      await new ImportRun(this.#deps, options).run();
       imported.unfinished = undefined;
       imported.keepUp(query);
-      await saveImported(imported, this.#parts);
+      await saveImported(imported, this.#deps);
     } catch (error) {
       state = signal.aborted ? 'stopped' : 'failed';
       if (state === 'failed') {
         progress.error = describeFailure(error);
-        this.#parts.log.error({ err: error }, 'the import of transcripts failed');
+        this.#deps.log.error({ err: error }, 'the import of transcripts failed');
       }
     }
     // This frees the memory that the import has needed, and closes files that were read ahead.
-    await this.#parts.thread.stop();
+    await this.#deps.thread.stop();
     Object.assign(progress, { state, endedAt: Date.now(), remainingMs: null });
     return state !== 'failed';
   }
@@ -166,12 +166,12 @@ export class Imports {
     try {
       for (const query of imported.queries) {
         const options = { query, isAutomatic: true, imported, progress, signal };
-        await new ImportRun(this.#parts, options).run();
+        await new ImportRun(this.#deps, options).run();
       }
       return true;
     } catch (error) {
-      if (!signal.aborted) this.#parts.log.warn({ err: error }, 'cannot import new transcripts');
-      await this.#parts.thread.stop();
+      if (!signal.aborted) this.#deps.log.warn({ err: error }, 'cannot import new transcripts');
+      await this.#deps.thread.stop();
       return signal.aborted;
     }
   }

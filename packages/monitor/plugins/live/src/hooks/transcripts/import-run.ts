@@ -11,7 +11,7 @@ import { errorCode } from '@aepkit/utils/files';
 import { Slices } from '@aepkit/utils/slices';
 
 import { isFinal } from '../ingest.js';
-import { FileImport, type StoreParts } from './import-file.js';
+import { FileImport, type StoreDeps } from './import-file.js';
 import type { FileResult, ImportedFiles, ImportQuery } from './imported-files.js';
 import {
   findCheckpoint,
@@ -33,8 +33,8 @@ interface CapturePlan {
   readonly redaction: RedactorOptions;
 }
 
-/** Parts of the collector that an import needs. */
-export interface ImportParts extends StoreParts {
+/** Dependencies of the collector that an import needs. */
+export interface ImportDeps extends StoreDeps {
   readonly thread: ReadThread;
   /** Returns the settings in force, or those with another capture level. */
   readonly planCapture: (capture: Capture | undefined) => CapturePlan;
@@ -67,7 +67,7 @@ interface Queued {
 
 /** Imports the transcripts of a query. */
 export class ImportRun {
-  readonly #parts: ImportParts;
+  readonly #deps: ImportDeps;
   readonly #options: RunOptions;
   readonly #project: readonly string[] | undefined;
   /** The next file is the last one. */
@@ -80,9 +80,9 @@ export class ImportRun {
   #savedAt = performance.now();
   #hasChanges = false;
 
-  constructor(parts: ImportParts, options: RunOptions) {
+  constructor(deps: ImportDeps, options: RunOptions) {
     const { project } = options.query;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#options = options;
     this.#project = project === undefined ? undefined : folderNames(project);
   }
@@ -109,7 +109,7 @@ export class ImportRun {
       query.from ?? IMPORTABLE,
       query.since,
     );
-    await this.#parts.flushSpools();
+    await this.#deps.flushSpools();
 
     const wanted: Transcript[] = [];
     const slices = new Slices();
@@ -149,7 +149,7 @@ export class ImportRun {
     const before = progress.bytesDone;
     const startedAt = performance.now();
     const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
-    const target = new FileImport(this.#parts, {
+    const target = new FileImport(this.#deps, {
       agent: file.agent,
       totals: progress,
       wantedSessions: query.project === undefined ? undefined : imported.sessionsOf(query.project),
@@ -190,7 +190,7 @@ export class ImportRun {
     target: FileImport,
     onRead: (offset: number) => void,
   ): Promise<FileResult> {
-    const { history } = this.#parts;
+    const { history } = this.#deps;
     const { query, isAutomatic, progress, signal } = this.#options;
     const opened = this.#open(queued);
     for (;;) {
@@ -224,7 +224,7 @@ export class ImportRun {
     if (queued.opened !== undefined) return queued.opened;
     const { file } = queued;
     const { query, imported } = this.#options;
-    const { levels, redaction } = this.#parts.planCapture(query.capture);
+    const { levels, redaction } = this.#deps.planCapture(query.capture);
     const request = {
       file,
       isQuiet: isQuiet(file, this.#foundAt),
@@ -239,7 +239,7 @@ export class ImportRun {
   /** Throws after a stop, because a call would start the thread again. */
   get #thread(): ReadThread {
     this.#options.signal.throwIfAborted();
-    return this.#parts.thread;
+    return this.#deps.thread;
   }
 
   /** Throws errors that the next file would have, too. */
@@ -252,7 +252,7 @@ export class ImportRun {
     // The message of an error can quote the file.
     const cause = isUnreadable ? error.cause : error;
     const code = errorCode(cause) ?? ownString(cause, 'name');
-    this.#parts.log.warn({ path, code }, 'cannot import a transcript');
+    this.#deps.log.warn({ path, code }, 'cannot import a transcript');
     return { state: 'unreadable' };
   }
 
@@ -260,14 +260,14 @@ export class ImportRun {
     if (!this.#hasChanges) return;
     this.#hasChanges = false;
     this.#savedAt = performance.now();
-    await saveImported(this.#options.imported, this.#parts);
+    await saveImported(this.#options.imported, this.#deps);
   }
 }
 
 /** Never rejects: on a full disk, the error of the history says more. */
 export async function saveImported(
   imported: ImportedFiles,
-  { history, log }: Pick<ImportParts, 'history' | 'log'>,
+  { history, log }: Pick<ImportDeps, 'history' | 'log'>,
 ): Promise<void> {
   await imported.save(history.offset()).catch((error: unknown) => {
     log.warn({ err: error }, 'cannot note which transcripts were imported');
