@@ -207,17 +207,19 @@ export const scenarios = [
       await steps.reached(costly.hold);
       await t.agree('after two failures', { phase: 'pausing' });
       costly.hold.open();
-      await t.shows('the loop', '.card', [/The same Bash call failed 2 times\. Go on, or stop\?/]);
+      await t.shows('the loop', '.card', [
+        /The same Bash call failed 2 times\. Continue or stop\?/,
+      ]);
       await t.notified('of the loop', [{ title: /is paused/, text: /Bash call failed 2 times/ }]);
       await takePictures(page, 'guardrail-loop');
       t.expectNow('the call during the question', t.exists('build.sh.started'), false);
-      await click('Go on');
+      await click('Continue');
       await t.started('build.sh');
 
       await t.agree('after the costly answer', { phase: 'pausing' });
       t.finish('build.sh');
       await t.shows('the cost', '.card:not(.settled)', [
-        /This turn has cost \$[^]*Go on, up to \$/,
+        /This turn has cost \$[^]*Continue, up to \$/,
       ]);
       await takePictures(page, 'guardrail-cost');
       await click('Stop');

@@ -1,4 +1,4 @@
-// The content of the card with which a guardrail asks "Go on, or stop?".
+// The content of the card on which a guardrail asks whether to continue.
 import { describeGuardrailReason, GUARDRAIL_OPTIONS, type GuardrailReason } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
@@ -21,7 +21,7 @@ export function GuardrailQuestion({ question, reason, onDecide }: GuardrailProps
   return (
     <>
       <p class="reason">
-        <Reason question={question} reason={reason} /> <span>Go on, or stop?</span>
+        <Reason question={question} reason={reason} /> <span>Continue or stop?</span>
       </p>
       {reason.rule !== 'failures' && <CostDetails question={question} reason={reason} />}
       {hasBrowserKey() && (
@@ -71,7 +71,7 @@ function CostDetails({
   );
 }
 
-/** Returns what happens without an answer, and after "Go on". */
+/** Returns what happens without an answer, and after "Continue". */
 export function describeGuardrailEnd(
   { question, expiresAt }: Question,
   reason: GuardrailReason,
@@ -83,5 +83,5 @@ export function describeGuardrailEnd(
   const end = `If nobody answers, ${canStop ? 'it stops' : 'the call is denied'} in ${wait}.`;
   if (reason.rule !== 'failures') return end;
   const more = formatCount(reason.next - reason.times, 'more failure');
-  return `${end} If you go on, aepkit asks again after ${more}.`;
+  return `${end} If you continue, aepkit asks again after ${more}.`;
 }

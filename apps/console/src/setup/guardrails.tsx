@@ -7,7 +7,7 @@ export function Guardrails() {
     <Step
       id="guardrails"
       title="Guardrails"
-      text='aepkit pauses an agent before its next call, and asks you "Go on, or stop?". Costs are estimates at list prices.'
+      text="aepkit pauses an agent before its next call, and asks whether to continue. Costs are estimates at list prices."
     >
       <Field setting="guardrail-failures" label="If the same call fails" placeholder="off" />
       <Field setting="guardrail-turn-usd" label="If one turn costs" placeholder="off" />

@@ -280,7 +280,7 @@ describe('a pause by aepkit', () => {
   const COST = { rule: 'turn-cost', usd: 5, next: 10 };
 
   it.for([
-    ['Go on, up to $10', 'go-on'],
+    ['Continue, up to $10', 'go-on'],
     ['Stop', 'stop'],
   ] as const)('"%s" sends %s', async ([label, option], { collector }) => {
     await ask(pausedBy(COST, 'go-on', 'stop'));
@@ -291,7 +291,7 @@ describe('a pause by aepkit', () => {
 
   it('an agent that cannot be stopped gets "Deny this call" instead', async () => {
     await ask(pausedBy({ rule: 'failures', times: 3, next: 6 }, 'go-on', 'deny-call'));
-    expect(enabledButtons()).toEqual(['Go on', 'Deny this call']);
+    expect(enabledButtons()).toEqual(['Continue', 'Deny this call']);
     expect(pageText()).toContain('If nobody answers, the call is denied');
   });
 

@@ -11,14 +11,14 @@ import { formatCost } from './format.js';
  */
 export const GUARDRAIL_SUBJECT = 'brake';
 
-/** Labels of its options, by id. `deny-call` replaces `stop` if the agent cannot be stopped. */
+/** Button labels by option id. `deny-call` replaces `stop` if the agent cannot be stopped. */
 export const GUARDRAIL_OPTIONS: ReadonlyMap<string, string> = new Map([
-  ['go-on', 'Go on'],
+  ['go-on', 'Continue'],
   ['stop', 'Stop'],
   ['deny-call', 'Deny this call'],
 ]);
 
-/** Why a guardrail has paused an agent. After "Go on", it asks again at `next`. */
+/** Why a guardrail has paused an agent. After "Continue", it asks again at `next`. */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
   | { rule: 'turn-cost' | 'day-cost'; usd: number; next: number }

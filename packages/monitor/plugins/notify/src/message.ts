@@ -158,7 +158,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
     return {
       titleEnd: ' is paused',
       action: 'is paused by aepkit',
-      warning: `${describeGuardrailReason(guardrail)} Go on, or stop?`,
+      warning: `${describeGuardrailReason(guardrail)} Continue or stop?`,
       content: '',
       needsContent: false,
       options: [...GUARDRAIL_OPTIONS.keys()].filter((option) => offered.includes(option)),

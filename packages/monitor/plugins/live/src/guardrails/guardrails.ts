@@ -11,7 +11,7 @@ import type { GuardrailValues } from './settings.js';
 
 /** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
 const ANSWER_MS = 600_000;
-/** Turns for which an answer "Go on" is remembered. */
+/** Turns for which an answer "Continue" is remembered. */
 const MAX_TURNS = 1000;
 
 /** Failures and cost that a person has accepted for a turn. */
@@ -21,10 +21,10 @@ interface Allowance {
   usd: number;
 }
 
-/** A reason to ask, and what "Go on" changes. */
+/** A reason to ask, and what "Continue" changes. */
 interface Violation {
   readonly reason: GuardrailReason;
-  readonly onGoOn: () => void;
+  readonly onContinue: () => void;
 }
 
 /** What {@link Guardrails} depends on. */
@@ -71,7 +71,8 @@ export class Guardrails {
       (await this.#checkDayCost());
     if (violation === undefined) return;
 
-    const { reason, onGoOn } = violation;
+    const { reason, onContinue } = violation;
+    // Stored Events keep their original wording. The page and notifications have their own.
     const prompt = `${describeGuardrailReason(reason)} Go on, or stop?`;
     const data = { [GUARDRAIL_SUBJECT]: reason };
     pauses.ask(name, turn.run, {
@@ -79,7 +80,7 @@ export class Guardrails {
       prompt,
       data,
       waitMs: ANSWER_MS,
-      onGoOn,
+      onContinue,
     });
   }
 
@@ -91,7 +92,7 @@ export class Guardrails {
     const { tool, times, lastCall } = loop;
     return {
       reason: { rule: 'failures', tool, times, next: times + limit },
-      onGoOn() {
+      onContinue() {
         allowance.afterCall = lastCall;
       },
     };
@@ -105,7 +106,7 @@ export class Guardrails {
     if (reason === undefined) return undefined;
     return {
       reason,
-      onGoOn() {
+      onContinue() {
         allowance.usd = reason.next;
       },
     };
@@ -123,7 +124,7 @@ export class Guardrails {
     return {
       reason,
       // Several agents can ask about the same day.
-      onGoOn() {
+      onContinue() {
         day.usd = Math.max(day.usd, reason.next);
       },
     };

@@ -26,7 +26,7 @@ const TRIGGERS =
   /^(?:run\.started|progress\.status|tool\.(?:failed|completed)|x\.[^.]+\.(?:tool\.status|run\.usage))$/;
 
 /**
- * Pauses an agent and asks "Go on, or stop?" if the same call keeps failing, or if a turn or the
+ * Pauses an agent and asks whether to continue if the same call keeps failing, or if a turn or the
  * day passes a cost. It does nothing until one of its settings is set.
  */
 export const guardrailsPlugin = definePlugin({

@@ -91,8 +91,8 @@ function soon(): number {
 }
 
 /**
- * Returns the reason if a cost has reached its limit, or what a person has allowed since. "Go on"
- * allows up to the next multiple of the limit.
+ * Returns the reason if a cost has reached its limit, or what a person has allowed since.
+ * "Continue" allows up to the next multiple of the limit.
  */
 export function checkCost(
   rule: 'turn-cost' | 'day-cost',

@@ -22,7 +22,7 @@ export interface Pauses {
   /** Returns whether a session could wait now, and is not yet asked to stop or pause. */
   canAsk(name: SessionName): boolean;
   /**
-   * Pauses the agent before its next call of this run, and then asks "Go on, or stop?". Does
+   * Pauses the agent before its next call of this run, and then asks whether to continue. Does
    * nothing unless `canAsk` is true. If the run ends first, nobody is asked.
    */
   ask(name: SessionName, run: string, question: PauseQuestion): void;

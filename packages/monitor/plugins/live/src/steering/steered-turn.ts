@@ -1,12 +1,15 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
-import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
+import type { PhaseName } from '@aepkit/activity';
 import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 import type { SessionName } from '../hooks/index.js';
 
-/** Asks "Go on, or stop?" while an agent is paused. */
+/** Stored Events keep their original wording. The page and notifications label options by id. */
+const STORED_LABELS = { 'go-on': 'Go on', stop: 'Stop', 'deny-call': 'Deny this call' };
+
+/** Asks whether to continue while an agent is paused. */
 export interface PauseQuestion {
   /** The `subject` of its request. */
   readonly subject: string;
@@ -17,7 +20,7 @@ export interface PauseQuestion {
   /** Time for an answer in milliseconds. After it, the turn is stopped. */
   readonly waitMs: number;
   /** Called if a person lets the agent continue. */
-  readonly onGoOn: () => void;
+  readonly onContinue: () => void;
 }
 
 /** The command that has changed a phase. */
@@ -89,12 +92,12 @@ export function openRequest(
   if (adapter.openRun(name.session) !== run) return [];
 
   const { subject, prompt } = question;
-  const ids = ['go-on', canStop ? 'stop' : 'deny-call'];
+  const ids = ['go-on', canStop ? 'stop' : 'deny-call'] as const;
   const data = {
     ...question.data,
     kind: 'other',
     prompt,
-    options: ids.map((id) => ({ id, label: GUARDRAIL_OPTIONS.get(id) ?? id })),
+    options: ids.map((id) => ({ id, label: STORED_LABELS[id] })),
     expires_at: new Date(expiresAt).toISOString(),
     respond_via: ['control'],
   };

@@ -83,7 +83,7 @@ export class Steerer {
     if (turn.phase === 'cancelling') return;
     turn.cause = cause;
     turn.answer = 'go-on';
-    turn.question?.onGoOn();
+    turn.question?.onContinue();
     void this.#finish(turn, 'go');
   }
 

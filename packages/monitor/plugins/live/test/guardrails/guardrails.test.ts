@@ -141,7 +141,7 @@ describe('failures', () => {
       prompt: 'The same Bash call failed 2 times. Go on, or stop?',
       data: { brake: { rule: 'failures', tool: 'Bash', times: 2, next: 4 } },
       waitMs: 600_000,
-      onGoOn: expect.any(Function),
+      onContinue: expect.any(Function),
     });
   });
 
@@ -151,13 +151,13 @@ describe('failures', () => {
     expect(await session.check()).toBeDefined();
   });
 
-  it('"Go on" allows as many failures again, in that turn only', async () => {
+  it('"Continue" allows as many failures again, in that turn only', async () => {
     const { session, open } = await start(FAILURES);
     const other = open();
     other.fail(2);
     session.fail(2);
     expect(await session.check()).toBeDefined();
-    (await session.check())?.onGoOn();
+    (await session.check())?.onContinue();
     session.fail(1);
     expect(await session.check()).toBeUndefined();
     expect(await other.check()).toBeDefined();
@@ -203,7 +203,7 @@ describe('failures', () => {
 });
 
 describe('the cost of a turn', () => {
-  it('a turn asks at its limit, and after "Go on" at the next multiple', async () => {
+  it('a turn asks at its limit, and after "Continue" at the next multiple', async () => {
     const { session } = await start(TURN_COST);
     session.spend(4.5);
     expect(await session.check()).toBeUndefined();
@@ -212,7 +212,7 @@ describe('the cost of a turn', () => {
     session.spend(7.256);
     const question = await session.check();
     expect(question?.reason).toEqual({ rule: 'turn-cost', usd: 12.26, next: 15 });
-    question?.onGoOn();
+    question?.onContinue();
     session.spend(2);
     expect(await session.check()).toBeUndefined();
     session.spend(1);
@@ -223,7 +223,7 @@ describe('the cost of a turn', () => {
     const { session, open } = await start(TURN_COST);
     const other = open();
     session.spend(50);
-    (await session.check())?.onGoOn();
+    (await session.check())?.onContinue();
     session.startTurn();
     for (const each of [session, other]) {
       expect(await each.check()).toBeUndefined();
@@ -253,14 +253,14 @@ describe('the cost of a day', () => {
     expect((await session.check())?.reason).toEqual({ rule: 'day-cost', usd: 20, next: 40 });
   });
 
-  it('"Go on" counts for every agent, and a late one does not lower the allowance', async () => {
+  it('"Continue" counts for every agent, and a late one does not lower the allowance', async () => {
     const { session, open } = await start(DAY_COST);
     const other = open();
     session.spend(20);
     const early = await session.check();
     other.spend(20);
-    (await other.check())?.onGoOn();
-    early?.onGoOn();
+    (await other.check())?.onContinue();
+    early?.onContinue();
     expect(await session.check()).toBeUndefined();
   });
 
@@ -268,10 +268,10 @@ describe('the cost of a day', () => {
     const { session, clock } = await start(DAY_COST);
     session.spend(100);
     const question = await session.check();
-    question?.onGoOn();
+    question?.onContinue();
     await clock.advance(DAY_MS);
     expect(await session.check()).toBeUndefined();
-    question?.onGoOn();
+    question?.onContinue();
     session.spend(20);
     expect(await session.check()).toBeDefined();
   });
@@ -299,7 +299,7 @@ describe('the settings', () => {
     for (const rule of ['failures', 'turn-cost', 'day-cost']) {
       const question = await session.check();
       expect(question?.reason).toMatchObject({ rule });
-      question?.onGoOn();
+      question?.onContinue();
     }
     expect(await session.check()).toBeUndefined();
   });

@@ -1,4 +1,4 @@
-// A pause that asks "Go on, or stop?".
+// A pause that asks whether to continue.
 import { OWNER } from '@aepkit/access';
 import { buildActivity } from '@aepkit/activity';
 import { expect, it } from 'vitest';
@@ -12,14 +12,14 @@ const WAIT_MS = 600_000;
 /** Starts a session that waits at its question. */
 async function startAsking(agent?: string) {
   const stage = await startStage(agent);
-  const onGoOn = await stage.session.ask();
+  const onContinue = await stage.session.ask();
   const call = await stage.session.arrive();
   const afterRequest = () =>
     stage.session
       .events()
       .filter(({ type }) => type.startsWith('attention.'))
       .slice(1);
-  return { ...stage, onGoOn, call, afterRequest };
+  return { ...stage, onContinue, call, afterRequest };
 }
 
 it('the question is asked once, and only when the agent waits', async () => {
@@ -47,11 +47,11 @@ it('the question is asked once, and only when the agent waits', async () => {
   ]);
 });
 
-it('"Go on" lets the call pass, and a second answer is not taken', async () => {
-  const { session, call, onGoOn, afterRequest } = await startAsking();
+it('"Continue" lets the call pass, and a second answer is not taken', async () => {
+  const { session, call, onContinue, afterRequest } = await startAsking();
   expect(await session.answer({ option: 'go-on' })).toBe('accepted');
   expect(call.response).toEqual(GO);
-  expect(onGoOn).toHaveBeenCalledOnce();
+  expect(onContinue).toHaveBeenCalledOnce();
   expect(afterRequest()).toMatchObject([
     { type: 'attention.answered', data: { answer: { option: 'go-on' }, by: 'desk' } },
     { type: 'attention.resolved', data: { resolution: 'answered' } },
@@ -60,23 +60,23 @@ it('"Go on" lets the call pass, and a second answer is not taken', async () => {
   expect(session.isArmed()).toBe(false);
 });
 
-it('"Stop" ends the turn, and a "Go on" that crosses it is rejected', async () => {
-  const { session, call, onGoOn, afterRequest } = await startAsking();
+it('"Stop" ends the turn, and a "Continue" that crosses it is rejected', async () => {
+  const { session, call, onContinue, afterRequest } = await startAsking();
   await session.answer({ option: 'stop' });
   expect(await session.answer({ option: 'go-on' })).toBe('invalid');
   await session.stop();
   expect(call.response).toMatchObject(END_TURN);
-  expect(onGoOn).not.toHaveBeenCalled();
+  expect(onContinue).not.toHaveBeenCalled();
   expect(session.isArmed()).toBe(true);
   expect(afterRequest()).toMatchObject([{ data: { answer: { option: 'stop' } } }, {}]);
 });
 
 it.for(['qwen-code', 'opencode'])('"Deny this call" lets the turn of %s go on', async (agent) => {
-  const { session, call, onGoOn, plugins, afterRequest } = await startAsking(agent);
+  const { session, call, onContinue, plugins, afterRequest } = await startAsking(agent);
   await session.answer({ option: 'deny-call' });
   expect([call.response?.verdict, session.phases().at(-1)]).toEqual(['stop', 'working']);
   expect(afterRequest()).toMatchObject([{ data: { answer: { option: 'deny-call' } } }, {}]);
-  expect(onGoOn).not.toHaveBeenCalled();
+  expect(onContinue).not.toHaveBeenCalled();
   expect(plugins.sent).not.toContainEqual(expect.objectContaining({ type: 'stop' }));
 });
 
@@ -109,13 +109,13 @@ it.for([{ option: 'allow' }, { text: 'carry on' }, {}])(
 );
 
 it('a question without an answer times out, and stops the turn', async () => {
-  const { clock, call, onGoOn, afterRequest } = await startAsking();
+  const { clock, call, onContinue, afterRequest } = await startAsking();
   await clock.advance(WAIT_MS - 1);
   expect(call.response).toBeUndefined();
   await clock.advance(1);
   expect(call.response).toMatchObject(END_TURN);
   expect(afterRequest()).toMatchObject([{ type: 'attention.timeout' }]);
-  expect(onGoOn).not.toHaveBeenCalled();
+  expect(onContinue).not.toHaveBeenCalled();
 });
 
 it('a question times out before its hook does', async () => {
@@ -127,20 +127,20 @@ it('a question times out before its hook does', async () => {
 });
 
 it('an answer is rejected if the question times out while it is checked', async () => {
-  const { session, clock, onGoOn, delayTerminalSearch } = await startAsking();
+  const { session, clock, onContinue, delayTerminalSearch } = await startAsking();
   const endSearch = delayTerminalSearch();
   const outcome = session.answer({ option: 'go-on' });
   await clock.advance(WAIT_MS);
   await endSearch();
   expect(await outcome).toBe('invalid');
-  expect(onGoOn).not.toHaveBeenCalled();
+  expect(onContinue).not.toHaveBeenCalled();
 });
 
 it('a question is withdrawn if the agent stops waiting', async () => {
-  const { call, onGoOn, afterRequest } = await startAsking();
+  const { call, onContinue, afterRequest } = await startAsking();
   await call.abort();
   expect(afterRequest()).toMatchObject([{ data: { resolution: 'auto' } }]);
-  expect(onGoOn).not.toHaveBeenCalled();
+  expect(onContinue).not.toHaveBeenCalled();
 });
 
 it.for(['resume', 'next turn'])('a question that a %s overtakes is never asked', async (change) => {

@@ -17,7 +17,7 @@ import {
   LIVE_SESSIONS,
 } from '../../src/hooks/index.js';
 import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
-import { PAUSES, type PauseQuestion, steeringPlugin } from '../../src/steering/index.js';
+import { type PauseQuestion, PAUSES, steeringPlugin } from '../../src/steering/index.js';
 import { FIND_TERMINAL, type FindTerminal } from '../../src/terminal/index.js';
 import { fakeAgentPlugins, fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
@@ -149,13 +149,13 @@ export function createStage() {
         return call;
       },
       canAsk: () => endpoint.service(PAUSES)?.canAsk(name),
-      /** Asks "Go on, or stop?", as a guardrail does. Returns the spy for "Go on". */
+      /** Asks whether to continue, as a guardrail does. Returns the spy for "Continue". */
       async ask(changes: Partial<PauseQuestion> = {}) {
-        const onGoOn = vi.fn();
+        const onContinue = vi.fn();
         const question = { subject: 'brake', prompt: 'Go on?', data: { n: 1 }, waitMs: 600_000 };
-        endpoint.service(PAUSES)?.ask(name, self.run, { ...question, onGoOn, ...changes });
+        endpoint.service(PAUSES)?.ask(name, self.run, { ...question, onContinue, ...changes });
         await tick();
-        return onGoOn;
+        return onContinue;
       },
     };
     live.set(name);
