@@ -1,7 +1,13 @@
 // @vitest-environment happy-dom
 import { ANONYMOUS } from '@aepkit/access/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
-import { ALWAYS_ALLOW, formatRule, LEAVES_SANDBOX, type Preview } from '@aepkit/preview';
+import {
+  ALWAYS_ALLOW,
+  formatRule,
+  LEAVES_SANDBOX,
+  PLAIN_SECRET_NOTE,
+  type Preview,
+} from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
@@ -167,6 +173,22 @@ describe('a permission request', () => {
 });
 
 describe('nobody allows what they cannot see', () => {
+  it('a card says that a secret was removed only if one was', async ({ collector }) => {
+    collector.respond(PREVIEW, buildPreview());
+    await ask({ event: 'plain' });
+    expect(pageText()).not.toContain(PLAIN_SECRET_NOTE);
+    collector.respond(PREVIEW, buildPreview('TOKEN=\ue000 make', { secrets: '\ue000' }));
+    await ask({ event: 'with-secret' });
+    expect(pageText()).toContain(PLAIN_SECRET_NOTE);
+  });
+
+  it('a browser that cannot decide does not ask for the preview', async ({ collector }) => {
+    const respond = vi.fn(() => buildPreview());
+    collector.respond(PREVIEW, respond);
+    await ask({ respondVia: 'terminal' });
+    expect(respond).not.toHaveBeenCalled();
+  });
+
   it.for([
     ['the command was not stored', { ...offeringRule('prompt'), command: null }, buildPreview()],
     ['a part is hidden', offeringRule('terminal'), buildPreview()],

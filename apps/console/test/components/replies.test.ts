@@ -253,6 +253,7 @@ describe('after sending', () => {
     expect([onArrival.mock.calls.length, draft(), enabledButtons()]).toEqual([0, '', ['Send']]);
 
     await becomes('arrived');
+    expect(screen.getByRole('status').textContent).toBe('Arrived');
     expect([onArrival.mock.calls.length, draft()]).toEqual([1, '']);
     expect(pageText()).not.toContain('Ship it');
   });

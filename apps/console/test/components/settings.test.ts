@@ -56,6 +56,15 @@ const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('checkbox'
 const radio = (name: RegExp) => screen.getByRole<HTMLInputElement>('radio', { name });
 
 describe('switches and fields', () => {
+  it('a field shows the value in force, and is empty if that means off', async ({ collector }) => {
+    withSettings(collector, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
+    await show(Retention, {});
+    expect(screen.getAllByRole<HTMLInputElement>('textbox').map(({ value }) => value)).toEqual([
+      '7',
+      '',
+    ]);
+  });
+
   it.for([
     ['replies', Replies, /Allow replies/],
     ['autostart', KeepRunning, /with your agents/],

@@ -256,6 +256,19 @@ describe('in the row of a session', () => {
     },
   );
 
+  it.for([
+    ['now', RUNNING_CALL, 'shop? Changed files stay'],
+    ['after-call', RUNNING_CALL, 'The running call finishes first'],
+    ['after-call', null, 'It stops before its next call'],
+  ] as const)(
+    'for an agent that stops %s and runs %j, the box says "%s"',
+    async ([stop, doing, text], { collector }) => {
+      collector.respond(ABILITIES, { stop, pause: true });
+      await openBox(buildSession({ doing }));
+      expect(pageText()).toContain(text);
+    },
+  );
+
   it('the box stays open if the stop is refused', async ({ collector }) => {
     collector.refuse(COMMANDS, 'the agent is gone');
     await openBox(buildSession());
