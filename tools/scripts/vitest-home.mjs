@@ -17,6 +17,6 @@ process.env.HOME = home;
 process.env.USERPROFILE = home;
 afterAll(() => {
   // The next file runs in the same process.
-  vi.useRealTimers().restoreAllMocks().unstubAllEnvs();
+  vi.useRealTimers().restoreAllMocks().unstubAllEnvs().unstubAllGlobals();
   rmSync(home, { recursive: true, force: true, maxRetries: 3 });
 });

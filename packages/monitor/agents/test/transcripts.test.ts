@@ -19,7 +19,7 @@ import {
 } from '../src/transcripts.js';
 
 afterEach(() => {
-  vi.unstubAllEnvs();
+  vi.unstubAllEnvs().restoreAllMocks();
 });
 
 async function linesOf(

@@ -30,6 +30,16 @@ const EMPTY = `
   INSERT INTO commits VALUES (0); UPDATE head SET pos = 0, events = 0; UPDATE state SET derived = 0, revision = 0, erased = 0; SELECT setval('sessions_session_seq', 1, false)`;
 let current = '';
 
+/** For a test that alters the schema: it starts with a new one, and leaves a new one behind. */
+async function useOwnSchema(): Promise<void> {
+  const recreate = async (): Promise<void> => {
+    await db.exec('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
+    await migrate(query);
+  };
+  await recreate();
+  onTestFinished(recreate);
+}
+
 tested.isFile = false;
 tested.open = async ({ path, ...options }) => {
   if (path !== current) await db.exec(EMPTY);
@@ -218,22 +228,19 @@ it('a command reaches the target of another process unchanged, and only after it
 });
 
 it('retention drops the partitions that it has emptied', async () => {
+  await useOwnSchema();
   await using store = await testStore();
-  await db.exec(
-    'DROP TABLE IF EXISTS events_1; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 2',
-  );
+  await db.exec('UPDATE head SET partition_size = 2');
   await arrive(store.history, '2020-01-01', [at(0), at(1), at(2)]);
   await store.history.append([at(0, { session: 'new' })]);
   await store.history.prune({ before: Date.parse('2021-01-01') });
   expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([
     { tablename: 'events_3' },
   ]);
-  await db.exec(
-    'DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 1000',
-  );
 });
 
 it('an upgrade of schema version 4 leaves old sessions to the next sender with a key', async () => {
+  await useOwnSchema();
   await using store = await testStore();
   await store.history.append([
     at(0),
@@ -256,12 +263,13 @@ it('an upgrade of schema version 4 leaves old sessions to the next sender with a
 });
 
 it('a database that is too old for an upgrade is rejected', async () => {
+  await useOwnSchema();
   await query('UPDATE aep_version SET version = -version');
   await expect(migrate(query)).rejects.toMatchObject({ code: 'older-schema' });
-  await query('UPDATE aep_version SET version = -version');
 });
 
 it('an older version works beside a newer one, unless an upgrade says that it cannot', async () => {
+  await useOwnSchema();
   await using store = await testStore();
   const latest = Math.max(...MIGRATIONS.map(({ to }) => to));
   const sql = 'ALTER TABLE sessions ADD COLUMN later text;';
