@@ -1,17 +1,20 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
-let dir: Awaited<ReturnType<typeof tempDir>>;
 let collector: Collector;
 let token = '';
 
-beforeAll(async () => {
-  dir = await tempDir();
+/**
+ * Starts a collector with one session, and returns its teardown. Suites that only read share one,
+ * and the others start one for each test.
+ */
+async function startShop(): Promise<() => Promise<void>> {
+  const dir = await tempDir();
   collector = await startCollector({ port: 0, data: dir.path });
   token = (await proveOwner(ownerTokenFile(dir.path)))?.token ?? '';
   const time = new Date().toISOString();
@@ -39,12 +42,11 @@ beforeAll(async () => {
   await vi.waitFor(async () => {
     expect((await get('find?text=rule')).body.hits).toHaveLength(1);
   }, 20_000);
-});
-
-afterAll(async () => {
-  await collector.close();
-  await dir.remove();
-});
+  return async () => {
+    await collector.close();
+    await dir.remove();
+  };
+}
 
 async function get(
   path: string,
@@ -55,6 +57,8 @@ async function get(
 }
 
 describe('/api/sessions', () => {
+  beforeAll(startShop);
+
   it('the list of sessions can be limited to some states', async () => {
     expect((await get('sessions?state=working,failed')).body.sessions).toHaveLength(1);
     expect((await get('sessions?state=ended')).body.sessions).toEqual([]);
@@ -104,25 +108,6 @@ describe('/api/sessions', () => {
     });
   });
 
-  it('the API lists turns by time, also if an import has added the earlier ones last', async () => {
-    const events = ['12:00', '09:00', '10:00'].map((time, seq) =>
-      buildWire({
-        session: 'late',
-        seq,
-        id: `late-${seq}`,
-        type: 'run.started',
-        run: `r${seq}`,
-        data: {},
-        time: `2026-01-01T${time}:00Z`,
-      }),
-    );
-    await post(collector.url, ndjson(events));
-    await vi.waitFor(async () => {
-      const { body } = await get('sessions/2');
-      expect(body.turns).toMatchObject([{ run: 'r0' }, { run: 'r2' }, { run: 'r1' }]);
-    }, 20_000);
-  });
-
   it.each([
     ['sessions/99', 404, 'unknown-session'],
     ['sessions/1/events/other', 404, 'unknown-event'],
@@ -146,6 +131,8 @@ describe('/api/sessions', () => {
 });
 
 describe('/api/sessions/{sessionId}/turns/{turn}/rows', () => {
+  beforeAll(startShop);
+
   it('the API returns the rows of a turn in windows, and finds the row of a call', async () => {
     const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
     expect(body).toMatchObject({
@@ -176,6 +163,8 @@ describe('/api/sessions/{sessionId}/turns/{turn}/rows', () => {
 });
 
 describe('/api/find', () => {
+  beforeAll(startShop);
+
   it('/api/find counts what it finds by session, tool, outcome, place and time', async () => {
     const { body } = await get('find/counts?text=make');
     expect(body).toMatchObject({
@@ -232,6 +221,8 @@ describe('/api/find', () => {
 });
 
 describe('/api/requests', () => {
+  beforeEach(startShop);
+
   const question = {
     session_id: 'ask',
     prompt_id: 'p',
@@ -350,10 +341,6 @@ describe('/api/requests', () => {
       { command: null, reason: null, failedBefore: { tool: 'Bash', text: null, times: 2 } },
     ]);
     expect(JSON.stringify(requests)).not.toMatch(/lockfile|table|migrate/);
-    await post(
-      collector.url,
-      ndjson([send({ type: 'attention.timeout', subject: 'lock' }, steps.length)]),
-    );
   });
 
   it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {
@@ -393,6 +380,8 @@ describe('/api/requests', () => {
 });
 
 describe('/api/hour', () => {
+  beforeEach(startShop);
+
   it('/api/hour has the waits that ended in the last hour, also one that began before it', async () => {
     const now = Date.now();
     const ago = (minutes: number): number => now - minutes * 60_000;
@@ -418,6 +407,8 @@ describe('/api/hour', () => {
 });
 
 describe('/api/changes', () => {
+  beforeEach(startShop);
+
   it('/api/changes sends the sessions that changed after a revision, each in its latest state', async () => {
     const { revision } = (await get('sessions')).body as unknown as { revision: number };
     const response = await fetch(`${collector.url}/api/changes?after=${revision}`);
@@ -448,6 +439,8 @@ describe('/api/changes', () => {
 });
 
 describe('names, pins and what was seen', () => {
+  beforeEach(startShop);
+
   const put = async (
     path: string,
     body: object,
@@ -511,6 +504,8 @@ describe('names, pins and what was seen', () => {
 });
 
 describe('/api/delete', () => {
+  beforeEach(startShop);
+
   const remove = (
     body: unknown,
     headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
@@ -547,6 +542,8 @@ describe('/api/delete', () => {
 });
 
 describe('sessions of the past', () => {
+  beforeEach(startShop);
+
   const START = Date.UTC(2026, 0);
 
   /** Stores steps a second after each other, and returns the path of their session. */
@@ -570,6 +567,25 @@ describe('sessions of the past', () => {
     ];
     return `sessions/${sessionId}`;
   }
+
+  it('the API lists turns by time, also if an import has added the earlier ones last', async () => {
+    const events = ['12:00', '09:00', '10:00'].map((time, seq) =>
+      buildWire({
+        session: 'late',
+        seq,
+        id: `late-${seq}`,
+        type: 'run.started',
+        run: `r${seq}`,
+        data: {},
+        time: `2026-01-01T${time}:00Z`,
+      }),
+    );
+    await post(collector.url, ndjson(events));
+    await vi.waitFor(async () => {
+      const { body } = await get('sessions/2');
+      expect(body.turns).toMatchObject([{ run: 'r0' }, { run: 'r2' }, { run: 'r1' }]);
+    }, 20_000);
+  });
 
   it('a turn with more than 100 questions has a row for each', async () => {
     const question = (_: unknown, index: number) => [

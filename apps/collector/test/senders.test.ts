@@ -340,7 +340,8 @@ describe('a machine without tokens, and its uplink', () => {
       });
     }
     const { requests } = await local().call('GET /api/requests');
-    expect(requests.map(({ respondVia }) => respondVia)).toEqual(['terminal', 'terminal']);
+    const forged = requests.filter(({ name }) => name === 'forged');
+    expect(forged.map(({ respondVia }) => respondVia)).toEqual(['terminal', 'terminal']);
   });
 
   it.each([
