@@ -1,3 +1,5 @@
+// Not the global: like the timers below, it has to stay real when a plugin's test fakes the clock.
+import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
 import { RouteError } from '@aepkit/utils/http';
