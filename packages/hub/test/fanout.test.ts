@@ -387,6 +387,26 @@ describe('a sink', () => {
     expect(other.seen).toEqual([]);
     expect(hub.stats()).toMatchObject({ connections: 0, subscriptions: 0, closed: { peer: 2 } });
   });
+
+  it('a connection gets no subscription if the delivery that subscribing flushes closes it', async () => {
+    const { hub, publish } = testEndpoint();
+    const [first, second] = [new TestSink(), new TestSink()];
+    hub.connect({ sink: first, principal: EVERYTHING }).subscribe({ id: 'a' });
+    const connection = hub.connect({ sink: second, principal: EVERYTHING });
+    connection.subscribe({ id: 'a' });
+    second.onWrite = () => connection.close();
+    let error: unknown;
+    first.onWrite = () => {
+      try {
+        connection.subscribe({ id: 'b' });
+      } catch (thrown) {
+        error = thrown;
+      }
+    };
+    await publish(buildWire());
+    expect(error).toMatchObject({ code: 'closing' });
+    expect(hub.stats()).toMatchObject({ connections: 1, subscriptions: 1 });
+  });
 });
 
 describe('matching', () => {
