@@ -17,7 +17,6 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 const PATIENT = { timeout: 30_000 };
 const LAPTOP_TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
-const READER_TOKEN = 'token-of-the-reader-0123456789abcdefghijkl';
 const HIDDEN_CODE = { command: 'PASSWORD="$(rm -rf ~/work)" npm test' };
 
 let dir: TempDir;
@@ -33,7 +32,7 @@ function start(name: string, settings: CollectorSettings): Promise<Collector> {
 
 beforeAll(async () => {
   dir = await tempDir();
-  const tokens = `laptop emit ${LAPTOP_TOKEN}\nreader observe ${READER_TOKEN}\n`;
+  const tokens = `laptop emit ${LAPTOP_TOKEN}\n`;
   writeFileSync(dir.file('tokens'), tokens, { mode: 0o600 });
   phone = await receiver();
   central = await start('central', {});
@@ -200,26 +199,6 @@ it('only a client that gets the preview can allow for good, and no notification 
   expect(await asked.decide(answer, central)).toMatchObject({ error: 'not-accepted' });
   await asked.decide(answer);
   expect(await asked.agent).toMatchObject({ decision: { behavior: 'allow', keepsRule: true } });
-});
-
-it("a preview needs the right to answer, and only the owner's has news of files", async () => {
-  const file_path = dir.file('fruit.txt');
-  writeFileSync(file_path, 'apple\nbanana\n');
-  const edit = { file_path, old_string: 'banana', new_string: 'lychee' };
-  const firstBlock = async ({ previewPath }: { previewPath: string }) => {
-    const response = await call(laptop, previewPath);
-    return ((await response.json()) as { preview: { blocks: object[] } }).preview.blocks[0];
-  };
-
-  const own = await ask('Edit', edit);
-  const asReader = { authorization: `Bearer ${READER_TOKEN}` };
-  expect((await call(laptop, own.previewPath, undefined, asReader)).status).toBe(403);
-  expect(await firstBlock(own)).toMatchObject({ line: 2 });
-  const write = await ask('Write', { file_path, content: '' });
-  expect(await firstBlock(write)).toMatchObject({ type: 'replace' });
-
-  const other = await ask('Edit', edit, { authorization: `Bearer ${LAPTOP_TOKEN}` });
-  expect(await firstBlock(other)).not.toHaveProperty('line');
 });
 
 it('a reason reaches the agent as typed, and both collectors store it without its secret', async () => {

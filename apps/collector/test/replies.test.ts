@@ -15,7 +15,7 @@ const SEND = 'POST /api/sessions/{sessionId}/replies';
 const body = { id: 'reply-one', text: 'Ship it', kind: 'prompt', turn: 0, after: null } as const;
 
 /** Starts a collector with one idle session of OpenCode. */
-async function start(settings: CollectorSettings, isOwn = true) {
+async function start(settings: CollectorSettings) {
   const dir = await tempDir();
   const collector = await startCollector({ port: 0, data: dir.path, ...settings });
   onTestFinished(async () => {
@@ -24,30 +24,20 @@ async function start(settings: CollectorSettings, isOwn = true) {
   });
   const { url } = collector;
   const owner = await asOwner(collector);
-  const post = (type: string, text: string, headers: object = owner) =>
+  const post = (type: string, text: string) =>
     fetch(`${url}/hooks/opencode`, {
       method: 'POST',
       body: text,
-      headers: { 'content-type': type, ...headers },
+      headers: { 'content-type': type, ...owner },
     });
   const call = (members: object) =>
-    post('application/json', JSON.stringify({ session_id: 's', ...members }), isOwn ? owner : {});
+    post('application/json', JSON.stringify({ session_id: 's', ...members }));
   await call({ hook_event_name: 'SessionStart' });
   const ownerToken = owner.authorization.replace('Bearer ', '');
   const api = createClient({ url, token: ownerToken });
   const { sessionId } = (await api.call('GET /api/sessions')).sessions[0]!;
   return { dir, url, api, ownerToken, sessionId, post, call };
 }
-
-it('replies are off by default', async () => {
-  const { api, sessionId } = await start({});
-  await expect(api.call(SEND, { sessionId, body })).rejects.toMatchObject({ code: 'replies-off' });
-});
-
-it('a session of another sender does not take a reply', async () => {
-  const { api, sessionId } = await start({ replies: true }, false);
-  await expect(api.call(SEND, { sessionId, body })).rejects.toMatchObject({ code: 'elsewhere' });
-});
 
 it('a reply needs more than the file owner-token, and the default level stores no text', async () => {
   const { dir, url, api, sessionId, post, call } = await start({ replies: true });

@@ -174,27 +174,10 @@ it('a variable of the collector beats the page, which says so', async () => {
   });
 });
 
-it('the old capture level stays in force if the collector cannot tell hook commands the new one', async () => {
+it('a change that a plugin cannot apply is taken back out of the settings file', async () => {
   await start();
   await rm(home.file('data/hook/settings.json'));
   await mkdir(home.file('data/hook/settings.json'));
   expect((await api('PUT', '/settings', { capture: 'full' })).status).not.toBe(200);
   expect(await readFile(home.file('config/config.toml'), 'utf8')).toBe('');
-  const body = JSON.stringify({
-    session_id: 'one',
-    hook_event_name: 'UserPromptSubmit',
-    prompt: 'Say hello',
-  });
-  await fetch(`${collector.url}/hooks/claude-code`, {
-    method: 'POST',
-    body,
-    headers: { 'content-type': 'application/json' },
-  });
-  const stored = await (
-    await fetch(`${collector.url}/stream?from=all&live=0`, {
-      headers: { authorization: `Bearer ${key}` },
-    })
-  ).text();
-  expect(stored).toContain('run.started');
-  expect(stored).not.toContain('Say hello');
 });

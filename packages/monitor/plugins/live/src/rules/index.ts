@@ -7,6 +7,7 @@ import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
+import { mapHookError } from '../hooks/errors.js';
 import { findRepeatedApprovals, type RepeatedApproval } from './often-allowed.js';
 
 const MAX_ROWS = 10;
@@ -15,7 +16,8 @@ const MAX_ROWS = 10;
 export const rulesPlugin = definePlugin({
   name: 'rules',
   needs: { api: API, history: HISTORY },
-  setup(_host, _values, { api, history }) {
+  setup(host, _values, { api, history }) {
+    host.mapErrors(mapHookError);
     api(
       ROUTES['GET /api/allowed'],
       async (selection, caller) => {

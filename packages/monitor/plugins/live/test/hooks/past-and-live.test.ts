@@ -10,6 +10,7 @@ import { createHookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/hooks/reconciler/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../../src/hooks/transcripts/import-file.js';
 import { Imports } from '../../src/hooks/transcripts/import-job.js';
+import { recordingsOf } from '../support.js';
 import { createDeps } from './transcript-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -18,7 +19,7 @@ const PATIENT = { timeout: 40_000 };
 /** A collector without its server, beside an agent that has written its recorded session. */
 async function machine(agent: string, variable: string, folder: string) {
   const dir = await tempDir();
-  const recordings = new URL(`../../../../adapters/recordings/${agent}/`, import.meta.url);
+  const recordings = recordingsOf(agent);
   vi.stubEnv(variable, dir.path);
   copyTranscripts(new URL('transcripts', recordings), dir.file(folder));
   const loaded = await AGENTS.get(agent)!();

@@ -11,6 +11,7 @@ type Turn = SessionState['recentTurns'][number];
 function createStage() {
   const clock = fakeClock();
   const world = {
+    name: { agent: 'a', session: 's' },
     isOn: true,
     revoked: '',
     storesText: true,
@@ -21,6 +22,15 @@ function createStage() {
     channel: 'prompt' as 'prompt' | 'note' | 'draft',
     file: [] as readonly Entry[],
     sent: [] as string[],
+    send: (): Promise<boolean> => Promise.resolve(true),
+  };
+  /** The next call of each part waits for its promise here. */
+  const delays = new Map<'readSession' | 'findChannel', Promise<void>>();
+  const delayed = async <T>(part: 'readSession' | 'findChannel', result: T): Promise<T> => {
+    const delay = delays.get(part);
+    delays.delete(part);
+    await delay;
+    return result;
   };
   const ignore = (): void => undefined;
   const start = (): ReplyQueue => {
@@ -29,12 +39,12 @@ function createStage() {
         isOn: () => world.isOn,
         mayReply: ({ name }) => name !== world.revoked,
         readSession: () =>
-          Promise.resolve({
-            name: { agent: 'a', session: 's' },
+          delayed('readSession', {
+            name: world.name,
             title: 'Agent',
             replies: {},
             turn: world.turns.length,
-            recentTurns: world.turns,
+            recentTurns: [...world.turns],
             isWorking: world.turns.at(-1)?.outcome === 'working',
             isInterrupted: world.turns.at(-1)?.outcome === 'cancelled',
             wasStopped: world.wasStopped,
@@ -43,8 +53,11 @@ function createStage() {
         findChannel(_session, promised) {
           const kind = world.channel;
           if (kind === 'draft' || (promised ?? kind) !== kind) return Promise.resolve('draft');
-          const send = (text: string) => Promise.resolve(world.sent.push(text) > 0);
-          return Promise.resolve({ kind, commands: /^!/, send });
+          const send = (text: string) => {
+            world.sent.push(text);
+            return world.send();
+          };
+          return delayed('findChannel', { kind, commands: /^!/, send });
         },
         lowerPrompt: (_name, text) =>
           world.storesText ? text.replace('hunter2', '[REDACTED]') : undefined,
@@ -82,6 +95,12 @@ function createStage() {
     },
     startTurn(prompt: string | null) {
       world.turns.push({ number: world.turns.length + 1, outcome: 'working', prompt });
+    },
+    /** Makes the next call of a part hang. Returns the function that lets it end. */
+    delay(part: 'readSession' | 'findChannel') {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      delays.set(part, promise);
+      return resolve;
     },
     /** The next queue gets the file as it is now, as after a crash. */
     async crash() {
@@ -219,4 +238,172 @@ it.each([
     state: 'not-sent',
     obstacle: { code: 'restarted' },
   });
+});
+
+it.each([{ session: 'other' }, { agent: 'other' }])(
+  'a reply is dropped if a restore gives its session id to one with %o',
+  async (change) => {
+    const { world, add, pass, latest, endTurn } = createStage();
+    await add('Go on');
+    world.name = { ...world.name, ...change };
+    endTurn();
+    await pass();
+    expect([world.sent, world.file, await latest()]).toEqual([[], [], null]);
+  },
+);
+
+it('a reply that is taken back while its channel is being found is not sent', async () => {
+  const { world, queue, add, pass, endTurn, delay } = createStage();
+  await add('Go on');
+  const release = delay('findChannel');
+  endTurn();
+  await pass();
+  expect(await queue.takeBack(1, 'Go on')).toBe('Go on');
+  release();
+  await pass();
+  expect(world.sent).toEqual([]);
+});
+
+it('a reply for the next turn is not judged by an older state of the session', async () => {
+  const { queue, add, pass, latest, endTurn, startTurn, delay } = createStage();
+  await add('Old');
+  const release = delay('readSession');
+  await pass();
+  await queue.takeBack(1, 'Old');
+  endTurn();
+  startTurn('Typed in the terminal');
+  await add('New', { after: 'Old', turn: 2 });
+  release();
+  await pass();
+  expect(await latest()).toMatchObject({ state: 'queued', text: 'New' });
+});
+
+it('each reply of a conversation is sent on its own', async () => {
+  const { world, queue, add, pass, endTurn, startTurn } = createStage();
+  endTurn();
+  expect(await queue.read(1)).toMatchObject({ channel: { when: 'now' }, obstacle: null });
+  await add('One');
+  await pass();
+  startTurn('One');
+  await pass();
+  expect(world.file).toMatchObject([{ state: 'arrived', text: null }]);
+  world.turns[1] = { number: 2, outcome: 'finished', prompt: 'One' };
+  await add('Two', { after: 'One', turn: 2 });
+  await pass();
+  expect(world.sent).toEqual(['One', 'Two']);
+});
+
+it('a reply that is written after a turn has failed is sent', async () => {
+  const { world, add, pass, endTurn } = createStage();
+  endTurn('failed');
+  await add('Try again');
+  await pass();
+  expect(world.sent).toEqual(['Try again']);
+});
+
+it('adding to a queued reply does not hide that its turn has failed', async () => {
+  const { world, add, pass, endTurn } = createStage();
+  await add('Deploy');
+  await pass(0);
+  endTurn('failed');
+  await add('Now', { after: 'Deploy' });
+  await pass();
+  expect(world.sent).toEqual([]);
+});
+
+it('a reply waits 10 seconds for its channel, counted anew after a restart', async () => {
+  const stage = createStage();
+  await stage.add('Go on');
+  stage.world.channel = 'draft';
+  stage.endTurn();
+  await stage.pass(9000);
+  await stage.crash();
+  await stage.pass(9000);
+  stage.world.channel = 'prompt';
+  await stage.pass();
+  expect(stage.world.sent).toEqual(['Go on']);
+});
+
+it('a queued reply keeps its kind, and returns to its author when it was not sent', async () => {
+  const { world, queue, add, pass, endTurn } = createStage();
+  await add('Go on');
+  world.channel = 'note';
+  expect(await queue.read(1)).toMatchObject({ channel: null, obstacle: { code: 'draft' } });
+  endTurn();
+  await pass(11_000);
+  expect(world.file).toMatchObject([{ state: 'not-sent', text: null }]);
+  expect(await queue.read(1)).toMatchObject({ channel: { kind: 'note' } });
+  expect(await queue.takeBack(1, 'Go on')).toBe('Go on');
+  expect(await queue.takeBack(1, 'Go on')).toBeNull();
+  expect((await queue.read(1)).latest).toMatchObject({ state: 'taken-back', obstacle: null });
+});
+
+it.each([
+  ['refuses it', 'not-sent', () => Promise.resolve(false)],
+  ['breaks', 'unconfirmed', () => Promise.reject(new Error('broken'))],
+])('a reply whose channel %s is %s, and is not tried again', async (_how, state, send) => {
+  const { world, add, pass, latest, endTurn } = createStage();
+  world.send = send;
+  endTurn();
+  await add('Go on');
+  await pass();
+  expect([await latest(), world.sent]).toMatchObject([{ state }, ['Go on']]);
+});
+
+it('a reply is on disk as being sent before it is, and closing waits for its channel', async () => {
+  const { world, queue, add, pass, endTurn } = createStage();
+  const sending = Promise.withResolvers<boolean>();
+  world.send = () => sending.promise;
+  endTurn();
+  await add('Go on');
+  await pass();
+  expect(world.file).toMatchObject([{ state: 'sending' }]);
+  const closed = queue.close();
+  await pass();
+  sending.resolve(false);
+  await closed;
+  expect(world.file).toMatchObject([{ state: 'not-sent' }]);
+});
+
+it.each([
+  ['an earlier turn with the same prompt', 'Start', undefined, 'sending'],
+  ['a turn whose prompt is not stored', 'Go on', null, 'arrived'],
+  ['a turn with its secret redacted', 'Use hunter2', 'Use [REDACTED]', 'arrived'],
+  ['a turn with only the start of it', 'a'.repeat(100), `Note: ${'a'.repeat(40)}`, 'arrived'],
+  ['a turn that only begins like it', 'Go on with it', 'Go on', 'sending'],
+])('after %s, a sent reply is in the right state', async (_what, text, prompt, state) => {
+  const { add, pass, latest, endTurn, startTurn } = createStage();
+  endTurn();
+  await add(text);
+  await pass();
+  if (prompt !== undefined) startTurn(prompt);
+  expect(await latest()).toMatchObject({ state });
+});
+
+it('the limit on length and the check for commands apply to the whole prompt', async () => {
+  const { add } = createStage();
+  expect(await add('a\r\n\tb', { id: 'first' })).toMatchObject({ text: 'a\n\tb' });
+  await add('!not a command', { id: 'second', after: 'first' });
+  for (const text of ['x'.repeat(9990), ' ']) {
+    await expect(add(text, { after: 'second' })).rejects.toMatchObject({ code: 'invalid-reply' });
+  }
+});
+
+it.each([
+  ['ended', 'ended'],
+  ['asks-you', 'replies-off'],
+] as const)('while replies are off, a session with %s reports %s', async (obstacle, code) => {
+  const { world, queue } = createStage();
+  Object.assign(world, { obstacle, isOn: false });
+  expect(await queue.read(1)).toMatchObject({ obstacle: { code } });
+});
+
+it('a queued reply is not sent while the agent asks something between turns', async () => {
+  const { world, add, pass, latest, endTurn } = createStage();
+  await add('Yes');
+  await pass(0);
+  endTurn();
+  world.obstacle = 'asks-you';
+  await pass(60_000);
+  expect([await latest(), world.sent]).toMatchObject([{ state: 'queued' }, []]);
 });

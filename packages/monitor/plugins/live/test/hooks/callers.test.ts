@@ -1,45 +1,23 @@
 // Cursor, VS Code and Copilot CLI also run the hooks in the settings of other agents.
-import type { AepEvent } from '@aepkit/envelope';
-import { readRecording, type TempDir, tempDir } from '@aepkit/testkit';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { readReplay } from './support.js';
+import { readCalls, startLive } from '../support.js';
 
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
-
-let dir: TempDir;
-let collector: Collector;
-beforeAll(async () => {
-  dir = await tempDir();
-  collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
-});
-afterAll(async () => {
-  await collector.close();
-  await dir.remove();
-});
+const live = await startLive();
+afterAll(() => live.close());
 
 async function post(hooksOf: string, payload: object): Promise<void> {
-  const response = await fetch(`${collector.url}/hooks/${hooksOf}`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(payload),
-  });
-  expect(response.ok).toBe(true);
+  expect((await live.post(hooksOf, payload)).status).toBe(202);
 }
 
 async function storyOf(session: string): Promise<string[]> {
-  const { data } = await readReplay(collector.url);
-  return data
-    .map((text) => JSON.parse(text) as AepEvent)
-    .filter((event) => event.session === session)
-    .map(({ agent, type }) => `${agent} ${type}`);
+  const events = (await live.stored()).filter((event) => event.session === session);
+  return events.map(({ agent, type }) => `${agent} ${type}`);
 }
 
 /** Returns the first calls of a recording, under another session id. */
 function recorded(agent: string, session: string): object[] {
-  const folder = `../../../packages/monitor/adapters/recordings/${agent}/`;
-  const lines = readRecording(new URL(`${folder}sessions.jsonl`, import.meta.url)).slice(0, 11);
+  const lines = readCalls(agent).slice(0, 11);
   const id = lines[0]?.payload.session_id as string;
   return lines.map(({ payload }) => JSON.parse(JSON.stringify(payload).replaceAll(id, session)));
 }

@@ -8,8 +8,7 @@ import { tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { asOwner } from './support.js';
+import { startLive } from '../support.js';
 
 const hasTmux =
   process.platform === 'linux' &&
@@ -18,17 +17,17 @@ const TERMINAL = 'GET /api/sessions/{sessionId}/terminal';
 const FOCUS = 'POST /api/sessions/{sessionId}/terminal/focus';
 
 const dir = await tempDir();
-const collector = await startCollector({ port: 0, data: dir.path, capture: 'redacted' });
-const owner = await asOwner(collector);
-const api = createClient({ url: collector.url, token: owner.authorization.replace('Bearer ', '') });
-const keyless = createClient({ url: collector.url });
+const live = await startLive({ capture: 'redacted' });
+const owner = await live.authorize('owner');
+const api = createClient({ url: live.url, token: owner.authorization?.replace('Bearer ', '') });
+const keyless = createClient({ url: live.url });
 afterAll(async () => {
-  await collector.close();
+  await live.close();
   await dir.remove();
 });
 
 async function startSession(session: string, headers: object): Promise<{ sessionId: number }> {
-  await fetch(`${collector.url}/hooks/codex`, {
+  await fetch(`${live.url}/hooks/codex`, {
     method: 'POST',
     body: JSON.stringify({
       session_id: session,
@@ -53,16 +52,6 @@ async function startTmux(name: string, command: string) {
   });
   return tmux;
 }
-
-it('only a caller with a key gets a resume command, and only for a session with a key', async () => {
-  const session = await startSession('own', owner);
-  const resumeCommand = String.raw`cd '/srv/it'\''s' && codex resume own`;
-  expect(await api.call(TERMINAL, session)).toEqual({ terminal: null, resumeCommand });
-  expect(await keyless.call(TERMINAL, session)).toEqual({ terminal: null, resumeCommand: null });
-  expect((await api.call(TERMINAL, await startSession('forged', {}))).resumeCommand).toBeNull();
-  await expect(api.call(FOCUS, session)).rejects.toMatchObject({ code: 'no-terminal' });
-  await expect(api.call(TERMINAL, { sessionId: 99 })).rejects.toMatchObject({ status: 404 });
-});
 
 it('aepkit goes to a pane only while its keys go to the agent (needs tmux and ps)', async () => {
   skipUnless(hasTmux, 'needs tmux. On Debian: apt-get install tmux');

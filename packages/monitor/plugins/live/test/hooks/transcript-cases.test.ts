@@ -1,5 +1,5 @@
 // Forms of transcripts that real files and public bug reports have shown. Each test has a new home
-// folder, and all share one collector.
+// folder, and all share one history.
 import {
   cpSync,
   mkdirSync,
@@ -16,40 +16,27 @@ import { type Client, createClient } from '@aepkit/api/client';
 import { tempDir } from '@aepkit/testkit';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { asOwner } from './support.js';
+import { type Live, startLive } from '../support.js';
 import { at, claude, codex, copilot, gemini, type Lines, newId, pi } from './transcript-lines.js';
 
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 const PATIENT = { timeout: 40_000, interval: 10 };
 const SUBAGENT = { isSidechain: true, agentId: 'a1', promptId: undefined };
 
 let root: string;
 let home: string;
 let api: Client;
-let hook: (agent: string, payload: object) => Promise<Response>;
+let hook: Live['post'];
 
 beforeAll(async () => {
   const dir = await tempDir();
   root = dir.path;
   const prices = ['acme-large input=4 output=20'];
-  const collector = await startCollector({
-    port: 0,
-    data: dir.file('data'),
-    capture: 'redacted',
-    prices,
-  });
-  const owner = await asOwner(collector);
-  api = createClient({ url: collector.url, token: owner.authorization.slice('Bearer '.length) });
-  const headers = { ...owner, 'content-type': 'application/json' };
-  hook = (agent, payload) =>
-    fetch(`${collector.url}/hooks/${agent}`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(payload),
-    });
+  const live = await startLive({ capture: 'redacted', prices });
+  const { authorization = '' } = await live.authorize('owner');
+  api = createClient({ url: live.url, token: authorization.slice('Bearer '.length) });
+  hook = live.post;
   return async () => {
-    await collector.close();
+    await live.close();
     await dir[Symbol.asyncDispose]();
   };
 });

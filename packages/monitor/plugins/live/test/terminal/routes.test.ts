@@ -1,0 +1,106 @@
+import { ANONYMOUS, OWNER } from '@aepkit/access';
+import type { Observation } from '@aepkit/adapter-kit';
+import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
+import { apiPlugin } from '@aepkit/plugin-core';
+import { HISTORY } from '@aepkit/storage';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { LIVE_SESSIONS } from '../../src/hooks/index.js';
+import { FIND_TERMINAL, terminalPlugin } from '../../src/terminal/index.js';
+import * as tmuxPane from '../../src/terminal/tmux-pane.js';
+import { fakeLiveSessions, fakePane, fakeSessions } from '../fakes.js';
+
+const NAME = { agent: 'codex', session: 'own' };
+const RESUME = String.raw`cd '/srv/it'\''s' && codex resume own`;
+
+async function start(sender = OWNER) {
+  const summary = { sessionId: 1, ...NAME, sender, activity: { folder: "/srv/it's" } };
+  const live = fakeLiveSessions();
+  live.set(NAME, { process: 'agent' });
+  const tmux = vi.fn((..._words: string[]) => Promise.resolve(''));
+  const findPane = vi.spyOn(tmuxPane, 'findPane').mockResolvedValue(fakePane({ tmux }));
+  const endpoint = await startPlugins([
+    apiPlugin,
+    fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
+    fakeService(LIVE_SESSIONS, live),
+    terminalPlugin,
+  ]);
+  onTestFinished(async () => {
+    findPane.mockRestore();
+    await endpoint.close();
+  });
+  return {
+    live,
+    tmux,
+    findPane,
+    endpoint,
+    read: async (as?: Caller) => (await endpoint.call('GET /api/sessions/1/terminal', { as })).body,
+    focus: async (as?: Caller) =>
+      (await endpoint.call('POST /api/sessions/1/terminal/focus', { as })).body,
+  };
+}
+
+it('the owner gets the pane, a reader only the resume command, and a stranger neither', async () => {
+  const { read, findPane } = await start();
+  expect(await read('anonymous')).toEqual({ terminal: null, resumeCommand: null });
+  expect(await read({ scopes: ['observe'] })).toEqual({ terminal: null, resumeCommand: RESUME });
+  expect(findPane).not.toHaveBeenCalled();
+  expect(await read()).toEqual({
+    terminal: { name: 'work:0.0', socket: '/tmp/tmux', pane: '%1' },
+    resumeCommand: RESUME,
+  });
+});
+
+it.for([
+  ['laptop', RESUME],
+  [ANONYMOUS, null],
+] as const)(
+  "a session of %s never gets the pane of the owner's",
+  async ([sender, resumeCommand]) => {
+    const { read, focus } = await start(sender);
+    expect(await read()).toEqual({ terminal: null, resumeCommand });
+    expect(await focus()).toMatchObject({ error: 'no-terminal' });
+  },
+);
+
+it("another sender's session is as unknown as one that does not exist", async () => {
+  const { read, focus, endpoint } = await start();
+  const as: Caller = { scopes: ['observe', 'control'], ownSessions: true };
+  const { body } = await endpoint.call('GET /api/sessions/2/terminal');
+  expect(body).toMatchObject({ error: 'unknown-session' });
+  expect([await read(as), await focus(as)]).toEqual([body, body]);
+});
+
+it.for([
+  ['', false, undefined],
+  ['5 $2 old\n9 $1 here\n', true, undefined],
+  ['5 $2 old\n9 $2 latest\n7 $3 other\n', true, 'latest'],
+] as const)(
+  'with the tmux clients %j, focus shows the pane: %s',
+  async ([clients, shown, switched]) => {
+    const { focus, tmux } = await start();
+    tmux.mockResolvedValue(clients);
+    expect(await focus()).toEqual({ shown, attachCommand: 'tmux -S /tmp/tmux attach -t %1' });
+    expect(tmux.mock.calls.find(([command]) => command === 'switch-client')?.[2]).toBe(switched);
+  },
+);
+
+it('focus fails if tmux does, or if the process of the agent is unknown', async () => {
+  const { focus, tmux, live } = await start();
+  tmux.mockRejectedValueOnce(new Error('no server'));
+  expect(await focus()).toMatchObject({ error: 'no-terminal' });
+  live.set(NAME);
+  expect(await focus()).toMatchObject({ error: 'no-terminal' });
+});
+
+it('a pane tells the state of its agent at the moment of asking', async () => {
+  const { endpoint, live } = await start();
+  const pane = await endpoint.service(FIND_TERMINAL)?.(NAME);
+  const states = (['idle', 'busy', 'waiting', 'unknown', 'gone'] as const).map((state) => {
+    live.set(NAME, { observe: (): Observation => ({ state, since: 0 }) });
+    return pane?.readState();
+  });
+  live.end(NAME);
+  expect(states).toEqual(['idle', 'active', 'active', undefined, undefined]);
+  expect(pane?.readState()).toBeUndefined();
+});
