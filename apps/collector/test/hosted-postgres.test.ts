@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 
 import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { startCollector } from '../src/index.js';
 import { hasPooler, hasPostgres, startPostgres } from './postgres-server.js';
@@ -115,15 +115,18 @@ describe(
     });
 
     it('a collector says that its database is a standby, while it runs and at its start', async () => {
-      const collector = await start(server.url);
-      await server.becomeStandby();
+      // A standby stays one, so this test has a server of its own.
+      const own = await startPostgres();
+      onTestFinished(() => own.remove());
+      const collector = await start(own.url);
+      await own.becomeStandby();
       const readiness = async (): Promise<string> => {
         expect((await post(collector.url, ndjson([buildWire()]))).status).toBe(503);
         return await (await fetch(`${collector.url}/readyz`)).text();
       };
       await expect.poll(readiness, { timeout: 30_000 }).toContain('Use the address of the primary');
       await collector.close();
-      expect(await tryStore(server.url)).toContain('Use the address of the primary');
+      expect(await tryStore(own.url)).toContain('Use the address of the primary');
     });
   },
 );

@@ -18,7 +18,7 @@ import {
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { startCollector } from '../src/index.js';
+import { type Collector, startCollector } from '../src/index.js';
 import { cancel, connectOperator, testAgent } from './postgres-agents.js';
 import { hasPostgres, startPostgres } from './postgres-server.js';
 import {
@@ -46,8 +46,8 @@ const numbers = (length: number, from = 0): number[] =>
   Array.from({ length }, (_, index) => from + index);
 const eventsOf = (session: string, seqs: readonly number[]): string =>
   ndjson(seqs.map((seq) => buildWire({ id: `${session}-${seq}`, session, seq })));
-const ask = async (index: number, path: string): Promise<unknown> =>
-  (await fetch(replica(index).url + path, { headers })).json();
+const ask = async ({ url }: { url: string }, path: string): Promise<unknown> =>
+  (await fetch(url + path, { headers })).json();
 
 async function start(index: number): Promise<void> {
   const files = {
@@ -60,6 +60,32 @@ async function start(index: number): Promise<void> {
     port: String(replicas[index]?.port ?? (await reservePort())),
     ...files,
   });
+}
+
+/** For a test that injects a fault: the next test gets three collectors that never saw it. */
+function restartReplicasAfterwards(): void {
+  onTestFinished(async () => {
+    await Promise.all(replicas.map(({ process }) => process.stop('SIGKILL')));
+    await Promise.all(numbers(3).map(start));
+  });
+}
+
+/** Starts two collectors on an empty database, for a test that counts everything in it. */
+async function startPairOn(database: string): Promise<[Collector, Collector]> {
+  await server.sql('postgres', `CREATE DATABASE ${database}`);
+  const startOne = async (name: string): Promise<Collector> => {
+    const collector = await startCollector({
+      port: 0,
+      data: dir.file(database, name),
+      store: new URL(database, server.url).href,
+      'store-password-file': dir.file('password'),
+      token: TOKEN,
+      'shutdown-ms': 0,
+    });
+    onTestFinished(() => collector.close());
+    return collector;
+  };
+  return [await startOne('writer'), await startOne('reader')];
 }
 
 async function storedAt(index: number, session: string): Promise<number[]> {
@@ -135,6 +161,7 @@ describe(
         'shutdown-ms': 0,
       });
       onTestFinished(() => sqlite.close());
+      const [writer, reader] = await startPairOn('same');
       const tool = { name: 'Bash', call_id: 'c' };
       const steps = [
         { type: 'run.started', data: {} },
@@ -156,7 +183,7 @@ describe(
           }),
         ),
       );
-      for (const { url } of [sqlite, replica(0)]) await post(url, body, headers);
+      for (const { url } of [sqlite, writer]) await post(url, body, headers);
       const rows = '/api/sessions/1/turns/1/rows';
       const expected = {
         [`${rows}?only=asks`]: { total: 1 },
@@ -166,10 +193,8 @@ describe(
         '/api/find/counts?top=1': { by: { tool: { Bash: 2 } } },
       };
       for (const [path, part] of Object.entries(expected)) {
-        const askSqlite = async (): Promise<unknown> =>
-          (await fetch(sqlite.url + path, { headers })).json();
-        await expect.poll(askSqlite, PATIENT).toMatchObject(part);
-        await expect.poll(() => ask(1, path), PATIENT).toEqual(await askSqlite());
+        await expect.poll(() => ask(sqlite, path), PATIENT).toMatchObject(part);
+        await expect.poll(() => ask(reader, path), PATIENT).toEqual(await ask(sqlite, path));
       }
     });
 
@@ -200,8 +225,9 @@ describe(
     });
 
     it('each collector answers questions about all sessions, and none takes hooks', async () => {
+      const [writer, reader] = await startPairOn('asked');
       await post(
-        replica(0).url,
+        writer.url,
         buildWire({
           session: 'asked',
           type: 'run.started',
@@ -212,17 +238,17 @@ describe(
         headers,
       );
       await expect
-        .poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT)
+        .poll(() => ask(reader, '/api/find?text=ZEBRA'), PATIENT)
         .toMatchObject({
           looked: 1,
           hits: [{ turn: { number: 1 } }],
           sessions: [{ session: 'asked' }],
         });
-      expect(await ask(2, '/api/usage?by=agent&since=1600000000000')).toMatchObject({
+      expect(await ask(reader, '/api/usage?by=agent&since=1600000000000')).toMatchObject({
         total: { turns: 1 },
       });
-      expect(await ask(2, '/api/agents')).toHaveProperty('agents.0.title');
-      expect(await ask(2, '/hooks/codex')).toMatchObject({ error: 'not-found' });
+      expect(await ask(reader, '/api/agents')).toHaveProperty('agents.0.title');
+      expect(await ask(reader, '/hooks/codex')).toMatchObject({ error: 'not-found' });
     });
 
     it.each(numbers(ROUNDS))(
@@ -302,7 +328,7 @@ describe(
         });
         const question = async () =>
           (
-            (await ask(round + 1, '/api/requests')) as {
+            (await ask(replica(round + 1), '/api/requests')) as {
               requests: { sessionId: number; event: string }[];
             }
           ).requests[0];
@@ -355,6 +381,7 @@ describe(
     it.each(numbers(ROUNDS))(
       'claims are written again after a crash of the server (%i)',
       async (round) => {
+        restartReplicasAfterwards();
         const session = `crash-${round}`;
         const [agent, sender] = [
           testAgent(session, TOKEN),
@@ -370,6 +397,7 @@ describe(
     );
 
     it('after a failover to a standby that lags, streams end and resume, and an uplink sends the lost Events again', async () => {
+      restartReplicasAfterwards();
       const laptop = await startCollector({
         port: 0,
         data: dir.file('laptop'),
@@ -420,6 +448,7 @@ describe(
 
     it('no acknowledged Event is lost or stored twice if the server or a collector is killed or frozen, or an answer is lost', async () => {
       needs('signals');
+      restartReplicasAfterwards();
       const acknowledged = new Map(['a', 'b', 'c'].map((session) => [session, 0]));
       const progress = (before = new Map(acknowledged)) =>
         vi.waitUntil(
@@ -470,7 +499,7 @@ describe(
       for (const [session, count] of acknowledged) {
         expect(await storedAt(requests, session)).toEqual(numbers(count));
         await expect
-          .poll(() => ask(0, `/api/sessions?prefix=${session}`), PATIENT)
+          .poll(() => ask(replica(0), `/api/sessions?prefix=${session}`), PATIENT)
           .toHaveProperty(
             'sessions',
             expect.arrayContaining([expect.objectContaining({ session, calls: count })]),
@@ -496,6 +525,7 @@ describe(
 
     it('nginx with the example of docs/postgres.md answers while either of two collectors is down', async () => {
       skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
+      restartReplicasAfterwards();
       const file = (path: string): string =>
         readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
       const [port, { cert, key }] = [await reservePort(), selfSigned()];
