@@ -1,9 +1,9 @@
-import { copyFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, readFile, rename, writeFile } from 'node:fs/promises';
 
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
 
@@ -107,9 +107,13 @@ it('a plugin gets the answer to a permission prompt, and its other calls pass me
 });
 
 it('an agent notices neither a broken hook command, nor a missing Node, nor a call that is not JSON', async () => {
+  const hookFolder = home.file('.local/share/aepkit/hook');
+  const script = await readFile(`${hookFolder}/aep.mjs`);
+  onTestFinished(() => writeFile(`${hookFolder}/aep.mjs`, script));
   const program = `await hooks['tool.execute.before']({ sessionID, callID: 'c', tool: 't' }, { args: 1n }); await hooks.event(); await hooks.dispose();`;
-  await writeFile(home.file('.local/share/aepkit/hook/aep.mjs'), 'broken(');
+  await writeFile(`${hookFolder}/aep.mjs`, 'broken(');
   expect(await agent('broken', program).exit).toMatchObject(SILENT);
-  await rm(home.file('.local/share/aepkit/hook/node'));
+  await rename(`${hookFolder}/node`, home.file('node.away'));
+  onTestFinished(() => rename(home.file('node.away'), `${hookFolder}/node`));
   expect(await agent('broken', program, { PATH: home.path }).exit).toMatchObject(SILENT);
 });
