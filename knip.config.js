@@ -58,7 +58,8 @@ export default {
     // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its path.
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli', 'turbo'] },
     '{apps,packages,tools}/*': workspace(),
-    'packages/{plugins,monitor,monitor/plugins}/*': workspace(),
+    'packages/{plugins,monitor}/*': workspace(),
+    'packages/monitor/plugins/*': workspace(),
     conformance: workspace(),
 
     // The programs choose the version of Hono, which is a peer of their packages.
@@ -79,6 +80,8 @@ export default {
     // Browsers load it by its address.
     'apps/console': workspace({ entry: ['src/public/service-worker.js!'] }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    // The packaging tests write this file from the README.
+    'packages/monitor/hook-client': workspace({ ignoreUnresolved: ['./readme-1.js'] }),
     // Loaded with `createRequire`, and only for text outside ASCII.
     'packages/commands': workspace({ ignoreDependencies: ['string-width'] }),
     // Optional peers, each for one entry.

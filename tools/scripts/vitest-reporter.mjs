@@ -61,11 +61,9 @@ function describeSlowFiles(files) {
     .map(({ path, ms }) => `${(ms / 1000).toFixed(0).padStart(4)} s  ${path}`);
 }
 
-/** `skipUnless` of the testkit leaves its reason on the test, or on a suite around it. */
+/** `skipUnless` of the testkit leaves its reason on the test, or on its file. */
 function skipReason(test) {
-  let reason = test.result().note;
-  for (let task = test; task.type !== 'module'; task = task.parent)
-    reason ??= task.meta().skipReason;
+  const reason = test.result().note ?? test.meta().skipReason ?? test.module.meta().skipReason;
   return reason ?? `in ${pathOf(test.module)}`;
 }
 

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { vi } from 'vitest';
 
 /** A POST, as a webhook or an ntfy server gets it. */
-export interface Received<Json> {
+interface Received<Json> {
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
   readonly json: Json;

@@ -49,6 +49,8 @@ export function skipUnless(condition: boolean, reason: string): void {
     },
     meta: { skipReason: reason },
   };
+  // Tests in a nested `describe` don't inherit `meta`.
+  file.meta.skipReason = reason;
 }
 
 /** Like {@link skipUnless}, for a feature of the operating system. */

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { launchNode, tempDir } from '../src/index.js';
 
 const fromRoot = (path: string): URL => new URL(`../../../${path}`, import.meta.url);
+const REPORTER = fileURLToPath(fromRoot('tools/scripts/vitest-reporter.mjs'));
 const START = `import { needs } from ${JSON.stringify(fileURLToPath(new URL('../src/system.ts', import.meta.url)))};
 const fail = () => { throw new Error('ran'); };`;
 
@@ -23,10 +24,10 @@ it('needs skips a file, a suite or a test, and nothing that comes after them', a
   );
 
   const flags = ['--globals', '--no-isolate', '--no-cache', '--root', folder.path];
-  const { code, stdout, stderr } = await launchNode(
+  const { code, stdout } = await launchNode(
     fileURLToPath(fromRoot('node_modules/vitest/vitest.mjs')),
     {
-      args: ['run', ...flags],
+      args: ['run', ...flags, '--reporter=minimal', `--reporter=${REPORTER}`],
       cwd: folder.path,
       env: {
         NODE_OPTIONS: `--import=${fromRoot('tools/macos/darwin.mjs').href}`,
@@ -36,5 +37,5 @@ it('needs skips a file, a suite or a test, and nothing that comes after them', a
     },
   ).exit;
   expect([code, stdout]).toEqual([0, expect.stringContaining('1 passed | 4 skipped')]);
-  expect(stderr).toContain('skipping "whole.test.ts": it needs /proc');
+  expect(stdout).toContain('   4  needs /proc, which darwin does not have');
 });

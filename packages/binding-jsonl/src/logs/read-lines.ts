@@ -48,8 +48,9 @@ export async function* readLines(
     };
 
     try {
-      for await (const chunk of openInput(file, { signal, stdin }))
+      for await (const chunk of openInput(file, { signal, stdin })) {
         yield* reader.push(chunk).map(toLine);
+      }
     } catch (error) {
       if (signal?.aborted === true) return;
       throw readError(error, file);

@@ -28,7 +28,7 @@ export interface RecordedAgent extends Agent {
 }
 
 /** Returns a file or folder among the recordings of an agent. */
-export const fileOf = (name: string, path: string): URL =>
+const fileOf = (name: string, path: string): URL =>
   new URL(`recordings/${name}/${path}`, import.meta.resolve('@aepkit/adapters/package.json'));
 
 export const agents: readonly RecordedAgent[] = await Promise.all(

@@ -93,7 +93,10 @@ async function start() {
       });
     },
     async list(query: string, as?: Caller) {
-      interface Page { requests: Question[]; next?: number }
+      interface Page {
+        requests: Question[];
+        next?: number;
+      }
       return (await endpoint.call<Page>(`GET /api/requests?${query}`, { as })).body;
     },
   };

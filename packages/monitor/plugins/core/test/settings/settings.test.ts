@@ -40,7 +40,9 @@ async function start(settings: Record<string, unknown> = {}) {
   const endpoint = await startPlugins(plugins, { settings, sources: { config } });
   onTestFinished(() => endpoint.close());
 
-  interface List { settings: Record<string, SettingState> }
+  interface List {
+    settings: Record<string, SettingState>;
+  }
   return {
     endpoint,
     config,

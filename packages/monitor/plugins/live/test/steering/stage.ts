@@ -27,9 +27,6 @@ export const STOP_MARGIN_MS = 15_000;
 
 const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
 
-export type Stage = ReturnType<typeof createStage>;
-export type Session = ReturnType<Stage['open']>;
-
 /**
  * The steering plugin with real adapters, and fakes for everything else. Of the agents, Claude Code
  * stops at a pause point, OpenCode through its plugin, and Qwen Code can only be paused.
