@@ -13,6 +13,7 @@ function createStage() {
   const world = {
     name: { agent: 'a', session: 's' },
     isOn: true,
+    isSlow: false,
     revoked: '',
     storesText: true,
     isDiskFull: false,
@@ -57,7 +58,7 @@ function createStage() {
             world.sent.push(text);
             return world.send();
           };
-          return delayed('findChannel', { kind, commands: /^!/, send });
+          return delayed('findChannel', { kind, commands: /^!/, isSlow: world.isSlow, send });
         },
         lowerPrompt: (_name, text) =>
           world.storesText ? text.replace('hunter2', '[REDACTED]') : undefined,
@@ -406,4 +407,21 @@ it('a queued reply is not sent while the agent asks something between turns', as
   world.obstacle = 'asks-you';
   await pass(60_000);
   expect([await latest(), world.sent]).toMatchObject([{ state: 'queued' }, []]);
+});
+
+it('a slow channel promises a reply soon, and not now', async () => {
+  const { world, queue, endTurn } = createStage();
+  world.isSlow = true;
+  endTurn();
+  expect(await queue.read(1)).toMatchObject({ channel: { when: 'soon' } });
+});
+
+it('a stored prompt does not confirm a reply whose text is unknown', async () => {
+  const { world, add, pass, latest, endTurn, startTurn } = createStage();
+  world.storesText = false;
+  endTurn();
+  await add('Go on');
+  await pass();
+  startTurn('Typed in the terminal');
+  expect(await latest()).toMatchObject({ state: 'sending' });
 });
