@@ -43,7 +43,7 @@ export interface TestOptions {
  * Who makes a request:
  *
  * - `owner` has every scope.
- * - `owner-file` holds the token in the owner's file, which agents can read. It can emit and observe.
+ * - `owner-file` has the token in the owner's file, which agents can read. It emits and observes.
  * - `anonymous` sends no token. As in any endpoint, it loses its rights once a token exists.
  * - An object such as `{ scopes: ['observe'] }` describes a token, which is created on first use.
  */
@@ -144,7 +144,12 @@ export async function startPlugins(
   };
 
   let host!: Host;
-  const probe = definePlugin({ name: 'test', setup: (own) => void (host = own) });
+  const probe = definePlugin({
+    name: 'test',
+    setup(own) {
+      host = own;
+    },
+  });
   const endpoint = await startEndpoint({
     role: 'collector',
     store: { ...store, tokenFiles: () => files, open },

@@ -1,5 +1,5 @@
-import { adapter as claudeCode, AGENT } from '@aepkit/adapters/claude-code';
 import type { HookAdapter } from '@aepkit/adapter-kit';
+import { adapter as claudeCode, AGENT } from '@aepkit/adapters/claude-code';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type EventQuery, type History, openHistory } from '@aepkit/history';
 import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';

@@ -5,8 +5,8 @@ import type { Capture } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import type { ApprovalResult } from '../../src/hooks/approvals.js';
 import { checkAllow, checkRule } from '../../src/hooks/allow-rights.js';
+import type { ApprovalResult } from '../../src/hooks/approvals.js';
 import { Previews } from '../../src/hooks/previews.js';
 
 const PERSON: Principal = { name: 'person', scopes: new Set(['control']), authenticated: true };

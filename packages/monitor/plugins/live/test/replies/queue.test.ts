@@ -99,9 +99,9 @@ function createStage() {
     },
     /** Makes the next call of a part hang. Returns the function that lets it end. */
     delay(part: 'readSession' | 'findChannel') {
-      const { promise, resolve } = Promise.withResolvers<void>();
+      const { promise, resolve } = Promise.withResolvers<undefined>();
       delays.set(part, promise);
-      return resolve;
+      return () => resolve(undefined);
     },
     /** The next queue gets the file as it is now, as after a crash. */
     async crash() {
