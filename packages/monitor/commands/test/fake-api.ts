@@ -11,9 +11,10 @@ interface Write {
 
 /**
  * Starts a server that plays the API of a collector. `routes` maps a method and path, such as
- * `GET /api/sessions`, to a function that returns the response. Anything else gets a 404.
+ * `GET /api/sessions`, to a function that returns the response. A string is sent as a stream of
+ * server-sent events. Anything else gets a 404.
  */
-export async function fakeApi(routes: Readonly<Record<string, () => object>>) {
+export async function fakeApi(routes: Readonly<Record<string, () => object | string>>) {
   const writes: Write[] = [];
   const server = createServer((request, response) => {
     void text(request).then((body) => {
@@ -22,6 +23,10 @@ export async function fakeApi(routes: Readonly<Record<string, () => object>>) {
         writes.push({ route, body: body === '' ? undefined : (JSON.parse(body) as Write['body']) });
       }
       const result = routes[route]?.();
+      if (typeof result === 'string') {
+        response.writeHead(200, { 'content-type': 'text/event-stream' }).end(result);
+        return;
+      }
       response.writeHead(result === undefined ? 404 : 200, { 'content-type': 'application/json' });
       response.end(JSON.stringify(result ?? { error: 'not-found' }));
     });

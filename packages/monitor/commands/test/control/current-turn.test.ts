@@ -1,5 +1,10 @@
+import { OWNER } from '@aepkit/access/principal';
+import { createTestHost } from '@aepkit/commands/testing';
 import { describe, expect, it } from 'vitest';
 
+import { findCurrentTurn } from '../../src/control/current-turn.js';
+import { fakeApi } from '../fake-api.js';
+import { createContext } from '../support.js';
 import { startEndpoint } from './fake-agent.js';
 
 describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
@@ -42,6 +47,20 @@ it("stop sends nothing to a coding agent that hasn't started a turn", async () =
 
   expect(await endpoint.aep.run(['stop', 's'])).toMatchObject({ code: 3 });
   expect(agent.commands).toEqual([]);
+});
+
+it("a command names the owner's turn, even if other senders report the same session", async () => {
+  const sessions = ['kim', OWNER, 'lee'].map((sender, index) => ({
+    sessionId: index + 1,
+    session: 's',
+    agent: 'claude-code',
+    sender,
+    turn: { run: sender === OWNER ? 'own' : 'foreign' },
+  }));
+  await using api = await fakeApi({ 'GET /api/sessions': () => ({ now: 0, sessions }) });
+
+  const target = await findCurrentTurn(createContext(createTestHost()), 's', { url: api.url });
+  expect(target).toEqual({ session: 's', run: 'own' });
 });
 
 it('the advice to repeat a stop names the same turn', async () => {

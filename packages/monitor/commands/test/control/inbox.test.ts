@@ -1,7 +1,10 @@
 import { createClient } from '@aepkit/api/client';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';
 
+import { fakeApi } from '../fake-api.js';
+import { aepIn } from '../support.js';
 import { startEndpoint } from './fake-agent.js';
 
 const REQUEST = {
@@ -64,6 +67,21 @@ describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
 
     expect((await endpoint.aep.run(['inbox', 'allow', id])).stderr).toContain('two questions');
     expect([...agent.commands, ...forger.commands]).toEqual([]);
+  });
+});
+
+it('inbox allow refuses an id that one source has used for two different requests', async () => {
+  // The client drops a duplicate, unless it has a higher capture level.
+  const messages = [
+    { capture: 'redacted', data: REQUEST.data },
+    { capture: 'full', data: { ...REQUEST.data, prompt: 'Delete everything?' } },
+  ].map((copy) => `data: ${buildWire({ ...REQUEST, id: 'twice', ...copy }).json}\n\n`);
+  await using home = await tempDir();
+  await using api = await fakeApi({ 'GET /stream': () => `${messages.join('')}: replay-done\n\n` });
+
+  expect(await aepIn(home.path).run(['inbox', 'allow', 'twice', '--url', api.url])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('two questions have the id twice'),
   });
 });
 

@@ -4,6 +4,7 @@ import type { Caller } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, wireEvent } from '@aepkit/envelope';
 import { callbackSink, type PeerConnection } from '@aepkit/hub';
 import { definePlugin } from '@aepkit/plugin';
+import { ALWAYS_ALLOW } from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { buildEvent, type EventOverrides } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -170,6 +171,18 @@ describe('a decision', () => {
     expect(agent.commands).toEqual([]);
     expect(await decideUnderCeiling(first, 'deny')).toMatchObject({ type: 'accepted' });
     expect(await decide(second)).toBe('accepted');
+  });
+
+  it('cannot always allow a call that the caller cannot see', async () => {
+    const { agent, ask, decideUnderCeiling } = await start();
+    const options = [...PERMISSION.options, { id: ALWAYS_ALLOW, label: 'Always allow' }];
+    for (const place of ['terminal', 'preview']) {
+      const question = await ask({ options, [SHOWN_IN]: place });
+      await expect(decideUnderCeiling(question, ALWAYS_ALLOW)).rejects.toMatchObject({
+        code: 'not-shown',
+      });
+    }
+    expect(agent.commands).toEqual([]);
   });
 
   it('is refused if a second source has sent a question with the same id', async () => {

@@ -480,6 +480,17 @@ describe('a permission prompt that waits', () => {
     });
   });
 
+  it('of two answers that arrive together, only the first is accepted', async () => {
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
+      const outcomes = await Promise.all(
+        ['deny', 'allow'].map((option) => fixture.answer(request!, { option })),
+      );
+      expect(outcomes).toMatchObject([{ type: 'accepted' }, { type: 'rejected' }]);
+      expect(await answer()).toEqual({ outcome: 'answered', decision: { behavior: 'deny' } });
+    });
+  });
+
   it('an answer is rejected while another connection claims the session', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
