@@ -1,5 +1,5 @@
-// Imports the transcripts of a heavy user at the level `redacted`, with `aep history import` and a running
-// collector. Times include the search index.
+// Imports the transcripts of a heavy user at the level `redacted`, with `aep history import` and a
+// running collector. Times include the search index.
 //
 //   node tools/bench/import.bench.mjs [MB] [LARGE_MB]
 //

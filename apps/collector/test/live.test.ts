@@ -139,8 +139,9 @@ it('a command that was allowed three times in the terminal is offered as a rule'
   const turn = await startTurn();
   for (let count = 0; count < 3; count += 1) {
     const call = { ...bash(''), tool_input: { command: 'npm run lint' } };
-    for (const name of ['PreToolUse', 'PermissionRequest', 'PostToolUse'])
+    for (const name of ['PreToolUse', 'PermissionRequest', 'PostToolUse']) {
       await turn.hook(name, call);
+    }
   }
   await expect
     .poll(() => api.call('GET /api/allowed'))
@@ -161,7 +162,7 @@ it('the status line reports a limit, which sends a notification', async () => {
   await writeHookFolder(dir.file('hook'), import.meta.filename);
   const limit = { used_percentage: 81, resets_at: Math.floor(Date.now() / 1000) + 9000 };
   const input = JSON.stringify({ session_id: session, rate_limits: { five_hour: limit } });
-  // The collector runs in this process, so it hangs meanwhile. The user's line must not wait for it.
+  // The collector runs in this process, so it hangs meanwhile. The user's line mustn't wait.
   const script = [dir.file('hook/status-line'), 'claude-code', 'echo mine'];
   expect(execFileSync('sh', script, { input, encoding: 'utf8' })).toBe('mine\n');
   expect((await webhook.next()).json).toMatchObject({ reason: 'limit', agent: 'claude-code' });

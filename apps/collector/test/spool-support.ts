@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import type { HookRecord } from '@aepkit/adapter-kit';
+import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import type { AepEvent } from '@aepkit/envelope';
 import { openSpool, type Spool } from '@aepkit/spool';
 

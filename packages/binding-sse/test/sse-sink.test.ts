@@ -3,8 +3,8 @@ import { buildWire, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { ResponseWriter } from '../src/response-writer.js';
 import { sseEncoder } from '../src/index.js';
+import { ResponseWriter } from '../src/response-writer.js';
 import { SseSink } from '../src/sse-sink.js';
 
 const decoder = new TextDecoder();

@@ -196,7 +196,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     // The page and the notifications.
 
-    /** Opens the page at the address that `aep access pair` prints. Returns a page of Playwright. */
+    /** Opens the page at the address that `aep access pair` prints. Returns a Playwright page. */
     async openPage() {
       // Without a session, the page would go to the set-up and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;

@@ -237,8 +237,9 @@ export class Dispatcher {
   }
 
   #checkOpen(): void {
-    if (this.#closed)
+    if (this.#closed) {
       throw new ControlError('closed', 'the dispatcher is closed. Create a new one');
+    }
   }
 
   /** Starts an ack window, with a new promise if the previous one is settled. */

@@ -6,12 +6,12 @@ import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 
 import type { HookSettings } from '@aepkit/adapter-kit';
+import { ADAPTERS } from '@aepkit/adapters';
 import { stateFolder } from '@aepkit/config/folders';
 import { elementsOf, ignoreErrors, own, ownString } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
-import { ADAPTERS } from '@aepkit/adapters';
 
 /** The folders of one account. They need not exist. */
 export interface Account {

@@ -2,9 +2,8 @@
 // So the command line of a hook does not say who calls. The environment does not say it either: one
 // agent can run in the terminal of another. Only the payload does.
 import type { IsCaller } from '@aepkit/adapter-kit';
-import { isObject, ownString } from '@aepkit/utils';
-
 import { ADAPTERS } from '@aepkit/adapters';
+import { isObject, ownString } from '@aepkit/utils';
 
 /** A program that runs the hooks of another agent. It has no `name` if it has no adapter. */
 interface Guest {

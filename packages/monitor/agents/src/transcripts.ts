@@ -3,10 +3,10 @@ import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
 import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapter-kit';
+import { ADAPTERS } from '@aepkit/adapters';
 import { errorCode } from '@aepkit/utils/files';
 
 import { findAccounts } from './accounts.js';
-import { ADAPTERS } from '@aepkit/adapters';
 import { readTranscript, shortenLine, type TranscriptLines } from './transcript-lines.js';
 
 export { rememberAccount } from './accounts.js';

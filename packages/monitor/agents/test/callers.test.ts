@@ -1,7 +1,7 @@
+import { ADAPTERS } from '@aepkit/adapters';
 import { expect, it } from 'vitest';
 
 import { findCaller } from '../src/index.js';
-import { ADAPTERS } from '@aepkit/adapters';
 import { agents } from './recorded.js';
 
 const findCallers = async (hooksOf: string, payloads: readonly unknown[]) => [

@@ -78,10 +78,11 @@ export async function passRecord(
     expendable: isExpendable(record),
   });
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
-  else
+  else {
     report(
       `the call waits in ${String(target.spool)}. To see all that wait, run: aep collector status`,
     );
+  }
 
   // Start the collector last, so that it finds this call in the spool.
   if (!maySend && (await startCollector(target, process.env))) {

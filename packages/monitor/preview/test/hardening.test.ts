@@ -1,7 +1,7 @@
+import { shownIn } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
 import { markText, toMarkedString } from '../src/index.js';
-import { shownIn } from '@aepkit/taxonomy';
 
 it.each([
   ['a no-break space', 'echo ok\u00a0#; reboot', 'echo ok\\u00a0#; reboot'],

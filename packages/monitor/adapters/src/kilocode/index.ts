@@ -1,5 +1,6 @@
 // Kilo is a fork of OpenCode 1, with the same plugins and the same database under other names.
 import type { AdapterDefinition, Coverage, HookSettings } from '@aepkit/adapter-kit';
+
 import { createAdapter, createHookSettings } from '../opencode/index.js';
 
 export { replies, steering } from '../opencode/index.js';

@@ -1,6 +1,6 @@
 import type { TranscriptFormat } from '@aepkit/adapter-kit';
-import { createTranscript } from '../opencode/transcript.js';
 
+import { createTranscript } from '../opencode/transcript.js';
 import { AGENT } from './index.js';
 
 /** The past sessions of Kilo, which are in one SQLite database. */

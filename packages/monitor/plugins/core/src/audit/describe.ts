@@ -2,6 +2,7 @@
 import type { Principal } from '@aepkit/access';
 import type { Routes } from '@aepkit/api';
 import type { Input, Output } from '@aepkit/api/client';
+
 import type { ApiCall } from '../api/index.js';
 
 type Describe<Name extends keyof Routes> = (input: Input<Name>, result: Output<Name>) => string;

@@ -1,9 +1,9 @@
 import { type AuditEntry, ROUTES } from '@aepkit/api';
 import { definePlugin } from '@aepkit/plugin';
-import { API, API_CALLS } from '../api/index.js';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
 
+import { API, API_CALLS } from '../api/index.js';
 import { describeCall, describeCaller } from './describe.js';
 import { checkReadableRights } from './doctor.js';
 import { appendAudit, readAudit } from './log.js';

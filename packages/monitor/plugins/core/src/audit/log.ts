@@ -1,5 +1,5 @@
-// Entry `@aepkit/plugin-core/audit-log`: the files of the audit log. The collector and `aep` both append
-// to them, because some commands work without a collector.
+// Entry `@aepkit/plugin-core/audit-log`: the audit log's files. The collector and `aep` both
+// append to them, because some commands work without a collector.
 import { appendFile, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -14,12 +14,12 @@ import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { wrapErrors } from '@aepkit/endpoint';
 import { definePlugin, defineService } from '@aepkit/plugin';
-import { API } from '../api/index.js';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { browserKeyFile } from '@aepkit/storage/data-folder';
 import { resolveBelow, RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
+import { API } from '../api/index.js';
 import { type BrowserKey, BrowserKeys, type Grant } from './browser-keys.js';
 
 /** Begins the names of callers with a browser key. No configured token can have such a name. */

@@ -2,8 +2,9 @@ import { ROUTES } from '@aepkit/api';
 import { integer } from '@aepkit/config';
 import type { Deleted } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
-import { API } from '../api/index.js';
 import { HISTORY } from '@aepkit/storage';
+
+import { API } from '../api/index.js';
 
 const DAY_MS = 86_400_000;
 const MB = 1024 ** 2;

@@ -1,5 +1,6 @@
 import { ROUTES, type SettingState } from '@aepkit/api';
 import { definePlugin, type EditableSetting, RouteError } from '@aepkit/plugin';
+
 import { API } from '../api/index.js';
 
 /** Errors whose message is written for people. A plugin may have its own copy of their class. */

@@ -2,8 +2,9 @@
 // session repeats its old figures, which must not replace newer ones.
 import { NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { Gauges, UsageLimit } from '@aepkit/adapter-kit';
-import { type SessionName, toSessionKey } from '../hooks/index.js';
 import { BoundedMap } from '@aepkit/utils';
+
+import { type SessionName, toSessionKey } from '../hooks/index.js';
 
 const MAX_SESSIONS = 256;
 /** Reset times of one period differ by less than this, in milliseconds. */

@@ -3,10 +3,10 @@ import type { Gauges } from '@aepkit/adapter-kit';
 import { ROUTES } from '@aepkit/api';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
-import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { coalesced } from '@aepkit/utils';
 
+import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
 import { loadGauges, saveGauges } from './gauge-file.js';
 import { GaugeStore } from './gauge-store.js';
 import { statusLineRoute } from './status-line.js';

@@ -7,8 +7,9 @@ import { AGENTS } from '@aepkit/agents';
 import { bodyReader } from '@aepkit/binding-http';
 import type { HistoryReader } from '@aepkit/history';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
-import type { SessionName } from '../hooks/index.js';
 import { ignoreErrors } from '@aepkit/utils';
+
+import type { SessionName } from '../hooks/index.js';
 
 const MAX_INPUT_BYTES = 65_536;
 /** Only the sessions of this many of the latest open questions are counted. */

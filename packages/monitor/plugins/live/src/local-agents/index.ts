@@ -5,9 +5,10 @@ import type { Principal } from '@aepkit/access';
 import { createOwnerToken, localUrl } from '@aepkit/access/owner-token';
 import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
 import { definePlugin, json } from '@aepkit/plugin';
-import { hookFolders } from '../hooks/index.js';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
+
+import { hookFolders } from '../hooks/index.js';
 
 /**
  * The caller with the agent key. It is a sender of its own, so it cannot add to the sessions of

@@ -15,8 +15,9 @@ export class LiveBranch {
 
   /** Returns the branch if it differs from that of the last poll. Never rejects. */
   async findChange(folder: string | undefined): Promise<string | undefined> {
-    if (folder === undefined || performance.now() - this.#polledAt < IDLE_POLL_INTERVAL_MS)
+    if (folder === undefined || performance.now() - this.#polledAt < IDLE_POLL_INTERVAL_MS) {
       return undefined;
+    }
     this.#polledAt = performance.now();
 
     const headFile = await findHeadFile(folder);
