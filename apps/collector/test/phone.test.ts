@@ -1,7 +1,7 @@
 // Settings that change while the collector runs, and the way to a phone. Tailscale, the push
 // service and systemd are stand-ins.
 import { existsSync } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 
 import { boolean, ConfigError, integer } from '@aepkit/config';
 import { Installation } from '@aepkit/installation';
@@ -15,7 +15,7 @@ import {
   TAILNET_HOST,
 } from '@aepkit/testkit/phone';
 import { needs, stubHome } from '@aepkit/testkit/system';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../src/index.js';
 import { createBrowser } from './browser-support.js';
@@ -66,8 +66,10 @@ async function start(): Promise<void> {
   owner = await asOwner(collector);
 }
 
-beforeAll(async () => {
+beforeEach(async () => {
   home = await tempDir();
+  await writeFile(home.file('config.toml'), '', { mode: 0o600 });
+  tailscale = fakeTailscale(home.file('bin'));
   await writeFile(home.file('service-worker.js'), 'registration.showNotification()');
   service = await startPushService();
   stubHome(home.path);
@@ -77,23 +79,8 @@ beforeAll(async () => {
   await start();
 });
 
-beforeEach(() => {
-  tailscale = fakeTailscale(home.file('bin'));
-  service.pushes.splice(0);
-  service.status = 201;
-});
-
 afterEach(async () => {
   vi.restoreAllMocks();
-  for (const { id } of (await api('GET browser-keys')).browserKeys as { id: string }[]) {
-    await api(`DELETE browser-keys/${id}`);
-  }
-  await api('DELETE tailscale');
-  await api('PUT settings', { 'public-url': null });
-  await rm(home.file('bin'), { recursive: true });
-});
-
-afterAll(async () => {
   await collector.close();
   service[Symbol.dispose]();
   vi.unstubAllEnvs();
@@ -147,7 +134,6 @@ describe('settings', () => {
       await api('PUT settings', { 'notify-discord': url }),
       await api('GET audit'),
     ];
-    await api('PUT settings', { 'notify-slack': null });
     expect(responses.map(({ status }) => status)).toEqual([200, 400, 200]);
     expect(JSON.stringify(responses)).not.toContain('swordfish');
   });
@@ -175,7 +161,6 @@ describe('settings', () => {
       expect(await put(url, { 'notify-ntfy-token': token })).toMatchObject({ status: 200 });
     }
     expect(await put('https://fourth.example/a')).toMatchObject({ status: 200 });
-    await put(null);
   });
 
   it('a new limit of the history needs no restart, and deletes nothing before it is applied', async () => {
@@ -184,7 +169,6 @@ describe('settings', () => {
     vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 86_400_000);
     expect(await api('GET storage')).toMatchObject({ sessions: 1 });
     expect(await api('POST prune')).toMatchObject({ sessions: 1 });
-    await api('PUT settings', { 'keep-days': null });
   });
 
   it('the page registers the login service without starting or stopping a collector', async () => {

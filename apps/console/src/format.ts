@@ -15,7 +15,6 @@ export {
   describeState,
   formatCallDuration,
   formatCost,
-  formatCount,
   formatDuration,
   STATE_NAMES,
   visible,
