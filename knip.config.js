@@ -69,6 +69,7 @@ export default {
       ignoreDependencies: [
         // A test runs the programs of docs/own-agent.md, which import this one.
         '@aepkit/emitter',
+        '@aepkit/hook-client',
         '@aepkit/weida',
         '@aepkit/weida-codec',
         '@pydantic/genai-prices',

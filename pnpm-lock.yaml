@@ -99,15 +99,9 @@ importers:
       '@aepkit/weida-codec':
         specifier: workspace:^
         version: link:../../packages/weida-codec
-      '@commander-js/extra-typings':
-        specifier: 15.1.0
-        version: 15.1.0(commander@15.1.0)
       '@pydantic/genai-prices':
         specifier: 0.1.13
         version: 0.1.13
-      commander:
-        specifier: 15.1.0
-        version: 15.1.0
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -148,9 +142,15 @@ importers:
       '@aepkit/utils':
         specifier: workspace:*
         version: link:../../packages/utils
+      '@commander-js/extra-typings':
+        specifier: 15.1.0
+        version: 15.1.0(commander@15.1.0)
       '@modelcontextprotocol/client':
         specifier: 2.6.0
         version: 2.6.0
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
