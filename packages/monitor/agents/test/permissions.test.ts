@@ -25,7 +25,7 @@ it.each([
     '.codex/rules/default.rules',
     `# prefix_rule(pattern=["old"])
      prefix_rule(pattern=["rm"], decision="forbidden")
-     prefix_rule(\n  pattern = ["aep", "respond"],\n  decision = "allow",\n)`,
+     prefix_rule(\n  pattern = ["aep", "inbox", "answer"],\n  decision = "allow",\n)`,
     'aep inbox answer',
   ],
   [
