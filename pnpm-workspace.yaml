@@ -13,3 +13,6 @@ allowBuilds:
   esbuild: false
   koffi: false
   cbor-extract: false
+permissions:
+  ai:
+    skills: false
