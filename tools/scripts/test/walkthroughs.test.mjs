@@ -68,7 +68,9 @@ async function follow(steps, { folder, variables }) {
       expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
     } else {
       const { code, stdout } = await run(command).exit;
-      expect.soft(stdout.trimEnd(), command).toMatch(new RegExp(`^${toPattern(output)}$`));
+      // On a slow machine, a client says that it's still connecting.
+      const printed = stdout.replace(/^waiting for .*\n/, '').trimEnd();
+      expect.soft(printed, command).toMatch(new RegExp(`^${toPattern(output)}$`));
       expect(code, command).toBe(0);
     }
   }
