@@ -11,14 +11,7 @@ import { formatCount } from '@aepkit/utils';
 
 // The page shares these with the `aep` command. `visible` escapes characters that could hide a part
 // of a string: use it for all text of agents.
-export {
-  describeState,
-  formatCallDuration,
-  formatCost,
-  formatDuration,
-  STATE_NAMES,
-  visible,
-};
+export { describeState, formatCallDuration, formatCost, formatDuration, STATE_NAMES, visible };
 
 /** One minute in milliseconds. */
 export const MINUTE_MS = 60_000;
