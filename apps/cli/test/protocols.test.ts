@@ -72,7 +72,7 @@ describe('one history with several ways in and out', async () => {
     const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);
 
     const rejected = await send();
-    const [, command = ''] = /aep (token create .* sha256:\w+)/.exec(rejected.stderr) ?? [];
+    const [, command = ''] = /aep (access create-token .* sha256:\w+)/.exec(rejected.stderr) ?? [];
     expect(await aep.call(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
     expect(await send()).toMatchObject({ code: 0 });
     expect((await aep.call(['access', 'list', 'senders'])).stdout).toContain('NAME');

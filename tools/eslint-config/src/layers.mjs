@@ -85,7 +85,7 @@ const BINDING_IMPORTS = [
 const APPS = {
   relay: { layers: KIT, apps: [] },
   console: { layers: LAYERS, apps: [] },
-  collector: { layers: LAYERS, apps: ['console'] },
+  collector: { layers: LAYERS, apps: [] },
   cli: { layers: LAYERS, apps: ['collector', 'console', 'relay'] },
 };
 

@@ -103,9 +103,10 @@ it(
       expect(['.local', '.bashrc'].filter((name) => existsSync(join(home, name)))).toEqual([]);
     } finally {
       terminal.child.kill('SIGKILL');
-      await command(join(home, '.local/lib/aepkit/aep'), ['stop'], { cwd: home, env }).catch(
-        () => undefined,
-      );
+      await command(join(home, '.local/lib/aepkit/aep'), ['collector', 'stop'], {
+        cwd: home,
+        env,
+      }).catch(() => undefined);
     }
   },
 );
