@@ -7,8 +7,7 @@ import { adapter } from '../../src/claude-code/index.js';
 import { unseenHooks } from './every-hook.js';
 import { recorded } from './support.js';
 
-// After a change on purpose, record the Events again with `npx vitest run --project
-// adapter-claude-code events -u`, and read the difference.
+// After an intended change, run this file with `-u` and review the diff.
 
 const linesOf = (file: string): string[] =>
   readFileSync(new URL(file, import.meta.url), 'utf8')

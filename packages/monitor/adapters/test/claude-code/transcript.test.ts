@@ -46,8 +46,7 @@ it('transcripts give turns, calls and tokens, and leave out what resuming and fo
       '',
     ];
   });
-  // After a change on purpose, record them again with `npx vitest run --project adapter-claude-code
-  // transcript -u`, and read the difference.
+  // After an intended change, run this file with `-u` and review the diff.
   await expect(lines.join('\n')).toMatchFileSnapshot('transcripts.txt');
 });
 

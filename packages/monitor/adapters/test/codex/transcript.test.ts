@@ -41,8 +41,7 @@ it('transcripts give turns, calls and tokens, each answer once, and leave out wh
     ),
     '',
   ]);
-  // After a change on purpose, record them again with `npx vitest run --project adapter-codex
-  // transcript -u`, and read the difference.
+  // After an intended change, run this file with `-u` and review the diff.
   await expect(lines.join('\n')).toMatchFileSnapshot('transcripts.txt');
   const ids = files.flatMap((file) => stepsOf(file).map(({ id }) => id));
   expect(new Set(ids).size).toBe(ids.length);

@@ -6,8 +6,7 @@ import { expect, it } from 'vitest';
 import { adapter } from '../../src/gemini-cli/index.js';
 import { recorded } from './support.js';
 
-// After a change on purpose, record the Events again with `npx vitest run --project
-// adapter-gemini-cli events -u`, and read the difference.
+// After an intended change, run this file with `-u` and review the diff.
 
 const linesOf = (file: string): string[] =>
   readFileSync(new URL(file, import.meta.url), 'utf8')
