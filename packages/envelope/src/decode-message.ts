@@ -1,4 +1,4 @@
-import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/utils';
+import { defined, isCount, isNonEmptyString, isObject, tryParseJson } from '@aepkit/utils';
 
 import { EnvelopeError } from './errors.js';
 import type { WireEvent } from './event.js';
@@ -128,7 +128,7 @@ function describeInvalid(
   reason: unknown,
   subscribeCode: 'invalid-filter' | 'limit-exceeded',
 ): DecodedMessage {
-  const { type, id } = ownMembers(ignoreErrors((): unknown => JSON.parse(text)));
+  const { type, id } = ownMembers(tryParseJson(text, { maxDepth: Infinity }));
   if (typeof type !== 'string') return invalid('invalid-message', reason);
   if (type.includes('.')) {
     return defined({ ...invalid('invalid-event', reason), cause: echoed(id) });

@@ -10,7 +10,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  *   with `toJSON`.
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
- * - `too-large`: more bytes than `maxBytes`.
+ * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.
  * - `lone-surrogate`: a name or a string contains half of a surrogate pair.
  * - `not-an-object`: the value is not a JSON object.
  * - `missing-attribute`: a required context attribute is missing.

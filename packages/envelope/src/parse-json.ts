@@ -1,7 +1,10 @@
 import {
+  countJsonValues,
   type ExactJsonValue,
   formatPath,
+  ignoreErrors,
   type JsonValue,
+  MAX_JSON_VALUES,
   resolveLimits,
   utf8Length,
 } from '@aepkit/utils';
@@ -21,7 +24,7 @@ export const DEFAULT_MAX_DEPTH = 64;
 export interface ParseOptions {
   /**
    * Maximum size in bytes of UTF-8. Default {@link DEFAULT_MAX_BYTES}. Larger text throws
-   * `too-large`.
+   * `too-large`, and so does text with more than 524,288 values, whatever its size.
    */
   readonly maxBytes?: number;
   /**
@@ -124,11 +127,12 @@ const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
   'lone-surrogate': 'the string contains half of a surrogate pair',
 };
 
-/** Calls `JSON.parse`. Throws `byte-order-mark`, `too-deep` or `invalid-json`. */
+/** Calls `JSON.parse`. Throws `byte-order-mark`, `too-large`, `too-deep` or `invalid-json`. */
 export function parseNatively(text: string, maxDepth: number): JsonValue {
   if (text.charCodeAt(0) === BYTE_ORDER_MARK) {
     reject('byte-order-mark', 'the text starts with a byte-order mark');
   }
+  if (hasTooManyValues(text)) reject('too-large', `more than ${MAX_JSON_VALUES} values`);
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
@@ -137,6 +141,12 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
     if (opensDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
     reject('invalid-json', 'the text is not one JSON value');
   }
+}
+
+/** A value takes at least two characters, so text within the default `maxBytes` needs no count. */
+function hasTooManyValues(text: string): boolean {
+  if (text.length <= 2 * MAX_JSON_VALUES) return false;
+  return ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined;
 }
 
 /**

@@ -96,3 +96,9 @@ describe('parseJson', () => {
     );
   });
 });
+
+it('parseJson refuses a flood of values, whatever maxBytes allows', () => {
+  const flood = `[${'{},'.repeat(600_000)}{}]`;
+  expect(thrownBy(() => parseJson(flood, { maxBytes: Infinity })).code).toBe('too-large');
+  expect(parseJson(JSON.stringify(flood), { maxBytes: Infinity })).toBe(flood);
+});

@@ -1,7 +1,7 @@
 // Helpers for HTTP clients: URLs, tokens, responses within a size limit, and the delay before a
 // retry.
+import { tryParseJson } from './bounded-json.js';
 import { isObject } from './json.js';
-import { ignoreErrors } from './values.js';
 
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
@@ -70,14 +70,14 @@ export async function responseText(
 const MAX_ERROR_BYTES = 65_536;
 
 /**
- * Returns the JSON object in the body of an error response. Without one that can be read, returns
- * an empty object.
+ * Returns the JSON object in a short response, such as an error. Returns an empty object if there
+ * is none, or if the body is larger than 64 KiB.
  */
 export async function responseObject(
   response: Response,
 ): Promise<Readonly<Record<string, unknown>>> {
   const body = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
-  const value = ignoreErrors((): unknown => JSON.parse(body ?? ''));
+  const value = tryParseJson(body ?? '');
   return isObject(value) ? value : {};
 }
 

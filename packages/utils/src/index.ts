@@ -1,3 +1,11 @@
+export {
+  countJsonValues,
+  JsonLimitError,
+  type JsonLimits,
+  MAX_JSON_VALUES,
+  parseBoundedJson,
+  tryParseJson,
+} from './bounded-json.js';
 export { BoundedMap } from './bounded-map.js';
 export { CodedError, isStatusError } from './errors.js';
 export { Fifo } from './fifo.js';

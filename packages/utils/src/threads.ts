@@ -24,7 +24,13 @@ export class ThreadError extends CodedError<'thread-ended'> {
   override readonly name = 'ThreadError';
 }
 
-/** Options of a {@link Thread}: those of a `Worker`, and a listener. */
+/** Without a limit, a thread may use as much memory as the whole process. */
+const MAX_HEAP_MB = 1024;
+
+/**
+ * Options of a {@link Thread}: those of a `Worker`, and a listener.
+ * `resourceLimits.maxOldGenerationSizeMb` defaults to 1024. A thread that needs more ends.
+ */
 export interface ThreadOptions<Notice> extends WorkerOptions {
   /** Called with each value that the thread passes to {@link sendNotice}. */
   readonly onNotice?: (notice: Notice) => void;
@@ -101,9 +107,11 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   #start(): Running {
     leaveRemovedFolder();
     const { onNotice, ...options } = this.#options;
-    const running: Running = { worker: new Worker(this.#url, options), calls: new Map() };
+    const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, ...options.resourceLimits };
+    const worker = new Worker(this.#url, { ...options, resourceLimits });
+    const running: Running = { worker, calls: new Map() };
     let cause: unknown = 'it was stopped';
-    running.worker
+    worker
       .on('message', (message: ThreadMessage) => {
         if ('notice' in message) onNotice?.(message.notice as Notice);
         else settle(running, message);

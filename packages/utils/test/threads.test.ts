@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 
-import { Thread } from '../src/threads.js';
+import { Thread, type ThreadOptions } from '../src/threads.js';
 
 interface Tasks {
   count(): number;
@@ -8,11 +8,14 @@ interface Tasks {
   exit(): void;
   hang(): Promise<void>;
   announce(value: string): void;
+  heapLimit(): number;
+  hoard(): void;
 }
 
 const HELPER = new URL('../dist/threads.js', import.meta.url);
 const MODULE = `
   import { sendNotice, serveTasks } from '${HELPER.href}';
+  import { resourceLimits } from 'node:worker_threads';
   let count = 0;
   serveTasks(() => ({
     count: () => ++count,
@@ -20,18 +23,20 @@ const MODULE = `
     exit: () => process.exit(1),
     hang: () => new Promise(() => {}),
     announce: sendNotice,
+    heapLimit: () => resourceLimits.maxOldGenerationSizeMb,
+    hoard() { for (let list; ; ) list = { list }; },
   }));`;
 
-function createThread(onNotice: (notice: string) => void = () => undefined) {
+function createThread(options?: ThreadOptions<string>) {
   const url = new URL(`data:text/javascript,${encodeURIComponent(MODULE)}`);
-  const thread = new Thread<Tasks, string>(url, { onNotice });
+  const thread = new Thread<Tasks, string>(url, options);
   onTestFinished(() => thread.close());
   return thread;
 }
 
 it('a thread keeps its state after an error of a task, which reaches the caller with its code', async () => {
   const notices: string[] = [];
-  const thread = createThread((notice) => notices.push(notice));
+  const thread = createThread({ onNotice: (notice) => notices.push(notice) });
   expect(await Promise.all([thread.call('count'), thread.call('count')])).toEqual([1, 2]);
   await expect(thread.call('fail')).rejects.toMatchObject({
     name: 'RangeError',
@@ -55,4 +60,16 @@ it('open calls reject when a thread dies or is stopped, and only close prevents 
 
   await thread.close();
   await expect(thread.call('count')).rejects.toMatchObject(ended);
+});
+
+it('every thread has a memory limit, and one that exceeds it is replaced', async () => {
+  const young = { maxYoungGenerationSizeMb: 4 };
+  expect(await createThread({ resourceLimits: young }).call('heapLimit')).toBe(1024);
+
+  const thread = createThread({ resourceLimits: { ...young, maxOldGenerationSizeMb: 16 } });
+  await expect(thread.call('hoard')).rejects.toMatchObject({
+    code: 'thread-ended',
+    cause: { code: 'ERR_WORKER_OUT_OF_MEMORY' },
+  });
+  expect(await thread.call('count')).toBe(1);
 });

@@ -1,0 +1,81 @@
+// A limit in bytes does not bound what JSON costs: `{},` is three bytes of text, about 60 once
+// parsed, and far more in code that walks it. A thread that runs out of memory inside `JSON.parse`
+// also takes the whole process with it. So JSON from outside is measured before it is parsed.
+import { CodedError } from './errors.js';
+import type { JsonValue } from './json.js';
+import { endOfString } from './json-text.js';
+
+/** Default of `maxValues`. Any valid JSON of up to 1 MiB has no more than this. */
+export const MAX_JSON_VALUES: number = 2 ** 19;
+const MAX_JSON_DEPTH = 256;
+
+/** Limits on the structure of a JSON text. `Infinity` turns one off. */
+export interface JsonLimits {
+  /** Maximum number of values, including arrays and objects. Default {@link MAX_JSON_VALUES}. */
+  readonly maxValues?: number;
+  /** Maximum number of nested arrays and objects. Default 256. */
+  readonly maxDepth?: number;
+}
+
+/** A JSON text exceeds one of its {@link JsonLimits}. The message never quotes the text. */
+export class JsonLimitError extends CodedError<'too-many-values' | 'too-deep'> {
+  override readonly name = 'JsonLimitError';
+}
+
+/**
+ * `JSON.parse` for text from outside. Throws {@link JsonLimitError} before it allocates anything,
+ * or SyntaxError, whose message may quote the text.
+ */
+export function parseBoundedJson(text: string, limits?: JsonLimits): JsonValue {
+  countJsonValues(text, limits);
+  return JSON.parse(text) as JsonValue;
+}
+
+/** Like {@link parseBoundedJson}, but returns undefined instead of throwing. */
+export function tryParseJson(text: string, limits?: JsonLimits): JsonValue | undefined {
+  try {
+    return parseBoundedJson(text, limits);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Counts the values in a text, which need not be valid JSON. Throws {@link JsonLimitError} as soon
+ * as it passes a limit.
+ */
+export function countJsonValues(
+  text: string,
+  { maxValues = MAX_JSON_VALUES, maxDepth = MAX_JSON_DEPTH }: JsonLimits = {},
+): number {
+  let values = 1;
+  let depth = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    switch (text[at]) {
+      case '"':
+        at = endOfString(text, at);
+        break;
+      case '{':
+      case '[':
+        depth += 1;
+        // A container has one value more than it has commas, unless it is empty.
+        if (text[at + 1] !== '}' && text[at + 1] !== ']') values += 1;
+        break;
+      case '}':
+      case ']':
+        depth -= 1;
+        break;
+      case ',':
+        values += 1;
+        break;
+      default:
+    }
+    if (depth > maxDepth) {
+      throw new JsonLimitError('too-deep', `the JSON is nested deeper than ${maxDepth} levels`);
+    }
+    if (values > maxValues) {
+      throw new JsonLimitError('too-many-values', `the JSON has more than ${maxValues} values`);
+    }
+  }
+  return values;
+}
