@@ -3,7 +3,7 @@ import { BoundedMap } from '@aepkit/utils';
 import { applyEdits, type Edit, HOME, PII, SECRET } from './edit.js';
 import { findEdits, type Pipeline, type Step } from './find-edits.js';
 import { type Finding, toFindings } from './findings.js';
-import { JsonReader, MAX_DEPTH } from './json-reader.js';
+import { JsonReader } from './json-reader.js';
 import type { Rule } from './rule.js';
 import { ADDRESSES } from './rules/addresses.js';
 import { BLOCKS } from './rules/blocks.js';
@@ -12,6 +12,7 @@ import { NAMED_VALUES } from './rules/named.js';
 import { OWN_SECRETS } from './rules/own.js';
 import { HOMES, PATH_START, PERSONAL } from './rules/personal.js';
 import { FORMS, tokenRule, TOKENS } from './rules/tokens.js';
+import { type Redacted, toJson } from './to-json.js';
 
 /** All rules and their replacements, in the order of AEP-0003 §9.4. */
 export const RULES: readonly { readonly replacement: string; readonly rules: readonly Rule[] }[] = [
@@ -65,14 +66,17 @@ export interface Redactor {
   /** Returns the parts of a string that `text` replaces, and their kinds. */
   readonly find: (text: string) => readonly Finding[];
   /**
-   * Returns a copy of a JSON value with its strings redacted, and every value whose name is that of
-   * a credential. Throws TypeError if anything in it is not JSON, such as an `Error`, a `Map`, a
-   * `Date` or a function. Throws RangeError if it has a cycle, or more than 500 levels.
+   * Returns a JSON copy of a value, such as a log record, with its strings redacted, and every
+   * value whose name is that of a credential. A number or boolean under such a name becomes the
+   * string `[REDACTED:secret]`.
    *
-   * The copy keeps its type, with one exception: a number or boolean under the name of a credential
-   * becomes the string `[REDACTED:secret]`.
+   * A `Date`, a `URL` and a `bigint` become strings. An `Error` becomes an object with its `name`,
+   * `message`, `stack`, `cause` and own members. The README lists the other conversions.
+   *
+   * Throws TypeError if the value itself is undefined, a function or a symbol, and RangeError if it
+   * has more than 500 levels.
    */
-  value<T>(value: T): T;
+  value<T>(value: T): Redacted<T>;
 }
 
 /**
@@ -111,9 +115,8 @@ function createFinder(pipeline: Pipeline): EditFinder {
   };
 }
 
-function redactValue<T>(value: T, find: EditFinder): T {
-  checkJson(value, 0);
-  const source = JSON.stringify(value) as string | undefined;
+function redactValue<T>(value: T, find: EditFinder): Redacted<T> {
+  const source = JSON.stringify(toJson(value)) as string | undefined;
   if (source === undefined) throw new TypeError('the value must be JSON');
 
   const reader = new JsonReader(source, find);
@@ -121,25 +124,7 @@ function redactValue<T>(value: T, find: EditFinder): T {
   if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
 
   // Never return the value itself: JSON leaves out hidden properties, so no rule has seen them.
-  return JSON.parse(applyEdits(source, reader.edits)) as T;
-}
-
-/** Throws for everything whose content `JSON.stringify` would lose. A member may be undefined. */
-function checkJson(value: unknown, depth: number): void {
-  if (typeof value === 'function' || typeof value === 'symbol') {
-    throw new TypeError(`the value must be JSON, but has a ${typeof value}`);
-  }
-  if (typeof value !== 'object' || value === null) return;
-  if (depth > MAX_DEPTH) throw new RangeError('the value is nested too deeply, or has a cycle');
-
-  // An object from another realm, such as a frame, has another `Object.prototype`.
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (!Array.isArray(value) && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
-    throw new TypeError(
-      `the value must be JSON, but has an instance of ${prototype.constructor.name}. Convert that to a string, a list or a plain object`,
-    );
-  }
-  for (const item of Object.values(value)) checkJson(item, depth + 1);
+  return JSON.parse(applyEdits(source, reader.edits)) as Redacted<T>;
 }
 
 /** Fills in the defaults. Throws TypeError or RangeError for invalid options. */
