@@ -1795,6 +1795,10 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
 
   packages/monitor/plugins/otlp-ingest:
     dependencies:
@@ -1816,6 +1820,28 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+    devDependencies:
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../api
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../../envelope
+      '@aepkit/plugin-core':
+        specifier: workspace:*
+        version: link:../core
+      '@aepkit/plugin-redact':
+        specifier: workspace:*
+        version: link:../../../plugins/redact
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../storage
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
 
   packages/monitor/plugins/subscriptions:
     dependencies:
@@ -1929,6 +1955,12 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
     devDependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../../../binding-http
+      '@aepkit/binding-ws':
+        specifier: workspace:*
+        version: link:../../../binding-ws
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit

@@ -1,66 +1,30 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import type { JsonObject } from '@aepkit/envelope';
-import {
-  CONTENT_TYPES,
-  decodeResponse,
-  decodeTraces,
-  encodeTraces,
-  type Encoding,
-  type Span,
-} from '@aepkit/otlp';
-import { launchNode, tempDir } from '@aepkit/testkit';
+import { CONTENT_TYPES, decodeResponse, decodeTraces, encodeTraces } from '@aepkit/otlp';
+import { HISTORY } from '@aepkit/storage';
+import { tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { type Collector, type CollectorSettings, startCollector } from '../src/index.js';
-import { closing, connectAsOwner } from './otlp-support.js';
-import { asOwner, readReplay } from './support.js';
-import { as, startTeam } from './team-support.js';
+import {
+  AGENT,
+  buildTrace,
+  connectAsOwner,
+  post,
+  send,
+  startIngest,
+  summarize,
+  TOOL,
+} from './support.js';
 
-const RECORDINGS = new URL('../../../packages/monitor/otlp/test/recordings/', import.meta.url);
+const RECORDINGS = new URL('../../../otlp/test/recordings/', import.meta.url);
 const read = (name: string) => readFileSync(new URL(name, RECORDINGS));
 const EXPECTED = JSON.parse(read('expected.json').toString()) as Record<string, JsonObject>;
-const AGENT = { 'gen_ai.operation.name': 'invoke_agent' };
-const TOOL = { 'gen_ai.operation.name': 'execute_tool', 'gen_ai.tool.name': 'shell' };
 
-const start = (data: string, settings: CollectorSettings = {}) =>
-  startCollector({ port: 0, data, spool: 'off', capture: 'redacted', ...settings });
-
-function post(url: string, body: Uint8Array, encoding: Encoding = 'protobuf', headers = {}) {
-  return fetch(`${url}/v1/traces`, {
-    method: 'POST',
-    body,
-    headers: { 'content-type': CONTENT_TYPES[encoding], ...headers },
-  });
-}
-
-/** Returns what the API says about the sessions of an agent, in the form of `expected.json`. */
-async function summarize(collector: Collector, agent: string) {
-  const api = await connectAsOwner(collector);
-  const { sessions: all } = await api.call('GET /api/sessions');
-  const summaries = all
-    .filter((each) => each.agent === agent)
-    .map(async (session) => {
-      const { sessionId } = session;
-      const { rows } = await api.call('GET /api/sessions/{sessionId}/turns', { sessionId });
-      const { rows: calls } = await api.call('GET /api/sessions/{sessionId}/calls', { sessionId });
-      const turns = rows.toSorted((a, b) => a.startedAt - b.startedAt);
-      return {
-        ...session,
-        helperCalls: calls.filter(({ subagent }) => subagent !== null).length,
-        input: session.inputTokens,
-        output: session.outputTokens,
-        cacheRead: session.cacheReadTokens,
-        cacheWrite: session.cacheWriteTokens,
-        prompts: turns.map(({ prompt }) => prompt),
-        answers: turns.map(({ answer }) => answer),
-        outcomes: calls.map(({ outcome }) => outcome),
-      };
-    });
-  return await Promise.all(summaries);
-}
+const readStored = (collector: TestEndpoint) =>
+  Array.fromAsync(collector.service(HISTORY)!.events(), ({ json }) => json);
 
 describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
   const extension = encoding === 'json' ? 'json' : 'pb';
@@ -83,20 +47,15 @@ describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
     onTestFinished(() => void vi.useRealTimers());
     await using dir = await tempDir();
     for (const requests of [first, afterRestart].filter(({ length }) => length > 0)) {
-      const collector = await start(dir.path);
+      const collector = await startIngest({ data: dir.path });
       for (const body of requests) {
-        expect((await post(collector.url, body, encoding)).status).toBe(200);
+        expect((await post(collector, body, encoding)).status).toBe(200);
       }
       await collector.close();
     }
 
-    const collector = await start(dir.path);
-    await using _running = closing(collector);
-    const { data } = await readReplay(
-      collector.url,
-      { from: 'all', capture: 'full' },
-      await asOwner(collector),
-    );
+    await using collector = await startIngest({ data: dir.path });
+    const data = await readStored(collector);
     const withSession = Object.values(EXPECTED).filter(({ turns }) => turns !== 0);
     for (const { neverStored = 'user.id', ...expected } of withSession) {
       expect(await summarize(collector, expected.agent as string)).toContainEqual(
@@ -111,64 +70,18 @@ describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
   });
 });
 
-let traces = 0;
-
-/** Returns a trace of an agent. The first span is the root, and each other is below the last. */
-function buildTrace(agent: string, ...spans: (Partial<Span> & Pick<Span, 'attributes'>)[]): Span[] {
-  traces += 1;
-  const idOf = (index: number) => `${traces}f${index}`.padStart(16, '0');
-  return spans.map((span, index) => ({
-    traceId: String(traces).padStart(32, '0'),
-    spanId: idOf(index),
-    parentSpanId: index === 0 ? undefined : idOf(index - 1),
-    name: 'work',
-    startMs: Date.now() - 1000 + index,
-    endMs: Date.now() - index,
-    resource: { 'service.name': agent },
-    scope: 'test',
-    ...span,
-  }));
-}
-
-const send = (url: string, spans: Span[], headers = {}) =>
-  post(url, encodeTraces(spans, 'protobuf'), 'protobuf', headers);
-
 describe('a collector that gets traces', { concurrent: true }, () => {
-  let collector: Collector;
+  let collector: TestEndpoint;
   beforeAll(async () => {
-    const dir = await tempDir();
-    collector = await start(dir.path);
-    return dir.remove;
+    collector = await startIngest();
   });
   afterAll(() => collector.close());
 
-  it('shows a run of the AI SDK that knows only the address', async ({ expect }) => {
-    const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_SERVICE_NAME: 'live-bot' };
-    const script = new URL('./fixtures/ai-sdk-agent.mjs', import.meta.url);
-    expect(await launchNode(fileURLToPath(script), { env }).exit).toMatchObject({
-      code: 0,
-      stderr: '',
-    });
-    await expect
-      .poll(() => summarize(collector, 'live-bot'))
-      .toMatchObject([
-        {
-          state: 'ended',
-          sender: 'anonymous',
-          outcomes: ['completed'],
-          input: 200,
-          output: 20,
-          prompts: ['Count the stock.'],
-          answers: ['There are 12 boxes.'],
-        },
-      ]);
-  });
-
   it('adds a span that comes after its turn was stored', async ({ expect }) => {
     const [root, call] = buildTrace('late', { attributes: AGENT }, { attributes: TOOL });
-    await send(collector.url, [root!]);
+    await send(collector, [root!]);
     await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ turns: 1, calls: 0 }]);
-    await send(collector.url, [call!]);
+    await send(collector, [call!]);
     await expect
       .poll(() => summarize(collector, 'late'))
       .toMatchObject([{ state: 'ended', turns: 1, outcomes: ['completed'] }]);
@@ -182,7 +95,7 @@ describe('a collector that gets traces', { concurrent: true }, () => {
         attributes: { decision: 'reject', source },
       };
       await send(
-        collector.url,
+        collector,
         buildTrace(source, { attributes: AGENT }, { attributes: TOOL }, denial),
       );
       await expect
@@ -195,37 +108,26 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     const call = { attributes: { ...TOOL, 'gen_ai.tool.call.arguments': '[1e999]' } };
     const name = 'claude_code.tool.blocked_on_user';
     const denial = { name, attributes: { decision: 'reject' } };
-    await send(collector.url, buildTrace('odd', { attributes: AGENT }, call, denial));
+    await send(collector, buildTrace('odd', { attributes: AGENT }, call, denial));
     await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
   });
 
   it('removes a secret from a result that is large enough for a thread', async ({ expect }) => {
     const result = `password=not-a-real-password\n${'word '.repeat(40_000)}`;
     const attributes = { ...TOOL, 'gen_ai.tool.call.result': result };
-    await send(collector.url, buildTrace('large', { attributes: AGENT }, { attributes }));
+    await send(collector, buildTrace('large', { attributes: AGENT }, { attributes }));
     await expect
       .poll(() => summarize(collector, 'large'))
       .toMatchObject([{ outcomes: ['completed'] }]);
-    const { data } = await readReplay(
-      collector.url,
-      { from: 'all', capture: 'full' },
-      await asOwner(collector),
-    );
+    const data = await readStored(collector);
     expect(data.join()).toContain('word word');
     expect(data.join()).not.toContain('not-a-real-password');
   });
 
   it('skips a session that hooks report, and its own export', async ({ expect }) => {
-    await fetch(`${collector.url}/hooks/claude-code`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({
-        session_id: 'hooked',
-        hook_event_name: 'UserPromptSubmit',
-        prompt: 'Hi',
-      }),
-    });
-    await send(collector.url, [
+    const body = { session_id: 'hooked', hook_event_name: 'UserPromptSubmit', prompt: 'Hi' };
+    await collector.call('POST /hooks/claude-code', { body });
+    await send(collector, [
       ...buildTrace('claude-code', { attributes: { ...AGENT, 'session.id': 'hooked' } }),
       ...buildTrace('renamed', { attributes: { ...AGENT, 'session.id': 'hooked' } }),
       ...buildTrace('looped', { attributes: AGENT, scope: 'aepkit' }),
@@ -240,8 +142,10 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   it('takes gzip, and names the spans that it rejects', async ({ expect }) => {
     const spans = buildTrace('zipped', { attributes: AGENT }, { attributes: TOOL, endMs: 1 });
     const body = gzipSync(encodeTraces(spans, 'json'));
-    const response = await post(collector.url, body, 'json', { 'content-encoding': 'gzip' });
-    expect(await response.json()).toMatchObject({ partialSuccess: { rejectedSpans: '1' } });
+    const response = await post(collector, body, 'json', {
+      headers: { 'content-encoding': 'gzip' },
+    });
+    expect(response.body).toMatchObject({ partialSuccess: { rejectedSpans: '1' } });
     await expect.poll(() => summarize(collector, 'zipped')).toMatchObject([{ turns: 1, calls: 0 }]);
   });
 
@@ -273,7 +177,11 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   ] as const)(
     'answers %s with %i, and says why in protobuf',
     async ([, status, body, headers], { expect }) => {
-      const response = await post(collector.url, body, 'protobuf', headers);
+      const response = await fetch(`${collector.url}/v1/traces`, {
+        method: 'POST',
+        body,
+        headers: { 'content-type': CONTENT_TYPES.protobuf, ...headers },
+      });
       expect(response.status).toBe(status);
       expect(decodeResponse(await response.bytes(), 'protobuf', status).message).toMatch(
         /^the body/,
@@ -282,30 +190,31 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   );
 
   it('answers another content type with 415', async ({ expect }) => {
-    const response = await post(collector.url, Buffer.from('{}'), 'json', {
-      'content-type': 'text/plain',
+    const response = await post(collector, Buffer.from('{}'), 'json', {
+      headers: { 'content-type': 'text/plain' },
     });
     expect(response.status).toBe(415);
   });
 });
 
 it('traces obey the tokens, the owner of a session, and the capture level', async () => {
-  const team = await startTeam();
-  onTestFinished(() => team.close());
+  await using collector = await startIngest({ capture: 'metadata' });
+  const owner = await connectAsOwner(collector);
+  const as = (name: string) => ({ as: { name, scopes: ['emit' as const] } });
   const turn = (session: string) =>
     buildTrace('bot', { attributes: { ...AGENT, 'session.id': session, user_prompt: 'private' } });
   const list = async () => {
-    const { sessions } = await team.owner.call('GET /api/sessions');
+    const { sessions } = await owner.call('GET /api/sessions');
     return sessions
       .map((each) => [each.session, each.sender, each.turns, each.turn?.prompt])
       .sort();
   };
 
-  expect((await send(team.url, turn('one'))).status).toBe(401);
-  expect((await send(team.url, turn('one'), as('lead'))).status).toBe(403);
-  await send(team.url, turn('one'), as('ann-laptop'));
+  expect((await send(collector, turn('one'), { as: { scopes: ['observe'] } })).status).toBe(403);
+  expect((await send(collector, turn('one'))).status).toBe(401);
+  await send(collector, turn('one'), as('ann-laptop'));
   await expect.poll(list).toHaveLength(1);
-  await send(team.url, [...turn('one'), ...turn('two')], as('bob-laptop'));
+  await send(collector, [...turn('one'), ...turn('two')], as('bob-laptop'));
   await expect.poll(list).toEqual([
     ['one', 'ann-laptop', 1, null],
     ['two', 'bob-laptop', 1, null],

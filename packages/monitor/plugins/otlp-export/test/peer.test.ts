@@ -2,13 +2,10 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 
-import { createClient } from '@aepkit/api/client';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { startCollector } from '../src/index.js';
-import { buildTurn, closing } from './otlp-support.js';
-import { ndjson, post } from './support.js';
+import { buildTurn, startExport } from './support.js';
 
 const PROGRAM = process.env.AEPKIT_OTEL_TUI ?? 'otel-tui';
 
@@ -52,19 +49,15 @@ it('a real receiver shows traces and logs, also those from while it was killed',
   await tmux('set-option', '-g', 'remain-on-exit', 'on');
   await expect.poll(probe).toBe(404);
 
-  const collector = await startCollector({
-    port: 0,
-    data: dir.file('data'),
-    spool: 'off',
+  await using collector = await startExport({
     'otlp-export': url,
     'otlp-signals': ['traces', 'logs'],
   });
-  await using _running = closing(collector);
-  const readState = () => createClient({ url: collector.url }).call('GET /api/otlp-export');
+  const readState = () => collector.api.call('GET /api/otlp-export');
 
   await kill();
   await expect.poll(probe).toBe('down');
-  await post(collector.url, ndjson(buildTurn('one')));
+  await collector.emit(buildTurn('one'));
   const failing = { waiting: 5, error: expect.any(String) };
   await expect.poll(readState).toMatchObject({ signals: [failing, failing] });
   await tmux('respawn-pane', '-k');

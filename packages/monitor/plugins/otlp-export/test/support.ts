@@ -4,23 +4,30 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 import { createClient } from '@aepkit/api/client';
-import type { WireEvent } from '@aepkit/envelope';
+import { startPlugins } from '@aepkit/endpoint/testing';
+import type { AepEvent } from '@aepkit/envelope';
 import { decodeTraces, type Span } from '@aepkit/otlp';
+import type { Log } from '@aepkit/plugin';
+import { apiPlugin, historyApiPlugin, retentionPlugin } from '@aepkit/plugin-core';
+import { historyStore } from '@aepkit/storage';
 import { buildWire } from '@aepkit/testkit';
 
-import type { Collector } from '../src/index.js';
-import { asOwner } from './support.js';
+import { otlpExportPlugin } from '../src/index.js';
 
-/** Returns a client of the API with all rights. */
-export async function connectAsOwner(collector: Collector) {
-  const { authorization } = await asOwner(collector);
-  return createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
+export type Settings = Readonly<Record<string, unknown>>;
+
+/** Starts the plugin on a real history. */
+export async function startExport(settings: Settings, log?: Log) {
+  const plugins = [apiPlugin, historyApiPlugin, retentionPlugin, otlpExportPlugin];
+  const endpoint = await startPlugins(plugins, { settings, log, store: historyStore });
+  const { authorization = '' } = await endpoint.authorize('owner');
+  const collector = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
+  return {
+    ...endpoint,
+    api: createClient(collector),
+    doctor: () => Array.fromAsync(otlpExportPlugin.doctor!({} as never, { collector })),
+  };
 }
-
-/** Lets `await using` close a collector before its folder is removed. */
-export const closing = (collector: Collector) => ({
-  [Symbol.asyncDispose]: () => collector.close(),
-});
 
 /** A request that a receiver has got. */
 interface Received {
@@ -54,10 +61,7 @@ export async function startReceiver() {
 }
 
 /** Returns the Events of a turn that happens now. It gives three spans. */
-export function buildTurn(
-  session: string,
-  { tool = 'Bash', text = 'some text' } = {},
-): WireEvent[] {
+export function buildTurn(session: string, { tool = 'Bash', text = 'some text' } = {}): AepEvent[] {
   const call = { name: tool, call_id: 'c1' };
   const events = [
     ['run.started', 'redacted', { trigger: 'user', prompt: text }],
@@ -67,7 +71,9 @@ export function buildTurn(
     ['run.finished', 'redacted', { summary: text }],
   ] as const;
   const time = new Date().toISOString();
-  return events.map(([type, capture, data], seq) =>
-    buildWire({ id: `${session}-${seq}`, session, run: 'r1', time, type, capture, data, seq }),
+  return events.map(
+    ([type, capture, data], seq) =>
+      buildWire({ id: `${session}-${seq}`, session, run: 'r1', time, type, capture, data, seq })
+        .event,
   );
 }
