@@ -97,7 +97,7 @@ export class SseSink implements Sink {
    * response (AEP-0003 §8.4).
    */
   #destroyLater(reason: CloseReason, buffered: number): void {
-    const isReplay = reason === 'replay-done';
+    const isReplay = reason === 'replay-complete';
     this.#cancelTimer = after(backgroundTimers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
       const isReading = this.#writer.buffered < buffered;
       if (isReplay && isReading) this.#destroyLater(reason, this.#writer.buffered);

@@ -354,11 +354,11 @@ describe('requests with a position', () => {
     for (const query of [`filter=${filter}&from=${from}`, `filter=${filter}&from=all`]) {
       expect(messages(body(await (await get(`/stream?live=0&${query}`)).closed()))).toEqual([
         ': stream',
-        ': replay-done',
+        ': replay-complete',
       ]);
     }
     const header = await get(`/stream?live=0&filter=${filter}`, ['Last-Event-ID: secret:0:0']);
-    expect(messages(body(await header.closed()))).toEqual([': stream', ': replay-done']);
+    expect(messages(body(await header.closed()))).toEqual([': stream', ': replay-complete']);
   });
 
   it('a client gets the last Event quickly, however many are stored', async () => {

@@ -225,19 +225,28 @@ describe('resume', () => {
     ).toEqual([9]);
     const received = await (await get('/stream?live=0', ['Last-Event-ID: s1:0:7'])).closed();
     expect(seqs(received)).toEqual([8, 9]);
-    expect(messages(body(received)).at(-1)).toBe(': replay-done');
+    expect(messages(body(received)).at(-1)).toBe(': replay-complete');
     expect(received.endsWith('\r\n0\r\n\r\n')).toBe(true);
+  });
+
+  it('GET /stream replays the sessions of the filter with live=0 and no position', async () => {
+    const { get } = await history();
+    const replay = async (filter: object) =>
+      seqs(await (await get(replayOnly({ filter }))).closed());
+    expect(await replay({ session: 's1' })).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    expect(await replay({ session: ['s1', 'unknown'] })).toHaveLength(10);
+    expect(await replay({ severity: 'info' })).toEqual([]);
   });
 
   it('GET /stream ends an empty stream with live=0', async () => {
     const { get } = await history();
     expect(messages(body(await (await get('/stream?live=0')).closed()))).toEqual([
       ': stream',
-      ': replay-done',
+      ': replay-complete',
     ]);
     expect(messages(body(await (await get(replayOnly({ from: [] }))).closed()))).toEqual([
       ': stream',
-      ': replay-done',
+      ': replay-complete',
     ]);
   });
 
@@ -562,7 +571,7 @@ describe('without a raw response', () => {
     });
     const text = await response.text();
     expect(datas(text)).toEqual(events.map(({ json }) => json));
-    expect(messages(text).at(-1)).toBe(': replay-done');
+    expect(messages(text).at(-1)).toBe(': replay-complete');
   });
 
   it('the binding closes the connection when the reader cancels its stream', async () => {
@@ -606,7 +615,7 @@ it('the binding serves HTTP/1.0 without chunks', async () => {
   client.write('GET /stream?from=all&live=0 HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n');
   const received = await client.closed();
   expect(received).not.toMatch(/transfer-encoding/i);
-  expect(received.split('\r\n\r\n')[1]).toMatch(/^: stream\n\nevent: [^]*: replay-done\n\n$/);
+  expect(received.split('\r\n\r\n')[1]).toMatch(/^: stream\n\nevent: [^]*: replay-complete\n\n$/);
 });
 
 it('the binding writes an Event with line breaks between its tokens on one line [B-039]', async () => {
@@ -638,7 +647,7 @@ it('the binding serves HTTP/2 without chunks', async () => {
   const live = peer.request({ ':path': '/stream' });
   await once(live, 'response');
   await once(stream, 'end');
-  expect(messages(text).at(-1)).toBe(': replay-done');
+  expect(messages(text).at(-1)).toBe(': replay-complete');
   await hub.close();
   peer.destroy();
   server.close();

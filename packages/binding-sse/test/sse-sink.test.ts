@@ -225,7 +225,7 @@ describe('SseSink', () => {
     ['replay-stalled', 'replay-stalled'],
     ['replay-evicted', 'replay-evicted'],
     ['unavailable', 'unavailable'],
-    ['replay-done', 'replay-done'],
+    ['replay-complete', 'replay-complete'],
     ['internal-error', 'internal-error'],
   ] as const)('SseSink writes the last comment for %s and ends', async (reason, text) => {
     const { clock, response, sink, start } = setUp();
@@ -255,7 +255,7 @@ describe('SseSink', () => {
     const { clock, response, sink, start } = setUp();
     await start();
     sink.write(batchOf(70_000));
-    sink.close('replay-done');
+    sink.close('replay-complete');
     await clock.advance(29_999);
     expect(response.state.destroyed).toBe(false);
     await clock.advance(1);
@@ -350,12 +350,12 @@ describe('SseSink', () => {
   it('SseSink ends normally while the first bytes are still being sent', async () => {
     const { clock, response, sink, begin, disconnects } = setUp();
     begin('stream');
-    sink.close('replay-done');
+    sink.close('replay-complete');
     for (let drains = 0; drains < 4; drains += 1) {
       await tick();
       response.drain();
     }
-    expect(response.state.sent).toBe(': stream\n\n: replay-done\n\n');
+    expect(response.state.sent).toBe(': stream\n\n: replay-complete\n\n');
     expect(response.state.ended).toBe(true);
     expect(disconnects()).toBe(1);
     expect(clock.pending()).toBe(0);

@@ -103,7 +103,7 @@ describe('a request to /stream', () => {
     const from = [{ session: 's1', epoch: 0, seq: 1 }];
     const reply = await peer.request('/stream', { from, live: false });
     expect(await reply.text()).toBe(
-      `["exhausted",{"session":"s1","epoch":0,"seq":5}]\n${event}["closing","replay-done"]\n`,
+      `["exhausted",{"session":"s1","epoch":0,"seq":5}]\n${event}["closing","replay-complete"]\n`,
     );
   });
 
@@ -113,7 +113,7 @@ describe('a request to /stream', () => {
       access: { admitPeer: (_peer, scope) => access.admitPeer({ uid: 4_000_000_000 }, scope) },
     });
     const reply = await peer.request('/stream', { live: false });
-    expect(await reply.text()).toBe('["withheld"]\n["closing","replay-done"]\n');
+    expect(await reply.text()).toBe('["withheld"]\n["closing","replay-complete"]\n');
   });
 
   it('/stream pings a quiet reader, and frees the place of one that leaves', async () => {
@@ -124,7 +124,7 @@ describe('a request to /stream', () => {
       break;
     }
     await expect.poll(() => hub.stats().connections).toBe(0);
-    expect(await ask('/stream', { live: false })).toEqual(['closing', 'replay-done']);
+    expect(await ask('/stream', { live: false })).toEqual(['closing', 'replay-complete']);
   });
 
   it('/stream closes a reader that never reads, and frees its place when weida gives up', async () => {
@@ -136,6 +136,8 @@ describe('a request to /stream', () => {
       await ask('/events', batch.map(({ json }) => json).join('\n'));
     }
     expect(hub.stats()).toMatchObject({ connections: 0, queuedBytes: 0 });
-    await expect.poll(() => ask('/stream', { live: false })).toEqual(['closing', 'replay-done']);
+    await expect
+      .poll(() => ask('/stream', { live: false }))
+      .toEqual(['closing', 'replay-complete']);
   });
 });

@@ -118,7 +118,7 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   'replay-stalled': CLOSE_CODES.policy,
   'replay-evicted': CLOSE_CODES.policy,
   unavailable: CLOSE_CODES.overload,
-  'replay-done': CLOSE_CODES.normal,
+  'replay-complete': CLOSE_CODES.normal,
   revoked: CLOSE_CODES.policy,
   'internal-error': CLOSE_CODES.internal,
   'idle-timeout': CLOSE_CODES.policy,

@@ -151,7 +151,7 @@ describe('the end of a connection', () => {
     ['replay-evicted', 1008],
     ['unavailable', 1013],
     ['internal-error', 1011],
-    ['replay-done', 1000],
+    ['replay-complete', 1000],
   ])('close reason %s has the code %d', async (reason, code) => {
     const hub = newHub();
     let sink: Sink | undefined;

@@ -44,7 +44,7 @@ export const CLOSING_COMMENTS = [
   'replay-stalled',
   'replay-evicted',
   'unavailable',
-  'replay-done',
+  'replay-complete',
   'revoked',
   'internal-error',
 ] as const;

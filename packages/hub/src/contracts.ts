@@ -46,7 +46,7 @@ export type CloseReason =
   | 'replay-stalled'
   | 'replay-evicted'
   | 'unavailable'
-  | 'replay-done'
+  | 'replay-complete'
   | 'revoked'
   | 'internal-error';
 

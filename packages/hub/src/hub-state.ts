@@ -117,7 +117,7 @@ export const INITIAL_COUNTERS = {
     'replay-stalled': 0,
     'replay-evicted': 0,
     unavailable: 0,
-    'replay-done': 0,
+    'replay-complete': 0,
     revoked: 0,
     'internal-error': 0,
     peer: 0,

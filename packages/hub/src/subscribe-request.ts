@@ -67,8 +67,11 @@ export function checkRequest(
       `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`,
     );
   }
-  const from = withinFilter(checkFrom(request.from, options), filter);
-  return { id, filter, senders, rank, from, live: request.live !== false };
+  const live = request.live !== false;
+  // As in the reference relay, a replay without `from` covers the sessions in the filter (O-27).
+  const implied = live || wanted.sessions === undefined ? undefined : ({ type: 'all' } as const);
+  const from = withinFilter(checkFrom(request.from, options) ?? implied, filter);
+  return { id, filter, senders, rank, from, live };
 }
 
 function checkId(id: unknown): string {

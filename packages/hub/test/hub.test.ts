@@ -266,7 +266,7 @@ describe('stats', () => {
         revoked: 0,
         'internal-error': 0,
         peer: 0,
-        'replay-done': 0,
+        'replay-complete': 0,
         'replay-evicted': 0,
         'replay-stalled': 0,
         shutdown: 0,

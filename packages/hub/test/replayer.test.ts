@@ -160,7 +160,7 @@ describe('a replay that ends', () => {
     await done;
     expect(sink.seqs).toEqual([0, 1, 2, 3, 4]);
     expect(sink.closing).toMatchObject({
-      reason: 'replay-done',
+      reason: 'replay-complete',
       delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 4 }],
     });
     expect(endpoint.hub.stats()).toMatchObject({ connections: 0, subscriptions: 0, replays: 1 });
@@ -181,7 +181,7 @@ describe('a replay that ends', () => {
         .subscribe({ id: 's', ...request, live: false });
       expect(sink.seen).toEqual([]);
       await done;
-      expect(sink.seen).toEqual([{ type: 'close', reason: 'replay-done', delivered: [] }]);
+      expect(sink.seen).toEqual([{ type: 'close', reason: 'replay-complete', delivered: [] }]);
     },
   );
 

@@ -48,8 +48,8 @@ export type StreamLimits = Partial<Readonly<typeof STREAM_LIMITS>>;
 /** Options of `subscribe`, for a client that reads streams. */
 export interface StreamOptions extends SubscribeOptions {
   /**
-   * `false` ends the subscription after the replay. Requires `from` or saved positions. Default
-   * `true`.
+   * `false` ends the subscription after the replay. Requires `from`, saved positions, or a filter
+   * that names sessions. Default: `true`.
    */
   readonly live?: boolean;
 }

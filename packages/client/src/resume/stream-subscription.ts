@@ -132,7 +132,8 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
     // Other endpoints may name no reason, so a normal end without one completes a replay,
     // too.
     const isComplete =
-      !this.#isLive && (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
+      !this.#isLive &&
+      (detail === 'replay-complete' || (detail === undefined && reason === 'ended'));
     return isComplete
       ? { type: 'closed', reason: 'complete' }
       : defined({ type: 'closed', reason, detail });
@@ -185,7 +186,7 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
     this.reconnector.reset();
   }
 
-  /** Records why the endpoint ends the stream. `replay-done` means that a replay is complete. */
+  /** Records why the endpoint ends the stream. `replay-complete` means that a replay is complete. */
   protected receiveClosing(reason: string): void {
     this.#closingReason = reason;
   }

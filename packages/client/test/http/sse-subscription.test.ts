@@ -531,7 +531,7 @@ describe('SseSubscription', () => {
       second.end();
       const third = await again();
       third.open();
-      third.send(at(1), at(2), at(3), ': replay-done\n\n');
+      third.send(at(1), at(2), at(3), ': replay-complete\n\n');
       await settle();
       third.end();
       await run;

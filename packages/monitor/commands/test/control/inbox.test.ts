@@ -77,7 +77,9 @@ it('inbox allow refuses an id that one source has used for two different request
     { capture: 'full', data: { ...REQUEST.data, prompt: 'Delete everything?' } },
   ].map((copy) => `data: ${buildWire({ ...REQUEST, id: 'twice', ...copy }).json}\n\n`);
   await using home = await tempDir();
-  await using api = await fakeApi({ 'GET /stream': () => `${messages.join('')}: replay-done\n\n` });
+  await using api = await fakeApi({
+    'GET /stream': () => `${messages.join('')}: replay-complete\n\n`,
+  });
 
   expect(await aepIn(home.path).run(['inbox', 'allow', 'twice', '--url', api.url])).toMatchObject({
     code: 1,
