@@ -1,15 +1,12 @@
 import { resolve } from 'node:path';
 
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
-import { weidaPlugin } from '@aepkit/binding-weida/plugin';
-import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { configPath, dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import {
   type DefinitionValues,
   type Endpoint,
   type EndpointDefinition,
   type GivenValues,
+  httpPlugin,
   startEndpoint,
 } from '@aepkit/endpoint';
 import { Installation, installPaths, nodePath } from '@aepkit/installation';
@@ -36,6 +33,7 @@ import { tailscalePlugin } from '@aepkit/plugin-tailscale';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { webPushPlugin } from '@aepkit/plugin-web-push';
+import { weidaPlugin } from '@aepkit/plugin-weida';
 import { historyStore } from '@aepkit/storage';
 
 /** The collector: an endpoint that stores Events on disk, and accepts hook calls of agents. */
@@ -44,8 +42,6 @@ export const COLLECTOR = {
   store: historyStore,
   plugins: [
     httpPlugin,
-    ssePlugin,
-    webSocketPlugin,
     weidaPlugin,
     subscriptionsPlugin,
     apiPlugin,

@@ -39,9 +39,7 @@ it('without any optional plugin, a collector still stores and serves Events', as
 
 it('the setting plugins accepts the package of every optional plugin', async () => {
   const { resolve } = createRequire(import.meta.url);
-  const plugins = optional.map((name) =>
-    resolve(name === 'weida' ? '@aepkit/binding-weida/plugin' : `@aepkit/plugin-${name}`),
-  );
+  const plugins = optional.map((name) => resolve(`@aepkit/plugin-${name}`));
   const { statusOf } = await start({ 'disable-plugins': optional, plugins });
   expect(await statusOf('/api/uplink')).toBe(200);
 });

@@ -16,7 +16,9 @@ const logged: unknown[] = [];
 const log: Log = {
   info: () => undefined,
   debug: () => undefined,
-  warn: (info, message) => void logged.push([info, message]),
+  warn(info, message) {
+    if (message !== 'a request was rejected') logged.push([info, message]);
+  },
   error: (info, message) => void logged.push([info, message]),
 };
 let dir: Awaited<ReturnType<typeof tempDir>>;

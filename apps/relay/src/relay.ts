@@ -1,7 +1,4 @@
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
-import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
-import { type Endpoint, type GivenValues, startEndpoint } from '@aepkit/endpoint';
+import { type Endpoint, type GivenValues, httpPlugin, startEndpoint } from '@aepkit/endpoint';
 import type { Log } from '@aepkit/plugin';
 import { identityPlugin } from '@aepkit/plugin-identity';
 import { redactPlugin } from '@aepkit/plugin-redact';
@@ -13,7 +10,7 @@ import { memoryStore } from './memory-store.js';
 export const RELAY = {
   role: 'relay',
   store: memoryStore,
-  plugins: [httpPlugin, ssePlugin, webSocketPlugin, redactPlugin, identityPlugin, upstreamPlugin],
+  plugins: [httpPlugin, redactPlugin, identityPlugin, upstreamPlugin],
   optional: ['identity', 'redact', 'upstream'],
 } as const;
 

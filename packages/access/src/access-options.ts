@@ -21,7 +21,7 @@ export interface AccessOptions {
    * Tokens and their scopes. Without any, callers on this machine can emit and observe, and control
    * is rejected.
    */
-  readonly tokens?: readonly TokenEntry[];
+  readonly tokens?: TokenEntry | readonly TokenEntry[];
   /**
    * Token of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs
    * a request from this machine, to a loopback address. With this token alone, the endpoint cannot
@@ -141,8 +141,13 @@ function allowedOrigin(text: string, index: number): string {
   return key;
 }
 
-function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Scope[] {
-  if (anonymous === undefined) return tokens.length > 0 ? [] : ANONYMOUS_SCOPES;
+/** Returns the option `tokens` as a list. */
+export function listTokens(tokens: AccessOptions['tokens'] = []): readonly TokenEntry[] {
+  return [tokens].flat();
+}
+
+function anonymousScopes({ anonymous, tokens }: AccessOptions): readonly Scope[] {
+  if (anonymous === undefined) return listTokens(tokens).length > 0 ? [] : ANONYMOUS_SCOPES;
   if (!isScopeList(anonymous, ANONYMOUS_SCOPES)) {
     throw new AccessConfigError(
       'invalid-scope',
@@ -185,7 +190,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
 
   const anonymous = anonymousScopes(options);
   // If some callers need no token, other machines must not reach the endpoint (AEP-0003 §8.1).
-  const servesOthers = (options.tokens?.length ?? 0) > 0 && anonymous.length === 0;
+  const servesOthers = listTokens(options.tokens).length > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, servesOthers);
 

@@ -1,4 +1,9 @@
-import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
+import {
+  type AccessOptions,
+  listTokens,
+  resolveAccess,
+  type ResolvedAccess,
+} from './access-options.js';
 import { AccessError, proofNeeded } from './errors.js';
 import { originKey } from './host.js';
 import type { ProvedPeer } from './peer.js';
@@ -51,7 +56,7 @@ export class Access {
     this.#options = options;
     this.#access = resolveAccess(options);
     this.#owner = { ownerToken: options.ownerToken, limitedOwnerToken: options.limitedOwnerToken };
-    this.#tokens = new TokenTable(options.tokens ?? [], this.#owner);
+    this.#tokens = new TokenTable(listTokens(options.tokens), this.#owner);
     this.#anonymous = this.#createAnonymous();
   }
 

@@ -179,7 +179,7 @@ class MqttConnection {
     const { host, pendingBytes } = this.#shared;
     if (this.#principal === undefined) return false;
     if (pendingBytes.take(this.#principal, bytes)) return true;
-    if (!this.#hasFailed) host.countRejection(503);
+    if (!this.#hasFailed) host.reportRejection('mqtt', { status: 503, error: 'overloaded' });
     this.#hasFailed = true;
     this.#socket.destroy();
     return false;
@@ -240,8 +240,7 @@ class MqttConnection {
       error,
       index === undefined ? undefined : { index, line: index + 1 },
     );
-    host.countRejection(rejection.status);
-    if (rejection.status === 500) host.log.error({ err: error }, 'an MQTT packet failed');
+    host.reportRejection('mqtt', rejection.describe(error));
     return rejection;
   }
 }

@@ -1,6 +1,6 @@
 export { CLOSE_CODES } from '@aepkit/envelope/wire';
 export { wsEncoder } from './server-frames.js';
-export { attachWebSocket, webSocketBinding } from './web-socket-binding.js';
+export { attachWebSocket, upgradeListener, webSocketBinding } from './web-socket-binding.js';
 
 export type {
   WebSocketBindingOptions,

@@ -1,4 +1,5 @@
-import type { IncomingMessage, Server } from 'node:http';
+import type { EventEmitter } from 'node:events';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
@@ -180,24 +181,23 @@ function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSo
   return new WebSocketServer(options);
 }
 
+/** The part of a Node server that upgrades need. HTTP, HTTPS and HTTP/2 servers all have it. */
+type UpgradeSource = Pick<EventEmitter, 'on' | 'off'>;
+
 /**
- * Serves a binding at a path of a Node HTTP or HTTPS server, by default `/socket` (AEP-0003 §3.5).
- * Upgrades of other paths go to other listeners, or get 404 if there are none. Returns a function
- * that removes the binding.
- *
- * @example
- * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
+ * Returns a listener for the `upgrade` event of a Node server, which serves a binding at a path
+ * (AEP-0003 §3.5). Upgrades at other paths are left to other listeners, or get 404 if there are
+ * none.
  */
-export function attachWebSocket(
-  server: Pick<Server, 'on' | 'off' | 'listenerCount'>,
+export function upgradeListener(
   binding: Pick<WebSocketBinding, 'handleUpgrade'>,
-  { path = '/socket' }: { readonly path?: string } = {},
-): () => void {
-  const listener = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+  path = '/socket',
+): WebSocketBinding['handleUpgrade'] {
+  return function (this: Partial<EventEmitter> | undefined, request, socket, head) {
     const [pathname] = (request.url ?? '').split(/[?#]/, 1);
     if (pathname === path) {
       binding.handleUpgrade(request, socket, head);
-    } else if (server.listenerCount('upgrade') === 1) {
+    } else if (this?.listenerCount?.('upgrade') === 1) {
       socket.on('error', () => socket.destroy());
       rejectUpgrade(
         socket,
@@ -205,6 +205,20 @@ export function attachWebSocket(
       );
     }
   };
+}
+
+/**
+ * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
+ *
+ * @example
+ * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
+ */
+export function attachWebSocket(
+  server: UpgradeSource,
+  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
+  { path }: { readonly path?: string } = {},
+): () => void {
+  const listener = upgradeListener(binding, path);
   server.on('upgrade', listener);
   return () => {
     server.off('upgrade', listener);

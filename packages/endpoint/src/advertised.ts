@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Host } from '@aepkit/plugin';
+import { relativeEndpoints } from '@aepkit/server/wiring';
 import { ignoreErrors } from '@aepkit/utils';
 
 /**
@@ -25,12 +26,9 @@ export class Advertised {
   };
 
   readonly endpoints: Host['endpoints'] = (requestPath) => {
-    const depth = requestPath.split('/').length - 2;
+    const endpoints = Object.fromEntries(this.#endpoints);
     const isBelowPath = this.#publicUrls().some((url) => new URL(url).pathname !== '/');
-    const root = isBelowPath ? `./${'../'.repeat(depth)}` : '/';
-    return Object.fromEntries(
-      [...this.#endpoints].map(([name, reference]) => [name, reference.replace(/^\//, root)]),
-    );
+    return isBelowPath ? relativeEndpoints(endpoints, requestPath) : endpoints;
   };
 
   readonly announce: Host['announce'] = (name, read) => {

@@ -1,5 +1,5 @@
 // Checks of plugins that run none of their code. So `aep config check` can make them, too.
-import type { Plugin } from '@aepkit/plugin';
+import { type Plugin, ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin';
 import { isObject } from '@aepkit/utils';
 
 import type { EndpointDefinition } from './definition.js';
@@ -47,7 +47,7 @@ export function checkShape(value: unknown): Plugin {
 /** Throws TypeError unless `setup` has returned nothing, or an object whose steps are functions. */
 export function checkLifecycle(value: unknown): void {
   if (value === undefined) return;
-  const steps = ['start', 'ready', 'describe', 'reload', 'foreignWorker', 'stop', 'close'];
+  const steps = ['start', 'ready', 'describe', 'reload', 'stop', 'close'];
   const isLifecycle = isObject(value) && steps.every((step) => isOptionalFunction(value[step]));
   insist(
     isLifecycle,
@@ -62,7 +62,8 @@ export function checkLifecycle(value: unknown): void {
  */
 export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
   const names = new Set<string>();
-  const services = new Set(store.provides?.map(({ name }) => name));
+  const given = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
+  const services = new Set(given.map(({ name }) => name));
   for (const { name, needs = {}, provides = [] } of plugins) {
     if (names.has(name)) {
       throw unusable(`two plugins have the name ${name}. Remove one of them from plugins`);

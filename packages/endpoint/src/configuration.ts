@@ -30,7 +30,7 @@ import {
 import { callPlugin, EndpointError, wrapErrors } from './errors.js';
 import { Watermarks } from './limits.js';
 import { loadPlugins } from './load-plugins.js';
-import { SILENT_LOG } from './log.js';
+import { SILENT_LOG } from '@aepkit/server/wiring';
 import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
 

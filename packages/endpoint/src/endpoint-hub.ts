@@ -1,9 +1,9 @@
 import type { Principal } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import { createRouter } from '@aepkit/control';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
+import { hubOptions } from '@aepkit/server/wiring';
 
 import type { EndpointEvents } from './definition.js';
 import type { EndpointAccess } from './endpoint-access.js';
@@ -79,35 +79,14 @@ export class EndpointHub extends Hub {
     values,
     log,
   }: EndpointHubOptions) {
-    // Only a shared log has `sync`. There, a local router would not know the agents that are
-    // connected to other processes (AEP-0004 §4.5).
-    const create = events.sync === undefined ? createRouter : events.createRouter;
-    const commands = create?.({
-      findSender: (session) => events.findSender?.(session),
-      probe: (peer) => peer.probe?.(),
-      onRejection: ({ code, detail, command: { event }, from }) => {
-        log.debug(
-          { code, detail, type: event.type, connection: from.id, principal: from.principal.name },
-          'a command was rejected',
-        );
-      },
-    });
     super({
-      log: events,
+      ...hubOptions({ events, access, authenticates, log }),
       id,
       role,
-      ...(commands === undefined ? {} : { commands }),
-      // Commands need authentication. `accepts` is empty because the endpoint only routes them, and
-      // executes none (AEP-0004 §7).
-      ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental,
-      isRevoked: (principal) => access.isRevoked(principal),
       maxConnections: values['max-connections'],
       maxQueueBytes: values['queue-bytes'],
       closeTimeoutMs: values['shutdown-ms'],
-      onIncident: ({ type, connection, error }) => {
-        log.error({ incident: type, connection, err: error }, 'a consumer could not be served');
-      },
     });
     this.#deps = { values, access, watermarks, log };
   }

@@ -16,8 +16,9 @@ export {
 } from './definition.js';
 export { readTokenFile } from './endpoint-access.js';
 export { EndpointError, type EndpointErrorCode, errorMessage, wrapErrors } from './errors.js';
+export { httpPlugin } from './http-plugin.js';
 export { createApp } from './http-statuses.js';
-export { SILENT_LOG } from './log.js';
+export { SILENT_LOG } from '@aepkit/server/wiring';
 export { VERSION } from './router.js';
 export { type RunOptions, runEndpoint } from './run-endpoint.js';
 export { type Endpoint, startEndpoint } from './start-endpoint.js';

@@ -12,7 +12,7 @@ import {
   type Settings,
   variableName,
 } from '@aepkit/config';
-import type { EditableSetting, Log } from '@aepkit/plugin';
+import type { EditableSetting, Log, SettingsControl } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 
 import type { AllValues, Configuration } from './configuration.js';
@@ -23,7 +23,7 @@ import type { PluginRunner } from './plugin-runner.js';
 const WATCH_MS = 1000;
 
 /** Applies the settings with `live: true` while an endpoint runs. */
-export class LiveSettings {
+export class LiveSettings implements SettingsControl {
   readonly #configuration: Configuration;
   readonly #plugins: PluginRunner;
   readonly #access: Access;
@@ -44,6 +44,10 @@ export class LiveSettings {
     this.#origins = origins;
   }
 
+  get sources(): SettingsControl['sources'] {
+    return this.#configuration.sources;
+  }
+
   /** The values in force. */
   get values(): AllValues {
     return this.#values;
@@ -57,7 +61,6 @@ export class LiveSettings {
     return this.#inOrder(() => this.#reload());
   }
 
-  /** See `Host.editableSettings`. */
   editable(): EditableSetting[] {
     const { settings, plugins } = this.#configuration;
     return Object.entries(settings)
@@ -71,7 +74,6 @@ export class LiveSettings {
       }));
   }
 
-  /** See `Host.changeSettings`. */
   change(changes: SettingChanges): Promise<void> {
     return this.#inOrder(async () => {
       const { settings, sources } = this.#configuration;

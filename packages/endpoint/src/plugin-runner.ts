@@ -31,6 +31,11 @@ export class PluginRunner {
     return this.#services.get(name) as T | undefined;
   }
 
+  /** Adds one of the endpoint's own services. */
+  provide<T>({ name }: Service<T>, value: NoInfer<T>): void {
+    this.#services.set(name, value);
+  }
+
   /** Calls `setup` of a plugin. Rejects with EndpointError `plugin-failed`. */
   async setUp(plugin: Plugin, host: Omit<Host, 'provide'>, values: AllValues): Promise<void> {
     const pending = new Set(plugin.provides?.map(({ name }) => name));
@@ -89,13 +94,6 @@ export class PluginRunner {
     for (const { plugin } of affected) await checkValues(plugin, values);
     for (const { plugin, lifecycle } of affected) {
       await runStep(plugin, 'reload', () => lifecycle.reload?.(values));
-    }
-  }
-
-  /** Rejects if a plugin could not react, so that the browser reports the worker again. */
-  async foreignWorker(): Promise<void> {
-    for (const { plugin, lifecycle } of this.#plugins) {
-      await runStep(plugin, 'react to a service worker', () => lifecycle.foreignWorker?.());
     }
   }
 

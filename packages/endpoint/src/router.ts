@@ -1,13 +1,10 @@
-import type { IncomingMessage } from 'node:http';
 import { createRequire } from 'node:module';
 
 import {
   type Access,
   AccessError,
   honoRequestInfo,
-  isLocal,
   type Principal,
-  requestInfo,
   type Scope,
 } from '@aepkit/access';
 import {
@@ -49,7 +46,6 @@ export class Router {
   readonly #access: Access;
   readonly #mappers: ErrorMapper[] = [];
   readonly #rejectionListeners: ((rejection: RouteRejection) => void)[] = [];
-  readonly #workerPaths = new Set<string>();
   /** By path and method. */
   readonly #handlers = new Map<string, Map<string, Handler>>();
 
@@ -64,7 +60,6 @@ export class Router {
 
   readonly route: Host['route'] = (path, methods, scope, handle, options) => {
     const handlers = this.#handlers.get(path) ?? this.#addPath(path);
-    if (options?.isServiceWorker === true) this.#workerPaths.add(path);
     for (const method of methods) {
       if (handlers.has(method)) throw new TypeError(`${method} ${path} is taken`);
       handlers.set(method, async (c) => {
@@ -91,17 +86,9 @@ export class Router {
     this.#mappers.push(map);
   };
 
-  readonly onRejected: Host['onRejected'] = (listener) => {
+  readonly onRejected = (listener: (rejection: RouteRejection) => void): void => {
     this.#rejectionListeners.push(listener);
   };
-
-  /**
-   * Returns whether a route has the service worker that a browser asks for. On this machine, none
-   * has: otherwise another program could choose the same path, and its worker would go unnoticed.
-   */
-  servesWorker(request: IncomingMessage): boolean {
-    return this.#workerPaths.has(request.url ?? '') && !isLocal(requestInfo(request));
-  }
 
   #report(rejection: RouteRejection): void {
     for (const listener of this.#rejectionListeners) ignoreErrors(() => listener(rejection));

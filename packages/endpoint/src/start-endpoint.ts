@@ -1,9 +1,15 @@
-import type { IncomingMessage } from 'node:http';
-
-import { isLocal, requestInfo } from '@aepkit/access';
 import { localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
 import type { HubStats } from '@aepkit/hub';
-import { type Host, json, type Log, type Service } from '@aepkit/plugin';
+import {
+  type Host,
+  json,
+  type Log,
+  ROUTE_REJECTIONS,
+  type Service,
+  SERVICE_WORKERS,
+  SETTINGS,
+} from '@aepkit/plugin';
+import { rejectionLogger, SILENT_LOG } from '@aepkit/server/wiring';
 
 import { Advertised } from './advertised.js';
 import { type Configuration, loadConfiguration, prepare, type Prepared } from './configuration.js';
@@ -13,11 +19,11 @@ import { wrapErrors } from './errors.js';
 import { createHousekeeping } from './housekeeping.js';
 import { listen, type Listening } from './listen.js';
 import { LiveSettings } from './live-settings.js';
-import { SILENT_LOG } from './log.js';
 import { Metrics } from './metrics.js';
 import { addWriteProofRoute } from './owner.js';
 import { PluginRunner } from './plugin-runner.js';
 import { addHealthRoutes, Router } from './router.js';
+import { WorkerGuard } from './service-workers.js';
 
 /** Time between two runs of the work in `housekeeping.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
@@ -33,7 +39,7 @@ export interface Endpoint {
   /** Its identity, stated to consumers. */
   readonly id: string;
   stats(): HubStats;
-  /** Returns the value of a service. Undefined if neither the store nor a plugin provides it. */
+  /** Returns the value of a service. Undefined if nothing provides it. */
   service<T>(service: Service<T>): T | undefined;
   /** Returns what the plugins add to the start message. */
   describe(): readonly string[];
@@ -96,6 +102,7 @@ class Server {
   readonly #advertised: Advertised;
   readonly #hub: EndpointHub;
   readonly #router: Router;
+  readonly #workers: WorkerGuard;
   readonly #plugins: PluginRunner;
   readonly #settings: LiveSettings;
   readonly #housekeeping: () => Promise<readonly string[]>;
@@ -119,8 +126,12 @@ class Server {
       authenticates: (values.token ?? deps.tokenFile ?? deps.owner) !== undefined,
     });
     this.#router = new Router(access, this.#onError);
+    this.#workers = new WorkerGuard(access);
     this.#plugins = new PluginRunner(store.services ?? {}, log);
     this.#settings = new LiveSettings(configuration, this.#plugins, access, log);
+    this.#plugins.provide(SETTINGS, this.#settings);
+    this.#plugins.provide(SERVICE_WORKERS, this.#workers);
+    this.#plugins.provide(ROUTE_REJECTIONS, this.#router.onRejected);
     this.#housekeeping = createHousekeeping({
       ...deps,
       hub: this.#hub,
@@ -166,10 +177,11 @@ class Server {
 
   /** Adds the routes that every endpoint has, and returns what plugins can use. */
   #createHost(): Omit<Host, 'provide'> {
-    const { configuration, store, access, watermarks, owner, log } = this.#deps;
+    const { store, access, watermarks, owner, log } = this.#deps;
     const hub = this.#hub;
-    const { route, mount, upgrade, mapErrors, onRejected } = this.#router;
+    const { route, mount, upgrade, mapErrors } = this.#router;
     const { advertise, endpoints, announce } = this.#advertised;
+    const logRejection = rejectionLogger(log);
     const metrics = new Metrics({ hub, watermarks, storeBytes: store.bytes });
 
     addHealthRoutes(this.#router, { check: store.checkHealth, problem: () => hub.problem });
@@ -187,22 +199,18 @@ class Server {
         positions: store.positions ?? (() => Promise.resolve([])),
         sync: store.events.sync?.bind(store.events),
       },
-      sources: configuration.sources,
       route,
       mount,
       upgrade,
       mapErrors,
-      onRejected,
       advertise,
       endpoints,
       announce,
       metric: (metric) => metrics.add(metric),
-      countRejection: (status) => hub.countRejection(status),
-      reloadSettings: async () => {
-        await this.#settings.reload();
+      reportRejection(binding, rejection) {
+        hub.countRejection(rejection.status);
+        logRejection(binding, rejection);
       },
-      editableSettings: () => this.#settings.editable(),
-      changeSettings: (changes) => this.#settings.change(changes),
     };
   }
 
@@ -217,8 +225,8 @@ class Server {
       ownsProcess,
       onError: this.#onError,
       onRejected: (status) => this.#hub.countRejection(status),
-      isOwnWorker: (request) => this.#router.servesWorker(request),
-      onForeignWorker: (request) => this.#onForeignWorker(request),
+      isOwnWorker: (request) => this.#workers.isOwn(request),
+      onForeignWorker: (request) => this.#workers.reportForeign(request),
     });
     this.#upkeepTimer = setInterval(() => void this.#housekeeping(), UPKEEP_MS).unref();
     return this.#listening;
@@ -239,14 +247,6 @@ class Server {
   readonly #onError = (error: unknown): void => {
     this.#deps.log.error({ err: error }, 'a request failed');
   };
-
-  async #onForeignWorker(request: IncomingMessage): Promise<void> {
-    const info = requestInfo(request);
-    this.#deps.access.checkOrigin(info);
-    // A plugin reacts by signing all browsers out. The request needs no token, so only requests
-    // from this machine count.
-    if (isLocal(info)) await this.#plugins.foreignWorker();
-  }
 
   async #reload(): Promise<void> {
     const read = await this.#settings.reload();

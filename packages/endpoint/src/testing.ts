@@ -17,7 +17,6 @@ import { dataSettings, type SettingSources } from '@aepkit/config';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
 import { definePlugin, type Host, type Log, type Plugin, type Service } from '@aepkit/plugin';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
@@ -94,7 +93,7 @@ export interface TestEndpoint extends Endpoint, AsyncDisposable {
 
 const MEMORY_STORE: Store = {
   settings: dataSettings,
-  open: () => ({ id: 'test', events: memoryLog(new ReplayBuffer({})) }),
+  open: () => ({ id: 'test', events: memoryLog() }),
 };
 
 /**

@@ -2,7 +2,14 @@ import { writeFile } from 'node:fs/promises';
 
 import { boolean, type SettingSources } from '@aepkit/config';
 import { memoryLog } from '@aepkit/hub';
-import { definePlugin, defineService, type Host, optional, type Plugin } from '@aepkit/plugin';
+import {
+  definePlugin,
+  defineService,
+  type Host,
+  optional,
+  type Plugin,
+  SETTINGS,
+} from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
@@ -79,9 +86,11 @@ it('the settings file may give a disabled plugin its defaults, and nothing else'
 });
 
 it('the page can change neither disable-plugins nor the settings of a disabled plugin', async () => {
-  const { host } = await start(['bell', 'phone']);
+  const { endpoint } = await start(['bell', 'phone']);
   for (const changes of [{ 'disable-plugins': [] }, { loud: true }]) {
-    await expect(host.changeSettings(changes)).rejects.toThrow('cannot be changed here');
+    await expect(endpoint.service(SETTINGS)?.change(changes)).rejects.toThrow(
+      'cannot be changed here',
+    );
   }
 });
 

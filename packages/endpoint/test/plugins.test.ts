@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 
-import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { integer } from '@aepkit/config';
 import { memoryLog } from '@aepkit/hub';
 import {
@@ -17,7 +16,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { rawClient, reservePort, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { checkEndpoint, type EndpointOptions, startEndpoint } from '../src/index.js';
+import { checkEndpoint, type EndpointOptions, httpPlugin, startEndpoint } from '../src/index.js';
 
 const COUNT = defineService<number>('count');
 const fail = (): never => {

@@ -1,9 +1,6 @@
 import { on, once } from 'node:events';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
-import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { dataSettings } from '@aepkit/config';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
@@ -11,7 +8,7 @@ import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
-import { startEndpoint } from '../src/index.js';
+import { httpPlugin, startEndpoint } from '../src/index.js';
 
 export const secret = (name: string): string => `${name}-secret-0123456789`;
 export const line = (name: string, scopes: string, limits = ''): string =>
@@ -40,7 +37,7 @@ export async function serve(
       tokenFiles: () => ({ tokens: tokenFile, ownerToken: ownerTokenFile }),
       open: () => ({ id: dir.path, events }),
     },
-    plugins: [httpPlugin, ssePlugin, webSocketPlugin],
+    plugins: [httpPlugin],
     sources: { options },
     log: watched.log,
   });

@@ -1,10 +1,10 @@
 import type { AepEvent, Position, WireEvent } from '@aepkit/envelope';
-import type {
-  Admission,
+import {
+  type Admission,
   ReplayBuffer,
-  Replayed,
-  ReplayFrom,
-  ReplayHint,
+  type Replayed,
+  type ReplayFrom,
+  type ReplayHint,
 } from '@aepkit/replay-buffer';
 import { addListener } from '@aepkit/utils';
 
@@ -129,7 +129,7 @@ interface PendingAppend {
  * @example
  * const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })) });
  */
-export function memoryLog(buffer: ReplayBuffer): EventLog {
+export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();
   const waiting: PendingAppend[] = [];
 

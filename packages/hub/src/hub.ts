@@ -7,7 +7,6 @@ import {
   SUPPORTED_VERSIONS,
   type WireEvent,
 } from '@aepkit/envelope';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { gate } from '@aepkit/taxonomy';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
@@ -413,6 +412,6 @@ export class Hub {
  * Throws a `TypeError` or `RangeError` for invalid options.
  */
 export function createHub(options: Partial<HubOptions> = {}): Hub {
-  const { log = memoryLog(new ReplayBuffer()), id = createId() } = options;
+  const { log = memoryLog(), id = createId() } = options;
   return new Hub({ ...options, log, id });
 }

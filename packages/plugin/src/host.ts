@@ -1,11 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import type { Access, AccessErrorCode, Principal, Scope } from '@aepkit/access';
-import type { ConfigOrigin, Setting, SettingChanges, SettingSources } from '@aepkit/config';
+import type { Access, Principal, Scope } from '@aepkit/access';
 import type { JsonValue, Position } from '@aepkit/envelope';
 import type { Hub } from '@aepkit/hub';
-import type { RouteError } from '@aepkit/utils/http';
+import type { RejectedRequest, RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
 import type { Service } from './service.js';
@@ -17,11 +16,6 @@ export interface RouteOptions {
    * `only.sender` of its caller: see `mayAccessSender` in `@aepkit/access`. Default `false`.
    */
   readonly obeysSenders?: boolean;
-  /**
-   * Lets browsers on other machines install the response as a service worker. Any other worker is
-   * removed, and so is each one in a browser on this machine. Default `false`.
-   */
-  readonly isServiceWorker?: boolean;
 }
 
 /** The endpoint, as a plugin sees it. The plugins of aepkit get the same as any other. */
@@ -34,8 +28,6 @@ export interface Host {
   readonly access: Access;
   readonly log: Log;
   readonly store: HostStore;
-  /** Where the settings come from. */
-  readonly sources: SettingSources;
 
   /**
    * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and
@@ -67,8 +59,6 @@ export interface Host {
   upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
   /** Lets all routes respond with the result of `map` to errors that it knows. */
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
-  /** Adds a listener for requests that the access rules reject at a path of {@link Host.route}. */
-  onRejected(listener: (rejection: RouteRejection) => void): void;
 
   /**
    * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). It also works in
@@ -90,8 +80,14 @@ export interface Host {
 
   /** Adds a row to `GET /metrics`. */
   metric(metric: Metric): void;
-  /** Counts an error response that did not come from a route, such as a rejected upgrade. */
-  countRejection(status: number): void;
+  /**
+   * Logs a message that your binding has rejected, and counts it in `GET /metrics`. Each kind is a
+   * warning once a minute, so a client that retries can't flood the log.
+   *
+   * @example
+   * host.reportRejection('mqtt', toRejection(error).describe(error));
+   */
+  reportRejection(binding: string, rejection: RejectedRequest): void;
 
   /**
    * Sets the value of a service for later plugins.
@@ -99,35 +95,6 @@ export interface Host {
    * @throws TypeError unless the service is in `provides` of the plugin
    */
   provide<T>(service: Service<T>, value: NoInfer<T>): void;
-  /** Reads the settings file now, and applies the live settings. Rejects if they are invalid. */
-  reloadSettings(): Promise<void>;
-  /** Returns the settings with `editable: true` of all plugins, with their values in force. */
-  editableSettings(): readonly EditableSetting[];
-  /**
-   * Changes settings with `editable: true`: it runs the checks of the plugins, writes the settings
-   * file, and applies the values. If it rejects, the old values stay. Call it only for the owner.
-   *
-   * @throws ConfigError, EndpointError
-   */
-  changeSettings(changes: SettingChanges): Promise<void>;
-}
-
-/** A setting that the owner can change while the endpoint runs. */
-export interface EditableSetting {
-  readonly key: string;
-  readonly setting: Setting;
-  /** Name of its plugin. Undefined for a setting of the endpoint. */
-  readonly plugin: string | undefined;
-  readonly value: Setting['default'];
-  readonly origin: ConfigOrigin;
-}
-
-/** A rejected request. It contains nothing that the caller has chosen freely. */
-export interface RouteRejection {
-  readonly code: AccessErrorCode;
-  readonly method: string;
-  /** The pattern of the route, such as `/hooks/:agent`. */
-  readonly path: string;
 }
 
 /** Returns the response to a request with the necessary scope. */

@@ -1,17 +1,24 @@
 export type {
-  EditableSetting,
   Host,
   HostStore,
   Log,
   Metric,
   RouteHandler,
   RouteOptions,
-  RouteRejection,
   StoredSession,
   UpgradeHandler,
 } from './host.js';
 export { type BatchLimits, toBatchLimits } from './batch-limits.js';
 export type { DoctorContext, Finding } from './doctor.js';
+export {
+  type EditableSetting,
+  ROUTE_REJECTIONS,
+  type RouteRejection,
+  SERVICE_WORKERS,
+  type ServiceWorkers,
+  SETTINGS,
+  type SettingsControl,
+} from './endpoint-services.js';
 export { json } from './json.js';
 export {
   definePlugin,

@@ -73,11 +73,6 @@ export interface Lifecycle<S extends Settings = Settings> {
    * passed. If it throws, the old values stay in force.
    */
   reload?(values: PluginValues<S>): void | Promise<void>;
-  /**
-   * Called when a browser on this machine has a service worker for this address. Only another
-   * program can have installed it, so secrets of that browser are no longer safe.
-   */
-  foreignWorker?(): Promise<void>;
   /** Called first at the end. Consumers are still connected, and Events can still be stored. */
   stop?(): void | Promise<void>;
   /** Called when the hub has closed all sinks. A binding closes its server here. */

@@ -32,9 +32,9 @@ export const KIT = [
       'binding-ws',
     ],
   },
-  { packages: ['emitter', 'conformance'] },
+  { packages: ['emitter', 'conformance', 'server'] },
   { packages: ['endpoint'] },
-  { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream'] },
+  { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream', 'plugin-weida'] },
   { packages: ['commands'] },
 ];
 

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { createKeyPair, signCard } from '@aepkit/identity';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -11,7 +10,7 @@ import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { identityPlugin } from '../src/index.js';
 
 const start = (settings: Record<string, unknown>) =>
-  startPlugins([httpPlugin, webSocketPlugin, identityPlugin], { settings });
+  startPlugins([httpPlugin, identityPlugin], { settings });
 
 const dir = await tempDir();
 const [acme, forger] = await Promise.all([createKeyPair('acme'), createKeyPair('acme')]);

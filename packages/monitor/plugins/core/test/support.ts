@@ -1,4 +1,4 @@
-import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import type { Plugin } from '@aepkit/plugin';

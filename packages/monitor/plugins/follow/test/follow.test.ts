@@ -1,6 +1,6 @@
 import { appendFile, mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import type { Log } from '@aepkit/plugin';
@@ -11,7 +11,7 @@ import { expect, it } from 'vitest';
 import { followPlugin } from '../src/index.js';
 
 const start = (settings: Record<string, unknown>, log?: Log) =>
-  startPlugins([ssePlugin, followPlugin], { settings, log, store: historyStore });
+  startPlugins([httpPlugin, followPlugin], { settings, log, store: historyStore });
 
 const ndjson = (events: readonly WireEvent[]) => events.map(({ json }) => `${json}\n`).join('');
 

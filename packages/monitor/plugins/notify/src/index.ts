@@ -1,6 +1,12 @@
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
-import { definePlugin, defineService, type Host, RouteError } from '@aepkit/plugin';
+import {
+  definePlugin,
+  defineService,
+  RouteError,
+  SETTINGS,
+  type SettingsControl,
+} from '@aepkit/plugin';
 import { API, DECISIONS, NOTIFY } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
@@ -29,11 +35,11 @@ export const CHANNELS = defineService<Channels>('@aepkit/plugin-notify/channels'
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
-  needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS },
+  needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS, control: SETTINGS },
   provides: [NOTIFY, CHANNELS],
   check: checkNotifySettings,
   doctor: checkTopicReaders,
-  async setup(host, values, { api, history, data, decide }) {
+  async setup(host, values, { api, history, data, decide, control }) {
     const sent = new SentLog(data, host.log);
     await sent.load();
     const lists: (() => readonly Channel[])[] = [];
@@ -58,7 +64,7 @@ export const notifyPlugin = definePlugin({
 
     api(ROUTES['POST /api/notifications/test'], async ({ channel }) => {
       // A person who has just edited the settings file wants to test the new settings.
-      await reloadSettings(host);
+      await reloadSettings(control);
       return { results: await notifier.test(channel) };
     });
     api(ROUTES['POST /api/notifications/decision'], async ({ body }) => {
@@ -83,9 +89,9 @@ export const notifyPlugin = definePlugin({
 export { notifyPlugin as default };
 
 /** Only the owner can ask for this, so the error may name files. */
-async function reloadSettings(host: Host): Promise<void> {
+async function reloadSettings(control: SettingsControl): Promise<void> {
   try {
-    await host.reloadSettings();
+    await control.reload();
   } catch (error) {
     throw error instanceof ConfigError ? new RouteError(409, error.code, error.message) : error;
   }

@@ -2,9 +2,8 @@ import { createHmac } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import type { Session, SessionList } from '@aepkit/api';
-import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
-import { collectSettings } from '@aepkit/endpoint';
+import { collectSettings, httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
 import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';

@@ -66,8 +66,7 @@ export class SubscriptionServer {
       this.#accept(request, socket, head, (duplex) => this.#serve(duplex, admitted, ending));
     } catch (thrown) {
       const error = streamRejection(thrown);
-      this.#host.countRejection(error.status);
-      this.#host.log.debug({ rejection: error.describe(thrown) }, 'a WebSocket was rejected');
+      this.#host.reportRejection('subscriptions', error.describe(thrown));
       rejectUpgrade(socket, error);
     }
   };

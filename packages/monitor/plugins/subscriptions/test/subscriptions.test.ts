@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { createClient } from '@aepkit/api/client';
-import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';

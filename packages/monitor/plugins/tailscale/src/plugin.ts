@@ -1,7 +1,7 @@
 import { localUrl } from '@aepkit/access/owner-token';
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
-import { definePlugin, type Finding, RouteError } from '@aepkit/plugin';
+import { definePlugin, type Finding, RouteError, SETTINGS } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
@@ -12,9 +12,9 @@ import { closeTunnel, readTunnel, writeTunnel } from './tunnel-file.js';
 /** Serves the collector in the tailnet of its owner, with the routes at `/api/tailscale`. */
 export const tailscalePlugin = definePlugin({
   name: 'tailscale',
-  needs: { api: API, data: DATA_FOLDER },
+  needs: { api: API, data: DATA_FOLDER, settings: SETTINGS },
   doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
-  setup(host, values, { api, data }) {
+  setup(_host, values, { api, data, settings }) {
     const inOrder = serial();
     let publicUrls = values['public-url'];
     let target = '';
@@ -24,7 +24,7 @@ export const tailscalePlugin = definePlugin({
       const others = publicUrls.filter((url) => url !== removed && url !== added);
       const urls = added === undefined ? others : [added, ...others];
       if (urls.join() === publicUrls.join()) return;
-      await host.changeSettings({ 'public-url': urls.length === 0 ? null : urls });
+      await settings.change({ 'public-url': urls.length === 0 ? null : urls });
     }
 
     async function close(): Promise<void> {

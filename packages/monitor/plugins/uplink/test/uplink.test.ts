@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
 import { connect } from '@aepkit/client';
 import { RESPOND } from '@aepkit/client/control';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 import type { Log, Plugin } from '@aepkit/plugin';
@@ -18,7 +17,7 @@ import { uplinkPlugin } from '../src/index.js';
 
 const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
 const PATIENT = { timeout: 20_000 };
-const COMMON = [httpPlugin, webSocketPlugin, apiPlugin, historyApiPlugin];
+const COMMON = [httpPlugin, apiPlugin, historyApiPlugin];
 
 let dir: TempDir;
 const running: TestEndpoint[] = [];

@@ -1,5 +1,5 @@
 import { type AuditEntry, ROUTES } from '@aepkit/api';
-import { definePlugin } from '@aepkit/plugin';
+import { definePlugin, ROUTE_REJECTIONS } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
 
@@ -14,9 +14,9 @@ const REJECTION_MS = 60_000;
 /** Logs changes of the collector and rejected attempts, and serves `GET /api/audit`. */
 export const auditPlugin = definePlugin({
   name: 'audit',
-  needs: { api: API, onCall: API_CALLS, data: DATA_FOLDER },
+  needs: { api: API, onCall: API_CALLS, onRejected: ROUTE_REJECTIONS, data: DATA_FOLDER },
   doctor: (values) => checkReadableRights(values),
-  setup(host, { plugins }, { api, onCall, data }) {
+  setup(host, { plugins }, { api, onCall, onRejected, data }) {
     const inOrder = serial();
     // The action has happened. So a full disk must not turn its response into an error.
     const record = (entry: Omit<AuditEntry, 'at'>): Promise<void> =>
@@ -31,7 +31,7 @@ export const auditPlugin = definePlugin({
     });
 
     const rejectedAt = new Map<string, number>();
-    host.onRejected(({ code, method, path }) => {
+    onRejected(({ code, method, path }) => {
       const route = `${method} ${path}`;
       const isRecent = performance.now() - (rejectedAt.get(route) ?? -Infinity) < REJECTION_MS;
       if (code !== 'proof-needed' || method === 'GET' || isRecent) return;

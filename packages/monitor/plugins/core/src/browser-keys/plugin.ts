@@ -13,7 +13,7 @@ import { localUrl } from '@aepkit/access/owner-token';
 import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { wrapErrors } from '@aepkit/endpoint';
-import { definePlugin, defineService } from '@aepkit/plugin';
+import { definePlugin, defineService, SERVICE_WORKERS } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { browserKeyFile } from '@aepkit/storage/data-folder';
 import { resolveBelow, RouteError } from '@aepkit/utils/http';
@@ -40,12 +40,12 @@ export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/
 /** Lets browsers sign in, with the routes under `/api/browser-keys`. */
 export const browserKeysPlugin = definePlugin({
   name: 'browser-keys',
-  needs: { api: API, data: DATA_FOLDER },
+  needs: { api: API, data: DATA_FOLDER, workers: SERVICE_WORKERS },
   provides: [OWNER_BROWSERS],
   async check({ data }) {
     if (data !== undefined) await loadBrowserKeys(data);
   },
-  async setup(host, { 'public-url': publicUrls }, { api, data }) {
+  async setup(host, { 'public-url': publicUrls }, { api, data, workers }) {
     const { access, log } = host;
     const browserKeys = await loadBrowserKeys(data);
     const origins = new PageOrigins(publicUrls);
@@ -75,20 +75,20 @@ export const browserKeysPlugin = definePlugin({
     // the POSTs to `codes` and `nonces`.
     ownerRoutes(api, browserKeys);
 
+    // A service worker that another program left at our origin could use that browser's key.
+    workers.onForeign(async () => {
+      const removed = await browserKeys.remove();
+      if (removed === 0) return;
+      log.warn(
+        { browsers: removed },
+        'another program has used the address of the page while this collector was not running, so browsers need a new address: aep access pair',
+      );
+    });
+
     return {
       start: (url) => origins.start(url),
       reload(values) {
         origins.publicUrls = values['public-url'];
-      },
-      // Called if a browser has a service worker that another program left at our origin. The
-      // worker could use the key of that browser, so we remove all browser keys.
-      async foreignWorker() {
-        const removed = await browserKeys.remove();
-        if (removed === 0) return;
-        log.warn(
-          { browsers: removed },
-          'another program has used the address of the page while this collector was not running, so browsers need a new address: aep access pair',
-        );
       },
     };
   },

@@ -11,6 +11,7 @@ import {
   optional,
   type Plugin,
   RouteError,
+  SERVICE_WORKERS,
 } from '@aepkit/plugin';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
@@ -71,8 +72,8 @@ export const COMMAND_NAME = defineService<() => Promise<string>>(
 export function createPagePlugin(folder: string): Plugin<Empty> {
   return definePlugin({
     name: 'page',
-    needs: { commandName: optional(COMMAND_NAME) },
-    setup(host, _values, { commandName }) {
+    needs: { commandName: optional(COMMAND_NAME), workers: SERVICE_WORKERS },
+    setup(host, _values, { commandName, workers }) {
       let own: URL | undefined;
       for (const [path, file] of Object.entries(VIEWS)) {
         host.route(
@@ -87,9 +88,8 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
         serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
       );
       // A worker counts for the folder of its script, so this one cannot be in `assets`.
-      host.route(`/${WORKER}`, METHODS, 'open', (c) => serveFile(c, folder, WORKER), {
-        isServiceWorker: true,
-      });
+      host.route(`/${WORKER}`, METHODS, 'open', (c) => serveFile(c, folder, WORKER));
+      workers.allow(`/${WORKER}`);
       return {
         start(url) {
           own = new URL(localUrl(url));

@@ -1,5 +1,5 @@
 import { ROUTES, type SettingState } from '@aepkit/api';
-import { definePlugin, type EditableSetting, RouteError } from '@aepkit/plugin';
+import { definePlugin, type EditableSetting, RouteError, SETTINGS } from '@aepkit/plugin';
 
 import { API } from '../api/index.js';
 
@@ -12,16 +12,16 @@ const SETTING_ERRORS = ['ConfigError', 'AccessConfigError', 'EndpointError'];
  */
 export const settingsPlugin = definePlugin({
   name: 'settings',
-  needs: { api: API },
-  setup(host, _values, { api }) {
+  needs: { api: API, settings: SETTINGS },
+  setup(_host, _values, { api, settings }) {
     function list(): { settings: Record<string, SettingState> } {
-      const entries = host.editableSettings().map((each) => [each.key, toState(each)] as const);
+      const entries = settings.editable().map((each) => [each.key, toState(each)] as const);
       return { settings: Object.fromEntries(entries) };
     }
 
     api(ROUTES['GET /api/settings'], list);
     api(ROUTES['PUT /api/settings'], async ({ body }) => {
-      await host.changeSettings(body).catch((error: unknown) => {
+      await settings.change(body).catch((error: unknown) => {
         throw toRouteError(error);
       });
       return list();

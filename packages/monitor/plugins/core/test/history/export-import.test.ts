@@ -1,6 +1,5 @@
 import { chmod, writeFile } from 'node:fs/promises';
 
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { openData } from '@aepkit/storage/maintenance';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -116,7 +115,7 @@ describe('export', () => {
 
 describe('import', () => {
   it('import stores Events and commands, counts duplicates, and routes no command', async () => {
-    const collector = await startHistory({}, [ssePlugin]);
+    const collector = await startHistory();
     const events = [...buildSession(3, { session: 's' }), command, heartbeat];
     expect((await post(collector.url, ndjson(events))).status).toBe(403);
     const first = await give(collector.url, ndjson(events));

@@ -1,7 +1,7 @@
 import { ROUTES } from '@aepkit/api';
 import { agentFolderVariables } from '@aepkit/hook-client';
 import { Service, ServiceError } from '@aepkit/installation/service';
-import { definePlugin, optional, RouteError } from '@aepkit/plugin';
+import { definePlugin, optional, RouteError, SETTINGS } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { API } from '@aepkit/plugin-core';
 
@@ -10,9 +10,9 @@ import { PROGRAM } from '../hooks/index.js';
 /** Adds the routes at `/api/setup/service`, which start the collector at each login. */
 export const loginServicePlugin = definePlugin({
   name: 'login-service',
-  needs: { api: API, program: optional(PROGRAM) },
+  needs: { api: API, program: optional(PROGRAM), settings: SETTINGS },
   doctor: checkService,
-  setup({ sources }, _values, { api, program }) {
+  setup(_host, _values, { api, program, settings: { sources } }) {
     const service = new Service();
     const describe = () => ({ installed: service.isInstalled, file: service.file });
 

@@ -1,4 +1,3 @@
-// Entry `@aepkit/binding-weida/plugin`: the binding as a plugin of an endpoint.
 import type { Plugin } from '@aepkit/plugin';
 import type { Server } from '@aepkit/weida';
 

@@ -1,6 +1,7 @@
 // The part of the plugin that needs weida. An endpoint loads it only if it has an address.
 import { existsSync } from 'node:fs';
 
+import { weidaBinding } from '@aepkit/binding-weida';
 import { type Finding, type Host, toBatchLimits } from '@aepkit/plugin';
 import { readPrivateFile } from '@aepkit/utils/files';
 import {
@@ -14,7 +15,6 @@ import {
 } from '@aepkit/weida';
 
 import { findServerKeyFile, isQuic, type WeidaValues } from './settings.js';
-import { weidaBinding } from './weida-binding.js';
 
 /**
  * Maximum number of open requests of one connection. Our clients have one. Each costs memory
@@ -58,11 +58,7 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
     hub,
     access,
     sync: host.store.sync,
-    onRejection({ cause, ...rejection }) {
-      host.countRejection(rejection.status);
-      if (rejection.status === 500) log.error({ err: cause }, 'a request failed');
-      else log.debug({ rejection }, 'a request was rejected');
-    },
+    onRejection: (rejection) => host.reportRejection('weida', rejection),
   });
 
   const reachable = server.addresses.find((address) => isQuic(address) && !ANY_HOST.test(address));

@@ -1,0 +1,49 @@
+import { integer, type Setting } from '@aepkit/config';
+import { type Plugin, toBatchLimits } from '@aepkit/plugin';
+import { PATHS, wireBindings } from '@aepkit/server/wiring';
+import { Hono } from 'hono';
+
+const settings: Readonly<Record<'heartbeat-ms', Setting<number>>> = {
+  'heartbeat-ms': integer({
+    default: 15_000,
+    min: 1000,
+    max: 30_000,
+    unit: 'ms',
+    help: 'Longest silence on a stream. After it, a heartbeat is sent.',
+  }),
+};
+
+/**
+ * Serves AEP on the endpoint's own port: `POST /events`, `GET /stream`, the WebSocket at `/socket`
+ * and the discovery document (AEP-0003 §3.2 to §3.5).
+ */
+export const httpPlugin: Plugin<typeof settings> = {
+  name: 'http',
+  settings,
+  setup(host, values) {
+    const { sync } = host.store;
+    if (sync !== undefined) {
+      // A replay has to contain what another process on the same store has just acknowledged.
+      const synchronizer = new Hono();
+      synchronizer.use(async (_c, next) => {
+        await sync();
+        await next();
+      });
+      host.mount(PATHS.stream, synchronizer);
+    }
+    const { app, socket } = wireBindings({
+      ...toBatchLimits(values),
+      hub: host.hub,
+      access: host.access,
+      log: host.log,
+      heartbeatMs: values['heartbeat-ms'],
+      endpoints: (path) => host.endpoints(path),
+      // The endpoint counts its HTTP responses itself, but doesn't see these.
+      onSocketRejection: (rejection) => host.reportRejection('websocket', rejection),
+    });
+    host.mount('/', app);
+    host.upgrade(PATHS.socket, 'websocket', socket.handleUpgrade);
+    for (const [name, path] of Object.entries(PATHS)) host.advertise(name, path);
+    return { close: () => socket.close() };
+  },
+};

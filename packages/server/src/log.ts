@@ -1,0 +1,48 @@
+import { BoundedMap, defined } from '@aepkit/utils';
+import type { RejectedRequest } from '@aepkit/utils/http';
+
+/** A logger, such as `console` or pino. It never gets a token, a query or an Event's content. */
+export interface Log {
+  warn(info: object, message: string): void;
+  error(info: object, message: string): void;
+  debug(info: object, message: string): void;
+}
+
+const ignore = (): void => undefined;
+
+/** A log that drops everything. */
+export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
+  info: ignore,
+  warn: ignore,
+  error: ignore,
+  debug: ignore,
+};
+
+/** Each kind of rejection is a warning at most this often, in milliseconds. */
+const WARN_INTERVAL_MS = 60_000;
+const MAX_KINDS = 1000;
+
+/**
+ * Returns a function that logs a binding's rejections. Anyone can cause those, so each kind is a
+ * warning only once a minute. Repeats go to `debug`, and the next warning counts them in `repeats`.
+ */
+export function rejectionLogger(log: Log): (binding: string, rejection: RejectedRequest) => void {
+  const kinds = new BoundedMap<{ readonly warnedAt: number; repeats: number }>(MAX_KINDS);
+  return (binding, { status, error, code, cause }) => {
+    const info = defined({ binding, status, error, code });
+    if (status === 500) {
+      log.error({ ...info, err: cause }, 'a request failed');
+      return;
+    }
+    const key = Object.values(info).join(' ');
+    const now = performance.now();
+    const last = kinds.get(key);
+    if (last !== undefined && now - last.warnedAt < WARN_INTERVAL_MS) {
+      last.repeats += 1;
+      log.debug(info, 'a request was rejected');
+      return;
+    }
+    kinds.set(key, { warnedAt: now, repeats: 0 });
+    log.warn(defined({ ...info, repeats: last?.repeats }), 'a request was rejected');
+  };
+}

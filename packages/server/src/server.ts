@@ -1,0 +1,209 @@
+import { once } from 'node:events';
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
+
+import { Access, type AccessOptions, singleToken, type TokenEntry } from '@aepkit/access';
+import { upgradeListener } from '@aepkit/binding-ws';
+import type { AepEvent } from '@aepkit/envelope';
+import { createHub, type EventLog, type Hub, memoryLog } from '@aepkit/hub';
+import { backgroundTimers, within } from '@aepkit/utils';
+import { getRequestListener } from '@hono/node-server';
+import { Hono } from 'hono';
+
+import { type Log, SILENT_LOG } from './log.js';
+import { hubOptions, type Limits, PATHS, relativeEndpoints, wireBindings } from './wiring.js';
+
+/** Poll interval for connections whose token has expired or was removed, in milliseconds. */
+const REVOCATION_INTERVAL_MS = 1000;
+/** How long `close` waits for connections before it cuts them, in milliseconds. */
+const CLOSE_GRACE_MS = 1000;
+
+type AccessRules = Omit<
+  AccessOptions,
+  'host' | 'port' | 'tokens' | 'ownerToken' | 'limitedOwnerToken'
+>;
+
+/** Options of {@link createServer}, including those of `Access` in `@aepkit/access`. */
+export interface ServerOptions extends AccessRules, Limits {
+  /**
+   * A token of at least 16 characters that may emit, observe and control. Once there is a token,
+   * every caller needs one.
+   */
+  readonly token?: string | undefined;
+  /** Further tokens, each with its own scopes. */
+  readonly tokens?: readonly TokenEntry[] | undefined;
+  /** The prefix of all routes, such as `/aep`. Default: none. */
+  readonly basePath?: string | undefined;
+  /**
+   * The address that your server listens on. Anything but loopback requires a token, and `tls` or
+   * `tlsTerminatedByProxy`. Default: `127.0.0.1`.
+   */
+  readonly host?: string | undefined;
+  /** Where Events are stored. Default: the latest Events of each session, in memory. */
+  readonly events?: EventLog | undefined;
+  /** Called once for each new Event, after it's stored. Errors and rejections are logged. */
+  readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
+  /** Gets rejected requests and failures. Default: nothing is logged. */
+  readonly log?: Log | undefined;
+}
+
+/** An AEP server. Its functions are bound, so you can pass them around. */
+export interface AepServer extends AsyncDisposable {
+  /**
+   * Handles a web-standard request. `env` is the second argument that your runtime passes to a
+   * fetch handler (`c.env` in Hono). It has the caller's address, and without that nobody counts as
+   * local.
+   */
+  readonly fetch: (request: Request, env?: unknown) => Promise<Response>;
+  /**
+   * Handles a request of `node:http`, Express or Connect. Requests for other paths go to `next`, or
+   * get 404 without it. Mount it before any body parser.
+   */
+  readonly handle: (request: IncomingMessage, response: ServerResponse, next?: () => void) => void;
+  /**
+   * Handles the `upgrade` event of a Node server. Upgrades at other paths are left to the server's
+   * other listeners, or get 404 if there are none.
+   */
+  readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
+  /**
+   * Starts a plain HTTP server on `host`, and resolves with the base URL. Port 0 picks a free one.
+   */
+  readonly listen: (port: number) => Promise<string>;
+  /** Stores accepted Events, ends all streams and sockets, and stops what `listen` started. */
+  readonly close: () => Promise<void>;
+  /** Share these two with further bindings, such as `weidaBinding`. */
+  readonly hub: Hub;
+  readonly access: Access;
+}
+
+/**
+ * Creates a complete AEP server: `POST /events`, `GET /stream`, a WebSocket at `/socket`, discovery
+ * and command routing (AEP-0003, AEP-0004).
+ *
+ * Without a token, it serves only programs on this machine, withholds text from readers, and
+ * refuses commands. Pages of other origins are refused unless they're in `allowedOrigins`.
+ *
+ * @throws AccessConfigError for unsafe or invalid access rules, TypeError or RangeError for other
+ *   invalid options
+ * @example
+ * const aep = createServer({ token: process.env.AEP_TOKEN });
+ * console.log(await aep.listen(3000));
+ */
+export function createServer(options: ServerOptions = {}): AepServer {
+  const { token, host = '127.0.0.1', log = SILENT_LOG, events = memoryLog(), onEvent } = options;
+  const basePath = checkBasePath(options.basePath);
+  const tokens = [options.tokens ?? [], token === undefined ? [] : singleToken(token)].flat();
+  const access = new Access({ ...options, host, tokens });
+  const hub = createHub(hubOptions({ events, access, log, authenticates: tokens.length > 0 }));
+
+  const { app, socket } = wireBindings({
+    ...options,
+    hub,
+    access,
+    log,
+    endpoints: describeEndpoints(basePath, options.publicUrls),
+  });
+  const upgrade = upgradeListener(socket, basePath + PATHS.socket);
+  const { fetch, handle } = serveBelow(basePath, app);
+
+  const stopWatching = onEvent === undefined ? undefined : watchEvents(events, onEvent, log);
+  const revocations = setInterval(() => hub.closeRevoked(), REVOCATION_INTERVAL_MS).unref();
+  const servers: Server[] = [];
+
+  async function listen(port: number): Promise<string> {
+    if (options.tls === true) {
+      throw new TypeError('listen() has no TLS. Pass handle and upgrade to a node:https server');
+    }
+    // Node 24.9 and later then treat `Upgrade: h2c`, which curl and Java send, as a plain request.
+    const shouldUpgradeCallback = ({ headers }: IncomingMessage) =>
+      /websocket/i.test(headers.upgrade ?? '');
+    const server = createHttpServer({ shouldUpgradeCallback }, handle).on('upgrade', upgrade);
+    servers.push(server);
+    await once(server.listen(port, host), 'listening');
+    server.on('error', (error) => log.error({ err: error }, 'the server failed'));
+    const { address, family, port: taken } = server.address() as AddressInfo;
+    return `http://${family === 'IPv6' ? `[${address}]` : address}:${taken}${basePath}`;
+  }
+
+  async function close(): Promise<void> {
+    clearInterval(revocations);
+    // The hub goes first, so that consumers learn why their connections end.
+    await hub.close();
+    stopWatching?.();
+    await Promise.all([socket.close(), ...servers.splice(0).map(stop)]);
+  }
+
+  return { fetch, handle, upgrade, listen, close, hub, access, [Symbol.asyncDispose]: close };
+}
+
+function checkBasePath(given = ''): string {
+  const path = given.replace(/\/$/, '');
+  if (/^(?:\/(?!\.\.?(?:\/|$))[\w.~@-]+)*$/.test(path)) return path;
+  throw new TypeError('basePath must be a plain path that starts with a slash, such as /aep');
+}
+
+function describeEndpoints(
+  basePath: string,
+  publicUrls: readonly string[] = [],
+): (requestPath: string) => Record<string, string> {
+  const isRewritten = publicUrls.some(
+    (url) => !['', basePath].includes(new URL(url).pathname.replace(/\/$/, '')),
+  );
+  const paths = Object.entries(PATHS).map(([name, path]) => [name, basePath + path] as const);
+  return (requestPath) =>
+    isRewritten
+      ? relativeEndpoints(PATHS, requestPath.slice(basePath.length))
+      : Object.fromEntries(paths);
+}
+
+/** Express, Connect and Hono's `mount` strip the prefix they matched, but upgrades keep it. */
+function fullPath({ url = '', originalUrl = url }: IncomingMessage & { originalUrl?: string }) {
+  return originalUrl.replace(/\?.*/s, '');
+}
+
+/** Returns handlers that serve `routes` below a prefix, whether or not a framework stripped it. */
+function serveBelow(basePath: string, routes: Hono): Pick<AepServer, 'fetch' | 'handle'> {
+  const app = new Hono<{ Bindings: { incoming?: IncomingMessage } }>({
+    getPath(request, { env } = {}) {
+      return env?.incoming === undefined ? new URL(request.url).pathname : fullPath(env.incoming);
+    },
+  });
+  app.route(basePath || '/', routes);
+  app.notFound((c) => {
+    const detail = `AEP is served at ${basePath}${PATHS.events}. To move it, set basePath`;
+    return c.json({ error: 'not-found', detail }, 404);
+  });
+
+  const paths = new Set(app.routes.map(({ path }) => path));
+  const respond = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+  return {
+    fetch: async (request, env) => app.fetch(request, env as object),
+    handle(request, response, next) {
+      if (next === undefined || paths.has(fullPath(request))) void respond(request, response);
+      else next();
+    },
+  };
+}
+
+/** Returns a function that stops the calls. */
+function watchEvents(events: EventLog, onEvent: (event: AepEvent) => unknown, log: Log) {
+  return events.onCommit((batch) => {
+    for (const [index, { event }] of batch.events.entries()) {
+      if (batch.admissions[index] === 'duplicate') continue;
+      Promise.resolve(event)
+        .then(onEvent)
+        .catch((error: unknown) => log.error({ err: error }, 'onEvent failed'));
+    }
+  });
+}
+
+async function stop(server: Server): Promise<void> {
+  await within(backgroundTimers, CLOSE_GRACE_MS, new Promise((done) => server.close(done)));
+  server.closeAllConnections();
+}

@@ -1,0 +1,258 @@
+import { once } from 'node:events';
+import { createServer as createHttpServer, request, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { Access, singleToken } from '@aepkit/access';
+import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
+import { connect } from '@aepkit/client';
+import { connect as connectHttp, discover } from '@aepkit/client/http';
+import { type AepEvent, wireEvent } from '@aepkit/envelope';
+import { createHub } from '@aepkit/hub';
+import { buildEvent, buildWire, FROM_LOOPBACK, watchLog } from '@aepkit/testkit';
+import { serve, type ServerType } from '@hono/node-server';
+import express from 'express';
+import { Hono } from 'hono';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { type AepServer, createServer, type ServerOptions } from '../src/index.js';
+
+const token = 'a-token-of-the-tests';
+const POST = { 'aep-version': '0.1', 'content-type': 'application/json' };
+const LOOPBACK = { hostname: '127.0.0.1', port: 0, overrideGlobalObjects: false };
+
+function create(options?: ServerOptions): AepServer {
+  const aep = createServer(options);
+  onTestFinished(aep.close);
+  return aep;
+}
+
+async function originOf(server: ServerType): Promise<string> {
+  onTestFinished(() => void (server.close() as Server).closeAllConnections());
+  if (!server.listening) await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+async function first(events: AsyncIterable<AepEvent>): Promise<AepEvent | undefined> {
+  for await (const event of events) return event;
+  return undefined;
+}
+
+const post = (aep: AepServer, body: string, headers = {}, env: unknown = FROM_LOOPBACK) =>
+  aep.fetch(
+    new Request('http://localhost/events', {
+      method: 'POST',
+      headers: { ...POST, ...headers },
+      body,
+    }),
+    env,
+  );
+
+/** Each app has a route `/own` that comes after ours. */
+const APPS: Record<string, (aep: AepServer) => ServerType> = {
+  'Hono, with mount': (aep) => {
+    const app = new Hono().mount('/v1/aep', aep.fetch).get('/own', (c) => c.text('own'));
+    return serve({ fetch: app.fetch, ...LOOPBACK });
+  },
+  'Hono, with a wildcard': (aep) => {
+    const app = new Hono();
+    app.all('/v1/aep/*', (c) => aep.fetch(c.req.raw, c.env)).get('/own', (c) => c.text('own'));
+    return serve({ fetch: app.fetch, ...LOOPBACK });
+  },
+  'Express, at the root': (aep) =>
+    express()
+      .use(aep.handle, express.json())
+      .get('/own', (_request, response) => void response.send('own'))
+      .listen(0, '127.0.0.1'),
+  'Express, in a nested router': (aep) =>
+    express()
+      .use('/v1', express.Router().use('/aep', aep.handle))
+      .get('/own', (_request, response) => void response.send('own'))
+      .listen(0, '127.0.0.1'),
+  'node:http': (aep) =>
+    createHttpServer((incoming, response) => {
+      aep.handle(incoming, response, () => response.end('own'));
+    }).listen(0, '127.0.0.1'),
+};
+
+describe.each(Object.entries(APPS))('under a prefix in %s', (_name, startApp) => {
+  async function start() {
+    const aep = create({ basePath: '/v1/aep/', token });
+    const server = startApp(aep);
+    server.on('upgrade', aep.upgrade);
+    const origin = await originOf(server);
+    return { origin, url: `${origin}/v1/aep` };
+  }
+
+  it('carries Events between HTTP and WebSocket, at the addresses in discovery', async () => {
+    const { origin, url } = await start();
+    const { endpoints } = await discover(`${url}/.well-known/aep`);
+    await using http = connectHttp(origin, { token, endpoints });
+    await using socket = connect(origin, { token, endpoints });
+    const [one, two] = [buildEvent({ session: 'one' }), buildEvent({ session: 'two' })];
+    await http.send(one);
+    await socket.send(two);
+
+    expect(await first(socket.subscribe({ filter: { session: 'one' }, from: 'all' }))).toEqual(one);
+    expect(await first(http.subscribe({ filter: { session: 'two' }, from: 'all' }))).toEqual(two);
+    expect(await (await fetch(`${origin}/own`)).text()).toBe('own');
+  });
+
+  it('refuses callers without the token, and upgrades outside the prefix', async () => {
+    const { origin, url } = await start();
+    for (const client of [connectHttp(url), connect(url)]) {
+      await expect(client.send(buildEvent())).rejects.toMatchObject({ code: 'unauthorized' });
+      await expect(first(client.subscribe())).rejects.toMatchObject({ code: 'unauthorized' });
+    }
+    await expect(first(connect(origin, { token }).subscribe())).rejects.toThrow('404');
+  });
+});
+
+describe('commands', () => {
+  const cancel = wireEvent({
+    aep: '0.1',
+    id: 'c1',
+    type: 'control.cancel',
+    time: '2026-01-01T00:00:00Z',
+    source: 'aep://test/ops',
+    agent: 'ops',
+    session: 's1',
+  });
+
+  async function sendCommand(options: { readonly token?: string }) {
+    const url = await create(options).listen(0);
+    const received = Promise.withResolvers<unknown>();
+    await using agent = connect(url, {
+      ...options,
+      role: 'emitter',
+      identity: { agent: 'a' },
+      capabilities: { control: { accepts: ['control.cancel'] } },
+      onCommand: ({ event }) => received.resolve(event.id),
+    });
+    await using operator = connect(url, options);
+    await agent.send(buildEvent({ session: 's1', agent: 'a' }));
+    const receipt = await operator.command(cancel);
+    return receipt.type === 'sent' ? await received.promise : receipt;
+  }
+
+  it('routes a command to the agent that owns the session', async () => {
+    expect(await sendCommand({ token })).toBe('c1');
+  });
+
+  it('refuses a command if the server has no token', async () => {
+    expect(await sendCommand({})).toMatchObject({ type: 'rejected', code: 'unauthorized' });
+  });
+});
+
+describe('without options', () => {
+  it.each([
+    ['another machine', {}, { remoteAddr: { hostname: '192.0.2.1' } }, 403],
+    ['an unknown address', {}, null, 403],
+    ['a proxy', { 'x-forwarded-for': '192.0.2.1' }, undefined, 403],
+    ['another website', { origin: 'https://evil.example' }, undefined, 403],
+    ['a rebound name', { host: 'evil.example' }, undefined, 421],
+    ['this machine', {}, undefined, 202],
+  ])('a POST from %s gets the right status', async (_from, headers, env, status) => {
+    expect((await post(create(), buildWire().json, headers, env)).status).toBe(status);
+  });
+
+  it('readers get no text', async () => {
+    await using client = connectHttp(await create().listen(0));
+    const data = { message: 'private' };
+    await client.send(buildEvent({ type: 'progress.status', capture: 'redacted', data }));
+    expect((await first(client.subscribe({ from: 'all' })))?.data).toEqual({});
+  });
+});
+
+it.each<[ServerOptions, string]>([
+  [{ host: '0.0.0.0' }, 'needs a token'],
+  [{ host: '0.0.0.0', token }, 'needs TLS'],
+  [{ token: '' }, 'a token has 16'],
+  [{ basePath: 'aep' }, 'basePath'],
+  [{ basePath: '/:tenant' }, 'basePath'],
+  [{ basePath: '/a/..' }, 'basePath'],
+  [{ maxEventBytes: -1 }, 'maxEventBytes'],
+])('createServer refuses %j', (options, message) => {
+  expect(() => createServer(options)).toThrow(message);
+});
+
+it('listen refuses to serve plain HTTP where TLS was promised', async () => {
+  await expect(create({ token, tls: true }).listen(0)).rejects.toThrow('no TLS');
+});
+
+it('a mount without basePath says what to set', async () => {
+  const app = new Hono().mount('/aep', create().fetch);
+  const origin = await originOf(serve({ fetch: app.fetch, ...LOOPBACK }));
+  expect(await (await fetch(`${origin}/aep/events`)).text()).toContain('set basePath');
+});
+
+it('discovery stays correct behind a proxy that strips the prefix', async () => {
+  const aep = create({ token, publicUrls: ['https://example.com/aep'] });
+  for (const path of ['/events', '/.well-known/aep']) {
+    const response = await aep.fetch(new Request(`https://example.com${path}`));
+    const { endpoints } = (await response.json()) as { endpoints: { stream: string } };
+    expect(new URL(endpoints.stream, `https://example.com/aep${path}`).pathname).toBe(
+      '/aep/stream',
+    );
+  }
+});
+
+it("leaves upgrades at other paths to the app's own listener", async () => {
+  const aep = create();
+  const server = createHttpServer(aep.handle).on('upgrade', aep.upgrade).listen(0, '127.0.0.1');
+  server.on('upgrade', (_request, socket) => socket.end('HTTP/1.1 418 Own\r\n\r\n'));
+  const headers = { connection: 'upgrade', upgrade: 'websocket' };
+  const outgoing = request(`${await originOf(server)}/chat`, { headers }).end();
+  expect(await once(outgoing, 'response')).toMatchObject([{ statusCode: 418 }]);
+});
+
+it('onEvent gets each Event once, and its failure is only logged', async () => {
+  const { log, messages } = watchLog();
+  const onEvent = vi.fn(() => Promise.reject(new Error('own bug')));
+  const aep = create({ onEvent, log });
+  const { json, event } = buildWire();
+  expect([(await post(aep, json)).status, (await post(aep, json)).status]).toEqual([202, 202]);
+  expect(onEvent.mock.calls).toEqual([[event]]);
+  expect(JSON.stringify(messages)).toContain('onEvent failed');
+});
+
+it('a client that keeps sending a bad message causes one warning a minute', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const log = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  const aep = create({ log });
+  for (const elapsedMs of [0, 1, 1, 60_000]) {
+    vi.advanceTimersByTime(elapsedMs);
+    await post(aep, '{"secret":');
+  }
+  expect(log.warn.mock.calls).toMatchObject([
+    [{ binding: 'http', status: 400, error: 'invalid-event' }, 'a request was rejected'],
+    [{ repeats: 2 }, 'a request was rejected'],
+  ]);
+});
+
+it('a stream ends when its token is replaced', async () => {
+  const aep = create({ token });
+  const headers = { authorization: `Bearer ${token}` };
+  const response = await fetch(`${await aep.listen(0)}/stream`, { headers });
+  aep.access.setTokens([singleToken(`another-${token}`)]);
+  expect(await response.text()).toContain('revoked');
+});
+
+it('close ends open streams and frees the port', async () => {
+  const aep = create();
+  const url = await aep.listen(0);
+  const body = (await fetch(`${url}/stream`)).text();
+  await aep.close();
+  expect(await body).toContain('shutting-down');
+  await expect(fetch(`${url}/events`)).rejects.toThrow();
+});
+
+it("a single binding takes the result of Hono's serve, and a single token", async () => {
+  const server = serve({ fetch: new Hono().fetch, ...LOOPBACK });
+  const access = new Access({ host: '127.0.0.1', tokens: singleToken(token) });
+  attachWebSocket(server, webSocketBinding({ hub: createHub(), access }));
+  const url = await originOf(server);
+  await using client = connect(url, { token });
+  await client.send(buildEvent());
+  await expect(connect(url).send(buildEvent())).rejects.toMatchObject({ code: 'unauthorized' });
+});
