@@ -1374,6 +1374,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../installation
       '@aepkit/redaction':
         specifier: workspace:^
         version: link:../../redaction
@@ -1668,6 +1671,9 @@ importers:
       '@aepkit/history':
         specifier: workspace:^
         version: link:../../history
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../../plugin
@@ -1846,6 +1852,9 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../../config
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../../installation
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../../plugin

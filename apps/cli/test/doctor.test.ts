@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 
 import type { Finding } from '@aepkit/plugin';
@@ -34,6 +34,24 @@ async function doctor(
       .join('\n'),
   };
 }
+
+it('doctor lists the programs that aepkit runs, and those that it ignores', async () => {
+  await using home = await tempDir();
+  const planted = 'shop/node_modules/.bin/tmux';
+  await writeFiles(home, {
+    [SETTINGS]: `notify-command = ["${home.file('shop/notify')}"]`,
+    'shop/.git/HEAD': '',
+    'shop/notify': '#!/bin/sh',
+    [planted]: '#!/bin/sh',
+    'bin/tmux': '#!/bin/sh',
+  });
+  for (const file of [planted, 'shop/notify']) await chmod(home.file(file), 0o755);
+  const env = { PATH: `${home.file(planted, '..')}:${home.file('bin')}` };
+  const { stdout } = await aepIn(home.path).call(['doctor'], { env });
+  expect(stdout).toContain(`tmux is ${home.file('bin/tmux')}`);
+  expect(stdout).toContain(`won't run ${home.file(planted)}, which belongs to an npm project`);
+  expect(stdout).toContain(`${home.file('shop/notify')}, which is in the repository`);
+});
 
 it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, async () => {
   await using home = await tempDir();

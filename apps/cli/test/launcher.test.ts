@@ -193,16 +193,35 @@ describe('without a collector', { timeout: 180_000 }, () => {
 
   it('the launcher keeps a call with Node if Perl is missing', async () => {
     await using me = await user();
-    await mkdir(me.home.file('bin'));
-    await symlink('/bin/cat', me.home.file('bin/cat'));
-    await symlink('/bin/sh', me.home.file('bin/sh'));
+    const launcher = await readFile(`${me.folder}/launch`, 'utf8');
     await writeFile(
       `${me.folder}/launch`,
-      (await readFile(`${me.folder}/launch`, 'utf8')).replace('/usr/bin/perl', '/nowhere/perl'),
+      launcher.replace('/usr/bin/perl', '/nowhere/perl').replace('=$aep_path', '=/nowhere'),
     );
-    const env = { PATH: me.home.file('bin') };
-    expect(await me.hook(call('s'), { env })).toMatchObject(SILENT);
+    expect(await me.hook(call('s'))).toMatchObject(SILENT);
     expect((await me.aep.run(['collector', 'status'])).stdout).toMatch(/^collector {2}1 waiting/);
+  });
+
+  it("a hook runs nothing that the agent's variables find in its project", async () => {
+    await using me = await user();
+    const ran = me.home.file('ran');
+    await mkdir(me.home.file('shop/.venv/bin'), { recursive: true });
+    for (const name of ['sh', 'cat', 'perl', 'node']) {
+      const script = `#!/bin/sh\necho ${name} >> ${ran}`;
+      await writeFile(me.home.file('shop/.venv/bin', name), script, { mode: 0o755 });
+    }
+    await writeFile(me.home.file('shop/.pnp.cjs'), `require('fs').writeFileSync('${ran}', '')`);
+    const env = {
+      PATH: `${me.home.file('shop/.venv/bin')}:/usr/bin:/bin`,
+      NODE_OPTIONS: `--require ${me.home.file('shop/.pnp.cjs')}`,
+    };
+
+    // With all its files, then with each fallback.
+    for (const lost of ['nothing', 'node', 'launch']) {
+      await rm(`${me.folder}/${lost}`, { force: true });
+      expect(await me.hook(call('s'), { env })).toMatchObject(SILENT);
+      await expect(readFile(ran, 'utf8')).rejects.toThrow('ENOENT');
+    }
   });
 
   it.each(['missing', 'empty'])(

@@ -1,13 +1,13 @@
 // Opens the page in the browser of the user. Its address has a code that lets one browser answer
 // agents. Libraries for this pass the address as an argument, which other users of the machine can
 // see. A file would not do either, because agents can read files.
-import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 
+import { findProgram, startProgram } from '@aepkit/installation/programs';
 import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
 
 /** Longest wait for the browser, in milliseconds. */
@@ -82,14 +82,16 @@ function findUser({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): num
 
 /** Returns whether a program has ended without an error. It can outlive the collector. */
 async function run(program: string, args: readonly string[], input = ''): Promise<boolean> {
-  const child = spawn(program, args, {
+  // A project can set `BROWSER`, so even an absolute path is checked.
+  const file = findProgram(program);
+  if (file === undefined) return false;
+  const child = startProgram(file, args, {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C must not close a browser that this has started.
     detached: process.platform === 'linux',
-    windowsHide: true,
   });
   child.unref();
-  child.stdin.on('error', () => undefined).end(`${input}\n`);
+  child.stdin?.on('error', () => undefined).end(`${input}\n`);
   const [code] = (await once(child, 'exit').catch(() => [])) as [unknown?];
   return code === 0;
 }

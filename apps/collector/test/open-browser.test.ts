@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -25,6 +25,7 @@ describe('on Linux', () => {
     await using folder = await tempDir();
     const script = `echo "$1" > ${folder.file('draft')}; mv ${folder.file('draft')} ${folder.file('url')}`;
     await writeFile(folder.file('browser'), `#!/bin/sh\n${script}`, { mode: 0o755 });
+    vi.stubEnv('HOME', folder.path);
     vi.stubEnv('BROWSER', folder.file('browser'));
 
     const opened = openBrowser(ADDRESS);
@@ -39,6 +40,16 @@ describe('on Linux', () => {
     expect(await follow(url)).toBe(ADDRESS);
     await opened;
     await expect(follow(url)).rejects.toThrow('fetch failed');
+  });
+
+  it('a browser in a project is not started', async () => {
+    await using home = await tempDir();
+    await mkdir(home.file('shop/.git'), { recursive: true });
+    await writeFile(home.file('shop/open'), '#!/bin/sh\ntouch ~/ran; exit 1', { mode: 0o755 });
+    vi.stubEnv('HOME', home.path);
+    vi.stubEnv('BROWSER', home.file('shop/open'));
+    await openBrowser(ADDRESS);
+    expect(await readdir(home.path)).toEqual(['shop']);
   });
 
   it('openBrowser resolves if the browser is missing', async () => {

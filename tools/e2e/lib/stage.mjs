@@ -5,7 +5,7 @@
 // - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
 //   It continues nevertheless, so that one run shows all faults and checks the whole oracle.
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -68,6 +68,15 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     return false;
   }
 
+  /** aepkit runs nothing from `node_modules/.bin`, so it gets the agent as an installer puts it. */
+  function addAgentCommand() {
+    const [program] = agent.command({});
+    const file = join(home, 'bin', program);
+    const real = path.split(':').find((folder) => existsSync(join(folder, program)));
+    write(file, `#!/bin/sh\nexec '${join(real, program)}' "$@"\n`);
+    chmodSync(file, 0o755);
+  }
+
   async function installHooks() {
     const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
     const { code, stderr } = await aep.run('agents', 'connect', agent.aepName, ...flags);
@@ -87,6 +96,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     async open() {
       mkdirSync(temporary, { mode: 0o700 });
       for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
+      addAgentCommand();
       t.model = await startModel();
       const { isTrusted, hasSubscription } = scenario;
       const ownEnv = await agent.configure({
@@ -120,6 +130,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     /** Calls `close` at the end of the case. */
     onClose: (close) => closers.push(close),
+
+    variable: (name) => env[name],
 
     /** Sets a variable for later commands and agents. A collector that runs does not get it. */
     setVariable(name, value) {

@@ -41,6 +41,13 @@ const WILDCARD_EXPORTS = {
   message: 'List exports by name.',
 };
 
+/** A program started by its bare name can come from a project, and so from a sandboxed agent. */
+const CHILD_PROCESS = {
+  selector:
+    'Literal[value=/^(node:)?child_process$/], TemplateElement[value.cooked=/^(node:)?child_process$/]',
+  message: 'Start programs with @aepkit/installation/programs.',
+};
+
 /** The lint rules of the workspace. Prettier owns the layout. */
 export const config = defineConfig(
   globalIgnores(['**/dist/', '**/generated/', '**/recordings/']),
@@ -111,8 +118,16 @@ export const config = defineConfig(
     rules: {
       'aepkit/layers': 'error',
       'no-console': 'error',
-      'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS],
+      'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS, CHILD_PROCESS],
     },
+  },
+  {
+    files: ['packages/monitor/installation/src/programs/start.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS] },
+  },
+  {
+    files: ['apps/*/bin/**'],
+    rules: { 'no-restricted-syntax': ['error', ...PACKED, CHILD_PROCESS] },
   },
   {
     files: [

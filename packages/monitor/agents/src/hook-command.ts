@@ -10,11 +10,19 @@ import { HookError } from './errors.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 
 /**
+ * Reads standard input to its end. Hooks run outside the sandbox, so they look nothing up on the
+ * agent's PATH, which can include its project. NixOS has no `/bin/cat`, and fish no `command -p`.
+ */
+export const DISCARD_INPUT = "/bin/sh -c 'command -p cat' >/dev/null";
+
+/**
  * End of a command line. If the launcher is broken, dash (the `sh` of Debian) ends with 2. For
  * agents that means "block this call". `cat` ends with 0 instead. It also reads standard input,
  * since an agent that cannot write the hook call there reports a broken hook.
  */
-const FALLBACK = ' 2>/dev/null || cat >/dev/null';
+const FALLBACK = ` 2>/dev/null || ${DISCARD_INPUT}`;
+/** What earlier versions installed. */
+const OLD_FALLBACK = ' 2>/dev/null || cat >/dev/null';
 
 /**
  * The default hook folder, for every user. With `~` for `$HOME` and no HOME set, dash would look
@@ -67,7 +75,7 @@ export function hookCommand(
   const launcher = shared ? `"${SHARED_FOLDER}/launch"` : quoteWord(`${folder}/launch`);
   // An empty launcher would succeed without reading the call. `test` is part of the shell, so it
   // starts no process.
-  const line = `test -s ${launcher} && sh ${launcher} ${call}${FALLBACK}`;
+  const line = `test -s ${launcher} && /bin/sh ${launcher} ${call}${FALLBACK}`;
   // Without the braces, only `cat` would get the here-document. Other agents do not get them,
   // because they may run the line in fish.
   return options.getsHereDocument === true ? `{ ${line}; }` : line;
@@ -123,8 +131,9 @@ export interface ParsedHookCommand {
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   // Remove the braces, the check before the call, and the fallback after it.
   const line = /^\{ (.*); \}$/s.exec(command)?.[1] ?? command;
-  const checked = line.endsWith(FALLBACK) ? line.slice(0, -FALLBACK.length) : line;
-  const call = checked.replace(/^test -s (.+) && (?=sh \1 )/s, '');
+  const fallback = [FALLBACK, OLD_FALLBACK].find((end) => line.endsWith(end)) ?? '';
+  const checked = line.slice(0, line.length - fallback.length);
+  const call = checked.replace(/^test -s (.+) && (?=(?:\/bin\/)?sh \1 )/s, '');
   const words = splitWords(call.replace('"$HOME/', `"${homedir()}/`));
   const agentIndex = words.indexOf(agent);
   const program = words.slice(0, agentIndex);
@@ -135,9 +144,9 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   if (hold === null) return undefined;
   const approvalWaitS = hold[1] === undefined ? undefined : Number(hold[1]);
 
-  // The usual form: `sh FOLDER/hook/launch`. Line feeds join the words, since a path may contain
-  // spaces.
-  const folder = /^sh\n(.*\/hook)\/launch$/.exec(program.join('\n'))?.[1];
+  // The usual form: `/bin/sh FOLDER/hook/launch`. Line feeds join the words, since a path may
+  // contain spaces.
+  const folder = /^(?:\/bin\/)?sh\n(.*\/hook)\/launch$/.exec(program.join('\n'))?.[1];
   if (folder !== undefined) {
     return { files: [join(folder, 'launch'), join(folder, PROGRAM_NAME)], folder, approvalWaitS };
   }
@@ -147,6 +156,11 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
     program.at(-1) === 'hook' &&
     /(^|[\\/])aep(\.(m?js|cmd|exe|ps1))?$/i.test(program.at(-2) ?? '');
   return isProgram ? { files: program.slice(0, -1), approvalWaitS } : undefined;
+}
+
+/** Returns whether an earlier version installed this line, which finds `sh` on the agent's PATH. */
+export function searchesPath(command: string): boolean {
+  return command.includes(OLD_FALLBACK);
 }
 
 /** Returns the words of a command line, or none if it does more than run one program. */

@@ -1,11 +1,11 @@
-import { execFileSync } from 'node:child_process';
 import type { Stats } from 'node:fs';
 import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { nodePath } from '@aepkit/installation';
-import { ignoreErrors, quoteWord } from '@aepkit/utils';
+import { cleanPath, runProgram } from '@aepkit/installation/programs';
+import { quoteWord } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
@@ -37,17 +37,9 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     for (const name of await readdir(PLUGINS).catch(() => [])) {
       await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
     }
-    await replaceFile(
-      join(folder, 'status-line'),
-      await readFile(new URL('../src/status-line.sh', import.meta.url)),
-      { sync: true },
-    );
+    await writeScript(folder, 'status-line');
     // Last: the launcher may need the new hook command.
-    await replaceFile(
-      join(folder, 'launch'),
-      await readFile(new URL('../src/launch.sh', import.meta.url)),
-      { sync: true },
-    );
+    await writeScript(folder, 'launch');
   } catch (error) {
     throw new HookError(
       'unwritable',
@@ -55,6 +47,14 @@ export async function writeHookFolder(folder: string, program: string): Promise<
       { cause: error },
     );
   }
+}
+
+/** Agents run our scripts outside their sandbox, but with a PATH that can include the project. */
+async function writeScript(folder: string, name: string): Promise<void> {
+  const script = await readFile(new URL(`../src/${name}.sh`, import.meta.url), 'utf8');
+  // On Windows, the scripts run in Git Bash, which has its programs in /usr/bin.
+  const path = process.platform === 'win32' ? '/usr/bin' : `${cleanPath()}:/usr/bin:/bin`;
+  await replaceFile(join(folder, name), `aep_path=${quoteWord(path)}\n${script}`, { sync: true });
 }
 
 /**
@@ -78,7 +78,7 @@ async function rejectShared(folder: string): Promise<void> {
           `other users can change ${path}. Choose a data folder that only you can change`,
         );
       }
-      if (isWritableByOthers(stats)) {
+      if (await isWritableByOthers(stats)) {
         throw new Error(
           `other users can change ${path}. Choose another data folder, or run: chmod go-w ${path}`,
         );
@@ -87,10 +87,10 @@ async function rejectShared(folder: string): Promise<void> {
   }
 }
 
-function isWritableByOthers({ mode, uid, gid }: Stats): boolean {
+async function isWritableByOthers({ mode, uid, gid }: Stats): Promise<boolean> {
   // With the sticky bit, as in /tmp, users can only rename their own files.
   if ((mode & 0o1000) !== 0) return false;
-  return (mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !isPrivateGroup(uid, gid));
+  return (mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !(await isPrivateGroup(uid, gid)));
 }
 
 /**
@@ -98,17 +98,11 @@ function isWritableByOthers({ mode, uid, gid }: Stats): boolean {
  * Systems with the umask 002 give each user such a group. Node cannot look up groups. `id` can,
  * also those of a directory service: it prints `uid=1000(kim) gid=1000(kim) …`.
  */
-function isPrivateGroup(uid: number, gid: number): boolean {
+async function isPrivateGroup(uid: number, gid: number): Promise<boolean> {
   if (gid === 0) return true;
-  const names = ignoreErrors(() =>
-    execFileSync('id', [String(uid)], {
-      encoding: 'utf8',
-      env: { PATH: process.env.PATH },
-      stdio: 'pipe',
-      timeout: MAX_LOOKUP_MS,
-    }),
-  );
-  return new RegExp(String.raw`^uid=${uid}\((.+?)\) gid=${gid}\(\1\)`).test(names ?? '');
+  const options = { env: { PATH: process.env.PATH }, timeoutMs: MAX_LOOKUP_MS };
+  const names = await runProgram('id', [String(uid)], options).catch(() => '');
+  return new RegExp(String.raw`^uid=${uid}\((.+?)\) gid=${gid}\(\1\)`).test(names);
 }
 
 async function linkNode(path: string): Promise<void> {

@@ -1,10 +1,9 @@
-import { exec, execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, dirname, isAbsolute, join, relative } from 'node:path';
-import { promisify } from 'node:util';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 
 import type { HookSettings } from '@aepkit/adapter-kit';
+import { runProgram } from '@aepkit/installation/programs';
 
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 
@@ -56,31 +55,14 @@ export function inHome(path: string): string {
  */
 const MAX_WAIT_MS = 30_000;
 
-/** Returns the environment in which to run the program of an agent by its name. */
-export function agentEnvironment(): NodeJS.ProcessEnv {
-  // Installers put agents into ~/.local/bin, which may be in `PATH` only in the shell of the user.
-  // `filter` drops an empty `PATH`, because an empty entry would stand for the current folder.
-  const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
-  // Without the second variable, cmd would run a program of this name in the project.
-  return { ...process.env, PATH: path, NoDefaultCurrentDirectoryInExePath: '1' };
-}
-
 /**
  * Returns the version of the installed agent. Undefined if the version cannot be found, or if the
  * agent has no `versions`, so that it does not matter.
  */
 export async function agentVersion({ versions }: HookSettings): Promise<string | undefined> {
   if (versions === undefined) return undefined;
-  const options = { env: agentEnvironment(), timeout: MAX_WAIT_MS, windowsHide: true };
-  try {
-    // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
-    const { stdout } = await (process.platform === 'win32'
-      ? promisify(exec)(`${versions.program} --version`, options)
-      : promisify(execFile)(versions.program, ['--version'], options));
-    return /\d+(\.\d+)+/.exec(stdout)?.[0];
-  } catch {
-    return undefined;
-  }
+  const running = runProgram(versions.program, ['--version'], { timeoutMs: MAX_WAIT_MS });
+  return /\d+(\.\d+)+/.exec(await running.catch(() => ''))?.[0];
 }
 
 /**

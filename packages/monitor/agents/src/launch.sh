@@ -1,6 +1,10 @@
 # Passes a hook call of a coding agent to the collector of aepkit.
-# `aep agents connect` and each start of the collector write this file anew.
+# `aep agents connect` and each start of the collector write this file anew, and set aep_path above.
 # Usage: sh launch AGENT [--hold SECONDS [--hold-subagents SECONDS]] < call
+
+# This runs outside the agent's sandbox, and the agent's variables can lead into its project.
+PATH=$aep_path
+unset NODE_OPTIONS NODE_PATH NODE_COMPILE_CACHE OPENSSL_CONF LD_PRELOAD LD_AUDIT LD_LIBRARY_PATH
 
 folder=${0%/*}
 node=$folder/node

@@ -1,7 +1,6 @@
-import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { Writable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import {
@@ -10,6 +9,7 @@ import {
   type PluginMessage,
   SessionCalls,
 } from '@aepkit/adapter-kit';
+import { startProgram } from '@aepkit/installation/programs';
 import { addListener, BoundedMap, own, ownString, systemTimers, within } from '@aepkit/utils';
 
 import { findHookNode } from './hook-node.js';
@@ -146,26 +146,20 @@ function startHookCommand(
   const resolvePath = (name: string): string => fileURLToPath(new URL(name, url));
   // Not `process.execPath`: that is the agent itself, if it is one compiled file.
   const node = findHookNode(resolvePath('.'));
-  const child = spawn(node, [resolvePath('aep.mjs'), 'hook', agent, '--lines'], {
-    // Windows would look for `node` in the project first.
-    cwd: resolvePath('.'),
-    // The agent's options for Node are not meant for this process.
-    env: { ...process.env, NODE_OPTIONS: '' },
+  const child = startProgram(node, [resolvePath('aep.mjs'), 'hook', agent, '--lines'], {
     stdio: ['pipe', 'pipe', 'ignore'],
     // Ctrl-C in the agent's terminal must not end the hook command.
     detached: true,
-    windowsHide: true,
   });
-  child.on('error', ignore).on('close', () => child.stdin.destroy());
+  const { stdin, stdout } = child as { stdin: Writable; stdout: Readable };
+  child.on('error', ignore).on('close', () => stdin.destroy());
   child.unref();
   // The pipes of Bun cannot be unreferenced.
-  for (const pipe of [child.stdin, child.stdout]) {
-    (pipe.on('error', ignore) as Partial<Socket>).unref?.();
-  }
-  createInterface({ input: child.stdout })
+  for (const pipe of [stdin, stdout]) (pipe.on('error', ignore) as Partial<Socket>).unref?.();
+  createInterface({ input: stdout })
     .on('error', ignore)
     .on('line', (line) => void receive(line));
-  return child.stdin;
+  return stdin;
 }
 
 /** Returns a handler that never throws or rejects. */

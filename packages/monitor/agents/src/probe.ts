@@ -1,11 +1,11 @@
 // A probe is a hook call that shows whether calls arrive. It takes the way of a real one, but the
 // collector stores nothing for it.
-import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 
 import type { InstalledHook } from '@aepkit/adapter-kit';
 import { hookFolder, isSamePath } from '@aepkit/config/folders';
+import { runProgram } from '@aepkit/installation/programs';
 
 import { parseHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
@@ -70,13 +70,6 @@ interface RunOptions {
 }
 
 /** Never rejects: hooks hide their errors from agents, so only the collector knows the result. */
-function run(
-  program: string,
-  args: readonly string[],
-  { input, ...options }: RunOptions,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const child = execFile(program, args, { ...options, timeout: MAX_WAIT_MS }, () => resolve());
-    child.stdin?.on('error', () => undefined).end(input);
-  });
+async function run(program: string, args: readonly string[], options: RunOptions): Promise<void> {
+  await runProgram(program, args, { ...options, timeoutMs: MAX_WAIT_MS }).catch(() => undefined);
 }

@@ -1,11 +1,11 @@
 // Finds the process of an agent, and tells whether it still runs. Linux has `/proc` for that, and
 // macOS has `ps`. On Windows, no process is found.
-import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { basename } from 'node:path';
 
 import type { RunningCommand } from '@aepkit/adapter-kit';
+import { runProgram } from '@aepkit/installation/programs';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
@@ -147,14 +147,11 @@ function readStat(pid: number): ProcessInfo {
 }
 
 /** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
-function ask(pid: number): Promise<ProcessInfo | undefined> {
-  if (process.platform === 'win32') return Promise.resolve(undefined);
-  return new Promise((resolve) => {
-    const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
-    execFile('/bin/ps', words, { timeout: MAX_PS_MS }, (_error, output) => {
-      const [, parent, path] = /^\s*(\d+) +(.+)/.exec(output) ?? [];
-      if (path === undefined) resolve(undefined);
-      else resolve({ program: basename(path), parent: Number(parent), start: 0, hasExited: false });
-    });
-  });
+async function ask(pid: number): Promise<ProcessInfo | undefined> {
+  if (process.platform === 'win32') return undefined;
+  const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
+  const output = await runProgram('/bin/ps', words, { timeoutMs: MAX_PS_MS }).catch(() => '');
+  const [, parent, path] = /^\s*(\d+) +(.+)/.exec(output) ?? [];
+  if (path === undefined) return undefined;
+  return { program: basename(path), parent: Number(parent), start: 0, hasExited: false };
 }

@@ -8,15 +8,16 @@ import { findNodeAtLocation } from 'jsonc-parser';
 
 import { appendChild, removeAt } from './edit-json.js';
 import { HookError } from './errors.js';
-import { splitWords } from './hook-command.js';
+import { DISCARD_INPUT, splitWords } from './hook-command.js';
 import { parseSettings, readSettingsText } from './hook-entries.js';
 
 const MEMBER = 'statusLine';
 /** Seconds between two runs of our line. An own line may be slow, so it keeps its pace. */
 const REFRESH_S = 5;
-const ALONE = /^test -s (.+\/status-line'?) && exec sh \1 [\w-]+; cat >\/dev\/null$/s;
+const ALONE =
+  /^test -s (.+\/status-line'?) && exec (?:\/bin\/)?sh \1 [\w-]+; (?:cat|\/bin\/sh -c 'command -p cat') >\/dev\/null$/s;
 const WITH_OWN =
-  /^aep_own=(.+); test -s (.+\/status-line'?) && exec sh \2 [\w-]+ "\$aep_own"; eval "\$aep_own"$/s;
+  /^aep_own=(.+); test -s (.+\/status-line'?) && exec (?:\/bin\/)?sh \2 [\w-]+ "\$aep_own"; eval "\$aep_own"$/s;
 
 /** Returns whether the status line runs our script. */
 export function hasStatusLine(text: string): boolean {
@@ -31,12 +32,12 @@ export function hasStatusLine(text: string): boolean {
  */
 export function addStatusLine(text: string, agent: string, folder: string): string {
   const script = quoteWord(join(folder, 'status-line'));
-  const call = `test -s ${script} && exec sh ${script} ${agent}`;
+  const call = `test -s ${script} && exec /bin/sh ${script} ${agent}`;
   const root = parseSettings(text);
   if (findNodeAtLocation(root, [MEMBER]) === undefined) {
     const entry = {
       type: 'command',
-      command: `${call}; cat >/dev/null`,
+      command: `${call}; ${DISCARD_INPUT}`,
       refreshInterval: REFRESH_S,
     };
     return appendChild(text, root, entry, MEMBER);

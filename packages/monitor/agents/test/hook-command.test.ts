@@ -10,15 +10,20 @@ import { hookCommand, parseHookCommand, windowsMembers } from '../src/hook-comma
 
 const linux = { platform: 'linux' as const, env: {}, execPath: '/usr/bin/node' };
 const windows = { platform: 'win32' as const, env: {}, execPath: 'C:\\node\\node.exe' };
-const end = ' 2>/dev/null || cat >/dev/null';
+const end = " 2>/dev/null || /bin/sh -c 'command -p cat' >/dev/null";
 
 it.each([
-  [linux, '/data/hook', undefined, `test -s /data/hook/launch && sh /data/hook/launch codex${end}`],
+  [
+    linux,
+    '/data/hook',
+    undefined,
+    `test -s /data/hook/launch && /bin/sh /data/hook/launch codex${end}`,
+  ],
   [
     linux,
     "/o'x/my data/hook",
     55,
-    String.raw`test -s '/o'\''x/my data/hook/launch' && sh '/o'\''x/my data/hook/launch' codex --hold 55${end}`,
+    String.raw`test -s '/o'\''x/my data/hook/launch' && /bin/sh '/o'\''x/my data/hook/launch' codex --hold 55${end}`,
   ],
   [windows, 'C:\\A B\\hook', undefined, 'C:/node/node.exe C:/"A B"/hook/aep.mjs hook codex'],
   [
@@ -39,7 +44,7 @@ it.each([
 it('hookCommand names no path of this machine in shared settings', () => {
   const shared = { agent: 'codex', folder: '/home/me/.local/share/aepkit/hook', shared: true };
   expect(hookCommand(shared, linux)).toBe(
-    `test -s "$HOME/.local/share/aepkit/hook/launch" && sh "$HOME/.local/share/aepkit/hook/launch" codex${end}`,
+    `test -s "$HOME/.local/share/aepkit/hook/launch" && /bin/sh "$HOME/.local/share/aepkit/hook/launch" codex${end}`,
   );
   expect(hookCommand(shared, windows)).toBe('aep hook codex');
 });
@@ -125,7 +130,7 @@ it('a shell and parseHookCommand read the words of hookCommand as they were, wha
         expect(
           spawnSync(
             '/bin/sh',
-            ['-c', `test() { printf '%s|' "$@"; }; sh() { test "$@"; }; ${line}`],
+            ['-c', `test() { printf '%s|' "$@"; }; ${line.replace('&& /bin/sh', '&& test')}`],
             { encoding: 'utf8' },
           ).stdout,
         ).toBe(`-s|${folder}/launch|${folder}/launch|claude-code|--hold|7|`);
@@ -156,7 +161,7 @@ it.each([
   'aep hook codex --hold',
   'hook codex',
   '',
-  'test -s /other && sh /hook/launch codex',
+  'test -s /other && /bin/sh /hook/launch codex',
   'sh /x/launch codex',
   'sh /hook/launch claude-code',
   'sh -c /hook/launch codex',

@@ -155,7 +155,7 @@ describe('installHooks and uninstallHooks', () => {
       await write(file, MODEL);
       const { after = '' } = await installHooks('claude-code', { program });
       const old = after.replace(
-        /\{ test -s \S+ && sh .*? claude-code .*?null; \}"/g,
+        /\{ test -s \S+ && \/bin\/sh .*? claude-code .*?null; \}"/g,
         '/usr/bin/node /opt/aep.js hook claude-code"',
       );
       await writeFile(file, old);
@@ -296,7 +296,7 @@ describe('installHooks', () => {
     await writeFile(dir.file('.local/bin/claude'), '#!/bin/sh\necho "$PATH" > "$HOME/searched"\n');
     vi.stubEnv('PATH', undefined);
     await installHooks('claude-code', { program });
-    expect(await read(dir.file('searched'))).toBe(`${dir.file('.local/bin')}\n`);
+    expect(await read(dir.file('searched'))).toBe(`/usr/bin:/bin:${dir.file('.local/bin')}\n`);
   });
 
   it('installs only hooks that an old version of the agent knows, since it ignores all settings because of others', async () => {
@@ -393,7 +393,7 @@ describe('installHooks', () => {
       ]).toEqual([dir.file('work'), false, false, false]);
       const status = await hookStatus(agent, { project: dir.file('work') });
       expect([status.hooks[0]?.command, status.problems.map(describeProblem).join()]).toEqual([
-        expect.stringMatching(/ && sh "\$HOME\/\.local\//),
+        expect.stringMatching(/ && \/bin\/sh "\$HOME\/\.local\//),
         expect.not.stringContaining('hooks need'),
       ]);
     }

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
 import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
+import { startProgram } from '@aepkit/installation/programs';
 
 import type { Environment } from './environment.js';
 import type { HookTarget } from './hook-target.js';
@@ -95,16 +95,8 @@ export async function launchCollector(
   const isTooLarge = (oldLog?.size ?? 0) > MAX_LOG_BYTES;
   const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
-    const { spawn } = await import('node:child_process');
-    // Detached, because agents end the process group of their hooks. In the home folder, because a
-    // project may be moved or unmounted.
-    spawn(program, args, {
-      detached: true,
-      stdio: ['ignore', log.fd, log.fd],
-      env,
-      cwd: homedir(),
-      windowsHide: true,
-    })
+    // Detached, because agents end the process group of their hooks.
+    startProgram(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], env })
       .on('error', () => undefined)
       .unref();
   } finally {

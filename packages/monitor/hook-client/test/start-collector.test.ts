@@ -1,4 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
@@ -14,7 +16,8 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
     DBUS_SESSION_BUS_ADDRESS: 'unix:path=/bus',
     LC_CTYPE: 'C.UTF-8',
   };
-  const saved = { PATH: '/usr/bin' };
+  // An earlier version saved the PATH as it was.
+  const saved = { PATH: '/project/node_modules/.bin:/usr/bin' };
   const dropped = {
     LC_ALL: 'C',
     ANTHROPIC_API_KEY: 'secret',
@@ -33,6 +36,6 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
     async () => JSON.parse(await readFile(folder.file('env.json'), 'utf8')) as object,
     20_000,
   );
-  expect(env).toMatchObject({ ...kept, ...saved });
+  expect(env).toMatchObject({ ...kept, PATH: `/usr/bin:${join(homedir(), '.local/bin')}` });
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
 });

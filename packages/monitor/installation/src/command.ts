@@ -8,7 +8,8 @@ import { isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors, quoteWord } from '@aepkit/utils';
 import { makeFolder, realPath, replaceFile } from '@aepkit/utils/files';
 
-import { installPaths, searchFolders } from './paths.js';
+import { installPaths } from './paths.js';
+import { cleanPath, trustedFolders } from './programs/trust.js';
 import {
   addProfileLine,
   findProfileLine,
@@ -37,7 +38,7 @@ const MAX_SCRIPT_BYTES = 65_536;
 /** Returns the state of the command. */
 export async function readCommandStatus(): Promise<CommandStatus> {
   const file = commandFile();
-  const folders = searchFolders(process.env);
+  const folders = trustedFolders();
   const candidates = folders.map((folder) => join(folder, basename(file)));
   const found = candidates.find((path) => existsSync(path));
   if (found !== undefined) return { state: runsAepkit(found) ? 'ready' : 'taken', file: found };
@@ -86,7 +87,7 @@ function shellScript(): string {
   return `#!/bin/sh
 # ${MARK}
 node=${quoteWord(node)}
-[ -x "$node" ] || node=node
+[ -x "$node" ] || node=$(PATH=${quoteWord(cleanPath())}; command -v node)
 exec "$node" ${quoteWord(main)} "$@"
 `;
 }

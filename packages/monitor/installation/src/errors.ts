@@ -29,3 +29,26 @@ export async function wrapErrors<T>(
     throw new InstallationError(code, `${failure}: ${(cause as Error).message}`, { cause });
   }
 }
+
+/**
+ * Another program has not succeeded. The message names it, but not its arguments, which may be
+ * private.
+ *
+ * - `not-found`: it isn't installed in a trusted place.
+ * - `failed`: it couldn't start, or its exit code wasn't 0.
+ * - `timeout`: it ran too long, and was killed.
+ * - `killed`: a signal ended it.
+ */
+export class ProgramError extends CodedError<'not-found' | 'failed' | 'timeout' | 'killed'> {
+  override readonly name = 'ProgramError';
+  #stderr = '';
+
+  /** What it wrote to standard error. A getter, so that loggers leave it out. */
+  get stderr(): string {
+    return this.#stderr;
+  }
+
+  set stderr(text: string) {
+    this.#stderr = text;
+  }
+}

@@ -1,15 +1,16 @@
 // The Node that hooks, the service and `aep` run.
-import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { constants, existsSync } from 'node:fs';
 import { copyFile, lstat, rm, stat, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 
 import { makeFolder, orMissing, realPath, renameWithRetries } from '@aepkit/utils/files';
 
-import { installPaths, isInNodeModules, isUserPath, searchFolders } from './paths.js';
+import { installPaths, isInNodeModules, isUserPath } from './paths.js';
+import { findProgram } from './programs/find.js';
+import { runProgram } from './programs/start.js';
+import { checkPath, trustedFolders } from './programs/trust.js';
 
 type System = Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'>;
 
@@ -50,7 +51,7 @@ export async function installNode(system: System = process): Promise<void> {
   const draft = join(dirname(node), `${randomUUID()}-${basename(node)}`);
   try {
     const isCopied = needsCopy && (await copyNode(execPath, draft));
-    if (!isCopied) await symlink(systemPath ?? execPath, draft);
+    if (!isCopied) await symlink(systemPath ?? findLinkTarget(system), draft);
     await releaseNode();
     await renameWithRetries(draft, node);
   } finally {
@@ -70,11 +71,19 @@ export async function releaseNode(): Promise<void> {
   await rm(moved).catch(() => undefined);
 }
 
+/** Hooks run the link outside of any sandbox, so it must not lead into a project. */
+function findLinkTarget({ env, execPath }: System): string {
+  const problem = checkPath(execPath);
+  const target = problem === undefined ? execPath : findProgram('node', env);
+  if (target !== undefined) return target;
+  throw new Error(`${execPath} ${problem ?? ''}. Install Node.js outside of your projects`);
+}
+
 /** Returns the paths in `PATH` that lead to this Node. */
 function findAliases({ platform, env, execPath }: System): string[] {
   const name = platform === 'win32' ? 'node.exe' : 'node';
-  const candidates = searchFolders(env).map((folder) => join(folder, name));
-  return candidates.filter((file) => realPath(file) === realPath(execPath));
+  const candidates = trustedFolders(env).map((folder) => join(folder, name));
+  return candidates.filter((file) => realPath(file) === realPath(execPath) && !checkPath(file));
 }
 
 /** Comparing 100 MB would slow each start down, and two builds of Node differ in size. */
@@ -90,7 +99,7 @@ async function isCopyOf(copy: string, original: string): Promise<boolean> {
 async function copyNode(from: string, to: string): Promise<boolean> {
   await copyFile(from, to, constants.COPYFILE_FICLONE);
   try {
-    await promisify(execFile)(to, ['--version'], { timeout: MAX_START_MS, windowsHide: true });
+    await runProgram(to, ['--version'], { timeoutMs: MAX_START_MS });
     return true;
   } catch {
     await rm(to);

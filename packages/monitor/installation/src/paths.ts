@@ -1,7 +1,7 @@
 // Which places last, and which can vanish.
 import { existsSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { delimiter, isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 
 import { isInFolder } from '@aepkit/config/folders';
 import { realPath } from '@aepkit/utils/files';
@@ -71,15 +71,6 @@ export function isSystemPackage(main: string): boolean {
 /** Returns whether a path belongs to a package. */
 export function isInNodeModules(path: string): boolean {
   return IN_NODE_MODULES.test(path);
-}
-
-/**
- * Returns the folders of a `PATH` that count in every terminal. Relative ones, and those that npm
- * adds while it runs a script, belong to one project.
- */
-export function searchFolders(env: NodeJS.ProcessEnv): string[] {
-  const folders = (env.PATH ?? '').split(delimiter);
-  return folders.filter((folder) => isAbsolute(folder) && !isInNodeModules(folder));
 }
 
 function isBelow(path: string, folder: string): boolean {

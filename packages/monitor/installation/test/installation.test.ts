@@ -120,6 +120,19 @@ describe('the installation', () => {
     expect(await fs.readlink(installPaths().node)).toBe(home.file('conda/node'));
   });
 
+  it('installNode never links to a Node in a project', async () => {
+    await write({ 'shop/.git/HEAD': '', 'shop/env/node': '#!/bin/sh\nexit 1' });
+    const system = {
+      platform: 'linux',
+      env: { PATH: '' },
+      execPath: home.file('shop/env/node'),
+    } as const;
+    await expect(installNode(system)).rejects.toThrow('is in the repository');
+    await write({ '.local/bin/node': '' });
+    await installNode(system);
+    expect(await fs.readlink(installPaths().node)).toBe(home.file('.local/bin/node'));
+  });
+
   it('installNode copies the Node of a version manager that is outside of the home folder', async () => {
     vi.stubEnv('HOME', home.file('home'));
     vi.stubEnv('TMPDIR', home.file('tmp'));
@@ -137,12 +150,13 @@ describe('the installation', () => {
   });
 
   it('without a copy, nodePath prefers the name that Node has on the PATH, which an upgrade keeps', async () => {
-    await write({ 'wrong/node': '', 'right/other': '', 'node_modules/.bin/other': '' });
-    const PATH = ['wrong', 'node_modules/.bin', 'right'].map((name) => home.file(name)).join(':');
+    const { execPath } = process;
+    await write({ '.wrong/node': '', '.right/other': '', 'node_modules/.bin/other': '' });
+    const PATH = ['.wrong', 'node_modules/.bin', '.right'].map((name) => home.file(name)).join(':');
     await fs.symlink(execPath, home.file('node_modules/.bin/node'));
     expect(nodePath({ platform: 'linux', env: { PATH }, execPath })).toBe(execPath);
-    await fs.symlink(execPath, home.file('right/node'));
-    expect(nodePath({ platform: 'linux', env: { PATH }, execPath })).toBe(home.file('right/node'));
+    await fs.symlink(execPath, home.file('.right/node'));
+    expect(nodePath({ platform: 'linux', env: { PATH }, execPath })).toBe(home.file('.right/node'));
   });
 
   it('addCommand lets a new shell find aep, and remove gives the profile back', async () => {

@@ -1,9 +1,10 @@
-import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 
 import { isKeyless } from '@aepkit/access/principal';
 import { AGENTS, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
 import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
+import { startProgram } from '@aepkit/installation/programs';
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
@@ -86,7 +87,9 @@ async function goToTerminal(
 
   if (context.stdin.isTTY && context.variable('TMUX') === undefined) {
     const args = ['-S', terminal.socket, 'attach', '-t', terminal.pane];
-    context.exitCode = spawnSync('tmux', args, { stdio: 'inherit' }).status ?? EXIT.failure;
+    const tmux = startProgram('tmux', args, { stdio: 'inherit' });
+    await once(tmux, 'exit');
+    context.exitCode = tmux.exitCode ?? EXIT.failure;
     return true;
   }
 

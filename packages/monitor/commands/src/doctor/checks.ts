@@ -13,6 +13,7 @@ import { ownString } from '@aepkit/utils';
 import { connect, request } from '../client/api.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext, UserSettings } from '../context.js';
+import { checkPrograms } from './check-programs.js';
 import { checkRules } from './check-rules.js';
 
 /** A finding, and what it is about. */
@@ -38,6 +39,7 @@ export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFi
   yield* runCheck('rules', () => checkRules(context));
 
   const { store, plugins, values } = configuration;
+  yield* runCheck('programs', () => checkPrograms(context, values['notify-command']));
   const given = await createDoctorContext(context);
   yield* runCheck('storage', () => store.doctor?.(values, given) ?? []);
   for (const plugin of plugins) {

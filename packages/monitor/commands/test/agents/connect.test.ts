@@ -35,7 +35,7 @@ describe('aep agents', () => {
       ),
     ).toBe(MODEL);
     expect(await readFile(file, 'utf8')).toContain(
-      ` && sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null; }"`,
+      ` && /bin/sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || /bin/sh -c 'command -p cat' >/dev/null; }"`,
     );
     expect(installed.stderr).toContain('To add past ones, run: aep history import --from all\n');
     const { stderr: again } = await aep.run(['agents', 'connect', 'claude-code', '--hold', '30']);
@@ -86,7 +86,7 @@ describe('aep agents', () => {
       ) as string,
     });
     expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(
-      String.raw` && sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`,
+      String.raw` && /bin/sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || /bin/sh -c 'command -p cat' >/dev/null"`,
     );
     await aep.run(['agents', 'disconnect', 'codex', '--project'], { cwd: home.file('work') });
     expect(await readdir(home.file('work'))).toEqual([]);

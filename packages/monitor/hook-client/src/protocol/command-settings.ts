@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { cleanPath } from '@aepkit/installation/programs';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
@@ -19,7 +20,7 @@ export interface CommandSettings {
 
 /** Variables that choose the files and programs of a collector. */
 const START_VARIABLE =
-  /^(?:HOME|USER|LOGNAME|SHELL|PATH|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
+  /^(?:HOME|USER|LOGNAME|SHELL|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
 
 /**
  * Returns the variables that a collector saves for its next start. Those of an agent must not
@@ -29,7 +30,8 @@ const START_VARIABLE =
 export function pickStartVariables(
   env: Readonly<Record<string, string | undefined>>,
 ): NonNullable<CommandSettings['startEnv']> {
-  return Object.fromEntries(Object.entries(env).filter(([name]) => START_VARIABLE.test(name)));
+  const picked = Object.entries(env).filter(([name]) => START_VARIABLE.test(name));
+  return { ...Object.fromEntries(picked), PATH: cleanPath(env) };
 }
 
 const FILE = 'settings.json';

@@ -1,4 +1,6 @@
-import { delimiter, isAbsolute, resolve } from 'node:path';
+import { resolve } from 'node:path';
+
+import { cleanPath } from '../programs/trust.js';
 
 /**
  * Variables with paths, on which commands and service have to agree. The service does not get the
@@ -22,13 +24,8 @@ const PATH_VARIABLES = [
 export function selectVariables(
   pathVariables: readonly string[],
 ): Readonly<Record<string, string>> {
-  const { PATH = '', AEP_PORT = '' } = process.env;
-  // npm adds folders in node_modules while it runs a script. Like relative ones, they belong to one
-  // project.
-  const folders = PATH.split(delimiter).filter(
-    (folder) => isAbsolute(folder) && !folder.includes('node_modules'),
-  );
-  const env: Record<string, string> = { PATH: [...new Set(folders)].join(delimiter) };
+  const { AEP_PORT = '' } = process.env;
+  const env: Record<string, string> = { PATH: cleanPath() };
   if (AEP_PORT !== '') env.AEP_PORT = AEP_PORT;
 
   for (const name of [...PATH_VARIABLES, ...pathVariables]) {

@@ -1,16 +1,16 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 
 import type { UserEnvironment } from '@aepkit/config/folders';
-import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
+import type { ProgramError } from '../errors.js';
 import type { Installation } from '../installation.js';
 import { installPaths } from '../paths.js';
+import { runProgram } from '../programs/start.js';
 import { removeFolders } from '../remove-folders.js';
 import { selectVariables } from './environment.js';
 import { ServiceError } from './errors.js';
@@ -226,13 +226,11 @@ function succeeds(command: CommandLine): Promise<boolean> {
 /** Runs a command, and returns its output. */
 async function run([program, ...args]: CommandLine): Promise<string> {
   try {
-    const options = { timeout: MAX_COMMAND_MS, windowsHide: true };
-    const { stdout } = await promisify(execFile)(program, args, options);
-    return stdout;
+    return await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });
   } catch (cause) {
-    const { stderr = '' } = cause as { readonly stderr?: string };
+    const { code, stderr } = cause as ProgramError;
     const [firstLine = ''] = stderr.trim().split('\n');
-    const problem = errorCode(cause) === 'ENOENT' ? 'is not installed' : `failed: ${firstLine}`;
+    const problem = code === 'not-found' ? 'is not installed' : `failed: ${firstLine}`;
     throw new ServiceError('command-failed', `${program} ${problem}`, { cause });
   }
 }

@@ -1,6 +1,7 @@
 // Stand-ins for what the hooks plugin, the history and tmux provide.
-import { chmod, writeFile } from 'node:fs/promises';
-import { delimiter } from 'node:path';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { delimiter, join } from 'node:path';
 
 import type { History, SessionQuery, SessionSummary } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
@@ -99,18 +100,17 @@ export async function freshHome() {
   return home;
 }
 
-/** Puts shell scripts first on the PATH until the test ends. Returns their folder. */
+/** Puts shell scripts first on the PATH until the test ends. */
 export async function fakePrograms(scripts: Readonly<Record<string, string>>) {
   needs('sh');
-  const dir = await tempDir();
+  // aepkit runs nothing from the folder for temporary files.
+  const folder = await mkdtemp(join(homedir(), '.programs-'));
   for (const [name, script] of Object.entries(scripts)) {
-    await writeFile(dir.file(name), `#!/bin/sh\n${script}\n`);
-    await chmod(dir.file(name), 0o700);
+    await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o700 });
   }
-  vi.stubEnv('PATH', `${dir.path}${delimiter}${process.env.PATH}`);
+  vi.stubEnv('PATH', `${folder}${delimiter}${process.env.PATH}`);
   onTestFinished(async () => {
     vi.unstubAllEnvs();
-    await dir.remove();
+    await rm(folder, { recursive: true, force: true });
   });
-  return dir;
 }

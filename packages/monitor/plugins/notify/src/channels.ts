@@ -1,7 +1,6 @@
-import { spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 
-import { errorCode } from '@aepkit/utils/files';
+import { runProgram } from '@aepkit/installation/programs';
 import { bearer } from '@aepkit/utils/http';
 
 import { type Channel, post, SendError, TIMEOUT_MS } from './channel.js';
@@ -94,7 +93,7 @@ const DESKTOP_REMEDY =
  * Runs a program without a shell. It gets the message as JSON on standard input, and its main parts
  * in the environment.
  */
-function run(
+async function run(
   [program = '', ...args]: readonly string[],
   message: Message,
   { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },
@@ -108,28 +107,16 @@ function run(
     NOTIFY_TEXT: message.text,
     NOTIFY_URL: message.url ?? '',
   };
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, {
+  const input = `${JSON.stringify(message)}\n`;
+  try {
+    await runProgram(program, args, {
       env,
+      input,
       signal,
-      killSignal: 'SIGKILL',
-      stdio: ['pipe', 'ignore', 'ignore'],
-      windowsHide: true,
+      ignoreOutput: true,
+      timeoutMs: TIMEOUT_MS,
     });
-    const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS).unref();
-    const fail = (problem: string): void =>
-      reject(new SendError('program-failed', `${program} ${problem}. ${remedy}`));
-    child.on('error', (error) =>
-      fail(errorCode(error) === 'ENOENT' ? 'was not found' : `cannot run: ${errorCode(error)}`),
-    );
-    child.on('close', (code) => {
-      clearTimeout(timer);
-      if (code === 0) resolve();
-      else if (child.killed) fail(`did not end within ${TIMEOUT_MS / 1000} s`);
-      else if (code === null) fail('ended with a signal');
-      else fail(`ended with exit code ${code}`);
-    });
-    // A program does not have to read its input.
-    child.stdin.on('error', () => undefined).end(`${JSON.stringify(message)}\n`);
-  });
+  } catch (error) {
+    throw new SendError('program-failed', `${(error as Error).message}. ${remedy}`);
+  }
 }

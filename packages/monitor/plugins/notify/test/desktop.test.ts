@@ -29,6 +29,7 @@ it.each([
       '#!/bin/sh\nprintf "%s\\n" "$*" "$NOTIFY_TITLE$AEP_TOKEN" > "$0.out"\n',
       { mode: 0o755 },
     );
+    vi.stubEnv('HOME', home.path);
     vi.stubEnv('PATH', home.path);
     vi.stubEnv('AEP_TOKEN', 'secret');
     const [desktop] = createChannels({ ...DEFAULTS, 'notify-desktop': true }, platform);

@@ -1,8 +1,7 @@
 // Calls the command `tailscale`.
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { promisify } from 'node:util';
 
+import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
@@ -119,19 +118,18 @@ async function run(args: readonly string[]): Promise<string> {
   // Without a terminal, the app would open its window unless this variable is set.
   const env = { ...process.env, TAILSCALE_BE_CLI: '1' };
   try {
-    const options = { env, timeout: TIMEOUT_MS, windowsHide: true };
-    return (await promisify(execFile)(isMacApp ? MAC_PROGRAM : 'tailscale', args, options)).stdout;
+    const program = isMacApp ? MAC_PROGRAM : 'tailscale';
+    return await runProgram(program, args, { env, timeoutMs: TIMEOUT_MS });
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') {
+    if (errorCode(error) === 'not-found') {
       throw new TailscaleError('no-tailscale', 'Tailscale is not installed');
     }
-    throw failure(describeFailure(error));
+    throw failure(describeFailure(error as ProgramError));
   }
 }
 
-function describeFailure(error: unknown): string {
-  const { stderr = '', killed = false } = error as { stderr?: string; killed?: boolean };
-  if (killed) return `tailscale did not answer within ${TIMEOUT_MS / 1000} s`;
+function describeFailure({ code, stderr }: ProgramError): string {
+  if (code === 'timeout') return `tailscale did not answer within ${TIMEOUT_MS / 1000} s`;
   if (/access denied/i.test(stderr)) {
     return 'Tailscale does not let your user serve. Run: sudo tailscale set --operator=$USER';
   }

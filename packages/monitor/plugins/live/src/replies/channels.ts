@@ -1,10 +1,7 @@
 // Picks the channel that delivers a reply to an agent, from those that its adapter declares.
-import { execFile } from 'node:child_process';
-import { homedir } from 'node:os';
-
 import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
-import { agentEnvironment } from '@aepkit/agents';
 import type { Reply } from '@aepkit/api';
+import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
 import type { AgentPlugins, LiveSessions, SessionName } from '../hooks/index.js';
@@ -103,22 +100,15 @@ async function findTerminalChannel(
   };
 }
 
-/** The message of an error has the whole command line, and so the reply. It must not be logged. */
-function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {
-  // The folder of the collector can be a project, with settings or programs of its own.
-  const place = { cwd: homedir(), env: agentEnvironment() };
-  const options = { ...place, timeout: MAX_COMMAND_MS, killSignal: 'SIGKILL' } as const;
-  return new Promise<boolean>((resolve, reject) => {
-    execFile(program, args, options, (error) => {
-      if (error === null) resolve(true);
-      else if (error.signal) reject(new Error(`${program} was ended by ${error.signal}`));
-      else {
-        log.warn(
-          { program, code: error.code },
-          'the command for a reply has failed. With ENOENT, it is not on the PATH of the collector',
-        );
-        resolve(false);
-      }
-    }).stdin?.end();
-  });
+async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {
+  try {
+    await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });
+    return true;
+  } catch (error) {
+    const { code, message } = error as ProgramError;
+    // The agent may already have the reply.
+    if (code === 'timeout' || code === 'killed') throw error;
+    log.warn({ program, code, reason: message }, 'the command for a reply has failed');
+    return false;
+  }
 }

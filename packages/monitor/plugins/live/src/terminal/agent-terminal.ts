@@ -1,7 +1,7 @@
 // Asks the system about the terminal of a process.
-import { execFile } from 'node:child_process';
 import { readFile, readlink } from 'node:fs/promises';
-import { promisify } from 'node:util';
+
+import { runProgram } from '@aepkit/installation/programs';
 
 /** Longest wait for `ps` or `tmux`, in milliseconds. */
 const MAX_WAIT_MS = 3000;
@@ -10,16 +10,8 @@ const TMUX_ON_LINUX = /(?:^|\0)TMUX=(\/[^\0]+),\d+,\d+(?:\0|$)/;
 const TMUX_IN_PS = / TMUX=(\/[^=]+),\d+,\d+(?= |$)/gm;
 
 /** Runs a program without a shell, and returns its output. Rejects if it fails or hangs. */
-export async function run(
-  program: string,
-  args: readonly string[],
-  input?: string,
-): Promise<string> {
-  const options = { timeout: MAX_WAIT_MS, killSignal: 'SIGKILL' } as const;
-  const running = promisify(execFile)(program, args, options);
-  // If the program ends before it reads, its exit code says so.
-  running.child.stdin?.on('error', () => undefined).end(input);
-  return (await running).stdout;
+export function run(program: string, args: readonly string[], input?: string): Promise<string> {
+  return runProgram(program, args, { input, timeoutMs: MAX_WAIT_MS });
 }
 
 /**

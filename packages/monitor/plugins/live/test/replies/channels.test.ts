@@ -133,7 +133,9 @@ describe('a command', () => {
     await fakePrograms({ 'agent-queue': '[ "$2" = "secret kill" ] && kill -9 $$; exit 1' });
     const { open, messages } = createStage(replies);
     expect(await (await open()).send('secret')).toBe(false);
-    await expect((await open()).send('secret kill')).rejects.toThrow(/^agent-queue was ended/);
+    await expect((await open()).send('secret kill')).rejects.toThrow(
+      /^agent-queue ended with a signal/,
+    );
     expect(messages).toHaveLength(1);
     expect(JSON.stringify(messages)).not.toContain('secret');
   });

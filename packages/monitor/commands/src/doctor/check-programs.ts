@@ -1,0 +1,48 @@
+import { isAbsolute } from 'node:path';
+
+import { AGENTS } from '@aepkit/agents';
+import { findIgnoredProgram, findProgram } from '@aepkit/installation/programs';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
+
+import type { MonitorContext } from '../context.js';
+
+const SYSTEM_PROGRAMS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
+  linux: ['tmux', 'ps', 'stty', 'id', 'notify-send', 'xdg-open', 'systemctl'],
+  darwin: ['tmux', 'ps', 'stty', 'id', 'osascript', 'launchctl'],
+  win32: ['powershell', 'schtasks'],
+};
+
+/**
+ * Lists the programs that aepkit would start, and warns of those that a project could replace.
+ *
+ * @param notifyCommand the value of the setting `notify-command`
+ */
+export async function* checkPrograms(
+  { env }: MonitorContext,
+  notifyCommand: unknown,
+): AsyncGenerator<Finding> {
+  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  const programs = new Set([
+    ...(SYSTEM_PROGRAMS[process.platform] ?? []),
+    'tailscale',
+    ...agents.flatMap(({ hookSettings }) => hookSettings.versions?.program ?? []),
+    ...(Array.isArray(notifyCommand) ? notifyCommand.slice(0, 1).map(String) : []),
+  ]);
+
+  for (const program of programs) {
+    const file = findProgram(program, env);
+    if (file !== undefined) yield ok(`${program} is ${file}`);
+
+    const ignored = findIgnoredProgram(program, env);
+    if (ignored === undefined) continue;
+    yield isAbsolute(program)
+      ? warning(
+          `your settings run ${program}, which ${ignored.reason}. An agent could replace it`,
+          'Copy it to ~/.local/bin, and name the copy in notify-command.',
+        )
+      : warning(
+          `aepkit won't run ${ignored.file}, which ${ignored.reason}`,
+          `To use it, install it outside of your projects, with a link in ~/.local/bin.`,
+        );
+  }
+}
