@@ -7,6 +7,7 @@ import type {
   Empty,
   Finding,
   Log,
+  Notice,
   Plugin,
   PluginValues,
   Service,
@@ -78,6 +79,8 @@ export interface OpenStore {
   readonly events: EndpointEvents;
   /** The values for {@link Store.provides}, by the name of the service. */
   readonly services?: Readonly<Record<string, unknown>>;
+  /** What the owner should know about the opening, such as that the history was lost. */
+  readonly notices?: readonly Notice[];
   /** Maximum number of sessions in a replay of everything. Default: 0, for unknown. */
   readonly sessions?: number;
   /** Returns how far each session is stored from earlier runs. Default: nothing is stored. */

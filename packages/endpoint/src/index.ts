@@ -22,3 +22,4 @@ export { SILENT_LOG } from '@aepkit/server/wiring';
 export { VERSION } from './router.js';
 export { type RunOptions, runEndpoint } from './run-endpoint.js';
 export { type Endpoint, startEndpoint } from './start-endpoint.js';
+export { readNotices } from './state-store.js';

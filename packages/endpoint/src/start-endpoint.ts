@@ -24,6 +24,7 @@ import { addWriteProofRoute } from './owner.js';
 import { PluginRunner } from './plugin-runner.js';
 import { addHealthRoutes, Router } from './router.js';
 import { WorkerGuard } from './service-workers.js';
+import { EndpointState } from './state-store.js';
 
 /** Time between two runs of the work in `housekeeping.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
@@ -104,6 +105,7 @@ class Server {
   readonly #router: Router;
   readonly #workers: WorkerGuard;
   readonly #plugins: PluginRunner;
+  readonly #state: EndpointState;
   readonly #settings: LiveSettings;
   readonly #housekeeping: () => Promise<readonly string[]>;
   #listening: Listening | undefined;
@@ -114,6 +116,7 @@ class Server {
   constructor(deps: Deps) {
     const { configuration, store, access, values, log } = deps;
     this.#deps = deps;
+    this.#state = new EndpointState(values.data, log);
     this.#advertised = new Advertised(() => this.#settings.values['public-url']);
     this.#hub = new EndpointHub({
       ...deps,
@@ -142,6 +145,8 @@ class Server {
   async start(signal: AbortSignal | undefined): Promise<Endpoint> {
     const { configuration, store, watermarks } = this.#deps;
     await watermarks.measure();
+    await this.#state.load();
+    for (const notice of store.notices ?? []) await this.#state.notices.add(notice);
     const host = this.#createHost();
     for (const plugin of configuration.plugins) {
       await this.#plugins.setUp(plugin, host, configuration.values);
@@ -194,6 +199,8 @@ class Server {
       hub,
       access,
       log,
+      state: this.#state,
+      notices: this.#state.notices,
       store: {
         sessions: store.sessions ?? 0,
         positions: store.positions ?? (() => Promise.resolve([])),
@@ -267,6 +274,7 @@ class Server {
     await this.#hub.close('shutdown');
     const timer = setTimeout(() => this.#listening?.destroy(), values['shutdown-ms']);
     await this.#plugins.close();
+    await this.#state.close();
     await store.close?.();
     await drained;
     clearTimeout(timer);

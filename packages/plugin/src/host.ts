@@ -8,6 +8,7 @@ import type { RejectedRequest, RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
 import type { Service } from './service.js';
+import type { Notices, StateStore } from './state.js';
 
 /** Options of {@link Host.route}. */
 export interface RouteOptions {
@@ -27,6 +28,9 @@ export interface Host {
   /** Decides who a caller is. It also counts requests for the rate limit. */
   readonly access: Access;
   readonly log: Log;
+  /** Keeps what a plugin must remember across restarts. */
+  readonly state: StateStore;
+  readonly notices: Notices;
   readonly store: HostStore;
 
   /**

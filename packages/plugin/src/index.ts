@@ -28,4 +28,13 @@ export {
   type PluginValues,
 } from './plugin.js';
 export { defineService, type Needs, optional, type Service, type Services } from './service.js';
+export type {
+  Notice,
+  Notices,
+  SessionRef,
+  StandardSchema,
+  State,
+  StateDefinition,
+  StateStore,
+} from './state.js';
 export { RouteError } from '@aepkit/utils/http';

@@ -1,0 +1,182 @@
+import type {
+  Log,
+  Notice,
+  Notices,
+  SessionRef,
+  State,
+  StateDefinition,
+  StateStore,
+} from '@aepkit/plugin';
+import { readState, stateFile, sweepStates, writeState } from '@aepkit/plugin/state-files';
+import { coalesced, elementsOf, isCount, isObject, own, ownString, serial } from '@aepkit/utils';
+
+const MAX_NOTICES = 50;
+const NOTICE_LIFETIME_MS = 7 * 86_400_000;
+
+type SavedNotice = ReturnType<Notices['list']>[number];
+
+const NOTICES: StateDefinition<readonly SavedNotice[]> = {
+  name: 'notices',
+  schema: (value): value is SavedNotice[] => Array.isArray(value) && value.every(isNotice),
+  ifLost: 'Earlier notices are only in the log now.',
+};
+
+function isNotice(value: unknown): boolean {
+  const hasTexts = ['id', 'text', 'remedy'].every((key) => ownString(value, key) !== undefined);
+  return hasTexts && isCount(own(value, 'at'));
+}
+
+function recent(notices: readonly SavedNotice[] = []): SavedNotice[] {
+  return notices.filter(({ at }) => Date.now() - at < NOTICE_LIFETIME_MS);
+}
+
+/** Returns the notices in a data folder, whether or not its endpoint is running. */
+export async function readNotices(data: string): Promise<readonly Notice[]> {
+  return recent((await readState(data, NOTICES)).value);
+}
+
+class OpenState<T> implements State<T> {
+  value: T | undefined;
+  readonly listeners: ((session: SessionRef) => void)[] = [];
+  readonly #flush: () => Promise<void>;
+
+  constructor(write: (value: T | undefined) => Promise<void>, inOrder: ReturnType<typeof serial>) {
+    this.#flush = coalesced(() => write(this.value), inOrder);
+  }
+
+  save(value: T | undefined): Promise<void> {
+    this.value = value;
+    return this.#flush();
+  }
+
+  onForget(listener: (session: SessionRef) => void): void {
+    this.listeners.push(listener);
+  }
+}
+
+/** The state and the notices of one endpoint. Call `load` first. */
+export class EndpointState implements StateStore {
+  readonly #data: string | undefined;
+  readonly #log: Log;
+  readonly #open = new Map<string, OpenState<unknown>>();
+  /** All access to the files takes turns, so a sweep never finds a draft in flight. */
+  readonly #inOrder = serial();
+  readonly #notices = this.#register(NOTICES);
+
+  /** @param data the data folder. Without one, nothing is written */
+  constructor(data: string | undefined, log: Log) {
+    this.#data = data;
+    this.#log = log;
+  }
+
+  readonly notices: Notices = {
+    add: async (notice) => {
+      this.#log.warn({ notice: notice.id }, `${notice.text} ${notice.remedy}`);
+      const others = this.notices.list().filter(({ id }) => id !== notice.id);
+      await this.#saveNotices([...others, { ...notice, at: Date.now() }].slice(-MAX_NOTICES));
+    },
+    remove: async (id) => {
+      const all = this.notices.list();
+      const others = all.filter((notice) => notice.id !== id);
+      if (others.length < all.length) await this.#saveNotices(others);
+    },
+    list: () => recent(this.#notices.value),
+  };
+
+  async load(): Promise<void> {
+    await this.#read(NOTICES, this.#notices);
+  }
+
+  async open<T>(definition: StateDefinition<T>): Promise<State<T>> {
+    const state = this.#register(definition);
+    await this.#read(definition, state);
+    return state;
+  }
+
+  async forgetSessions(exists: (session: SessionRef) => Promise<boolean>): Promise<void> {
+    const data = this.#data;
+    for (const state of this.#open.values()) {
+      const gone = await findGone(state.value, exists);
+      if (gone.length === 0) continue;
+      const saved = state.save(withoutSessions(state.value, gone));
+      for (const session of gone) for (const listener of state.listeners) listener(session);
+      await saved;
+    }
+    if (data === undefined) return;
+
+    // The files of plugins that are off, or were removed.
+    await this.#inOrder(async () => {
+      for (const name of await sweepStates(data)) {
+        if (this.#open.has(name)) continue;
+        const stored = { name, schema: (value: unknown): value is unknown => value !== undefined };
+        const { value } = await readState(data, stored);
+        const gone = await findGone(value, exists);
+        if (gone.length > 0) await writeState(data, stored, withoutSessions(value, gone));
+      }
+    });
+  }
+
+  /** Resolves when no write is in flight. */
+  async close(): Promise<void> {
+    await this.#inOrder(() => undefined);
+  }
+
+  #register<T>(definition: StateDefinition<T>): OpenState<T> {
+    const { name } = definition;
+    if (this.#open.has(name)) throw new TypeError(`the state ${name} is already open`);
+    const state = new OpenState<T>(async (value) => {
+      if (this.#data !== undefined) await writeState(this.#data, definition, value);
+    }, this.#inOrder);
+    this.#open.set(name, state as OpenState<unknown>);
+    return state;
+  }
+
+  async #read<T>(definition: StateDefinition<T>, state: OpenState<T>): Promise<void> {
+    const data = this.#data;
+    const file = stateFile(data ?? '', definition.name);
+    if (data === undefined) return;
+    const { value, damage } = await this.#inOrder(() => readState(data, definition));
+    state.value = value;
+    if (damage === undefined) return;
+
+    // No copy is kept, since a deleted session could never be removed from it.
+    await state.save(undefined).catch((err: unknown) => {
+      this.#log.error({ err, file }, 'cannot remove a damaged file');
+    });
+    await this.notices.add({
+      id: `state-${definition.name}`,
+      text: `${file} ${damage}, so it was reset.`,
+      remedy: definition.ifLost,
+    });
+  }
+
+  async #saveNotices(notices: readonly SavedNotice[]): Promise<void> {
+    await this.#notices.save(notices.length === 0 ? undefined : notices).catch((err: unknown) => {
+      this.#log.error({ err }, 'cannot save the notices');
+    });
+  }
+}
+
+function toSession(entry: unknown): SessionRef | undefined {
+  const agent = ownString(entry, 'agent');
+  const session = ownString(entry, 'session');
+  return agent === undefined || session === undefined ? undefined : { agent, session };
+}
+
+async function findGone(
+  value: unknown,
+  exists: (session: SessionRef) => Promise<boolean>,
+): Promise<SessionRef[]> {
+  const gone: SessionRef[] = [];
+  for (const session of elementsOf(own(value, 'sessions')).map(toSession)) {
+    if (session !== undefined && !(await exists(session))) gone.push(session);
+  }
+  return gone;
+}
+
+function withoutSessions(value: unknown, gone: readonly SessionRef[]): unknown {
+  if (!isObject(value)) return value;
+  const keys = new Set(gone.map((session) => JSON.stringify(session)));
+  const isKept = (entry: unknown): boolean => !keys.has(JSON.stringify(toSession(entry)));
+  return { ...value, sessions: elementsOf(value.sessions).filter(isKept) };
+}

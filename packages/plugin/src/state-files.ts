@@ -1,0 +1,113 @@
+// Entry `@aepkit/plugin/state-files`: the files behind `host.state`. Commands and a plugin's
+// `doctor` use it directly, since they run outside the endpoint.
+import { chmod, readdir, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import {
+  errorCode,
+  makeFolder,
+  orMissing,
+  readPrivateFile,
+  replaceFile,
+  syncFolder,
+} from '@aepkit/utils/files';
+
+import type { StateDefinition } from './state.js';
+
+const MAX_BYTES = 64 * 1024 ** 2;
+const NAME = /^[a-z\d][a-z\d-]{0,63}$/;
+/** These say nothing about the file, so it must not be discarded for them. */
+const TRANSIENT_ERRORS = ['EMFILE', 'ENFILE', 'ENOMEM', 'EBUSY', 'EAGAIN', 'EIO'];
+
+type Stored<T> = Pick<StateDefinition<T>, 'name' | 'schema'>;
+
+/** A stored value, or why it can't be used. Both are missing if nothing is stored. */
+export interface LoadedState<T> {
+  readonly value?: T;
+  /** Completes the sentence "The file …". It never quotes the content. */
+  readonly damage?: string;
+}
+
+/** Returns the folder for the state of all plugins. */
+export function pluginStateFolder(data: string): string {
+  return join(data, 'plugin-state');
+}
+
+/**
+ * Returns the file of a state.
+ *
+ * @throws TypeError if the name is invalid
+ */
+export function stateFile(data: string, name: string): string {
+  if (!NAME.test(name)) {
+    throw new TypeError('the name of a state has 1 to 64 lower-case letters, digits and dashes');
+  }
+  return join(pluginStateFolder(data), `${name}.json`);
+}
+
+/** Reads and validates a state. Rejects only if the system fails, such as with `EMFILE`. */
+export async function readState<T>(
+  data: string,
+  { name, schema }: Stored<T>,
+): Promise<LoadedState<T>> {
+  const file = stateFile(data, name);
+  let parsed: unknown;
+  try {
+    const text = await orMissing(readOwnFile(file));
+    if (text === undefined) return {};
+    if (text === '') return { damage: 'was empty' };
+    parsed = JSON.parse(text);
+  } catch (error) {
+    const code = errorCode(error);
+    if (TRANSIENT_ERRORS.includes(code ?? '')) throw error;
+    return { damage: code === undefined ? 'was damaged' : `could not be used (${code})` };
+  }
+
+  const invalid = { damage: 'had unexpected content' };
+  if (!('~standard' in schema)) return schema(parsed) ? { value: parsed } : invalid;
+  const result = await schema['~standard'].validate(parsed);
+  return result.issues === undefined ? { value: result.value } : invalid;
+}
+
+/** A copied file often loses its mode. That is harmless unless others could have written it. */
+async function readOwnFile(file: string): Promise<string> {
+  try {
+    return await readPrivateFile(file, MAX_BYTES);
+  } catch (error) {
+    if (errorCode(error) !== 'not-private' || ((await stat(file)).mode & 0o022) !== 0) throw error;
+    await chmod(file, 0o600);
+    return await readPrivateFile(file, MAX_BYTES);
+  }
+}
+
+/**
+ * Replaces a state atomically and durably, or removes it if `value` is undefined. A running
+ * endpoint doesn't see the change. Rejects as `State.save` does.
+ */
+export async function writeState<T>(
+  data: string,
+  { name }: Stored<T>,
+  value: T | undefined,
+): Promise<void> {
+  const file = stateFile(data, name);
+  if (value === undefined) {
+    await rm(file, { force: true, recursive: true });
+  } else {
+    const content = Buffer.from(`${JSON.stringify(value)}\n`);
+    if (content.length > MAX_BYTES) throw new RangeError(`the state ${name} is over 64 MiB`);
+    makeFolder(dirname(file));
+    await replaceFile(file, content, { sync: true });
+  }
+  await orMissing(syncFolder(dirname(file)));
+}
+
+/** Returns the names of all stored states, and deletes the drafts that a crash has left. */
+export async function sweepStates(data: string): Promise<string[]> {
+  const folder = pluginStateFolder(data);
+  const files = (await orMissing(readdir(folder))) ?? [];
+  for (const draft of files.filter((file) => file.endsWith('.tmp'))) {
+    await rm(join(folder, draft), { force: true });
+  }
+  const names = files.filter((file) => file.endsWith('.json')).map((file) => file.slice(0, -5));
+  return names.filter((name) => NAME.test(name));
+}

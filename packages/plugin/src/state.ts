@@ -1,0 +1,84 @@
+// What a plugin remembers across restarts, and how it tells the owner that something was lost.
+
+/**
+ * The part of [Standard Schema](https://standardschema.dev) that the store calls. Schemas of Zod,
+ * Valibot and ArkType have it.
+ */
+export interface StandardSchema<T> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => SchemaResult<T> | Promise<SchemaResult<T>>;
+  };
+}
+
+type SchemaResult<T> =
+  { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly unknown[] };
+
+/**
+ * Describes one JSON value that a plugin keeps.
+ *
+ * Put anything about a session in a top-level array `sessions`, as objects with `agent` and
+ * `session`. Those entries are removed when the session is deleted, even while your plugin is off.
+ */
+export interface StateDefinition<T> {
+  /** Lower-case letters, digits and dashes, at most 64. Start it with the name of your plugin. */
+  readonly name: string;
+  /** A Standard Schema or a type guard. A stored value that fails it counts as damaged. */
+  readonly schema: StandardSchema<T> | ((value: unknown) => value is T);
+  /** What the owner is told if the value was damaged, such as `Pair your phone again.` */
+  readonly ifLost: string;
+}
+
+/** A value that survives restarts. */
+export interface State<T> {
+  /** The latest value. Undefined if none was saved, or if the saved one was damaged. */
+  readonly value: T | undefined;
+  /**
+   * Replaces the value at once, and resolves when it would survive a power cut. `undefined` removes
+   * it. Rejects with the error of the file system, or with a RangeError above 64 MiB.
+   */
+  save(value: T | undefined): Promise<void>;
+  /** Adds a listener for deleted sessions. Drop your own copies, or the next save restores them. */
+  onForget(listener: (session: SessionRef) => void): void;
+}
+
+/** An agent, and its own id of a session. */
+export interface SessionRef {
+  readonly agent: string;
+  readonly session: string;
+}
+
+/**
+ * Keeps the state of plugins in the data folder, where only its owner can read it. It is not part
+ * of a backup of the history. An endpoint without a data folder keeps it in memory.
+ */
+export interface StateStore {
+  /**
+   * Loads a value. A damaged one is discarded and reported as a {@link Notice}, so make sure that
+   * `undefined` grants nobody any rights.
+   *
+   * @throws TypeError if the name is invalid or already open
+   */
+  open<T>(definition: StateDefinition<T>): Promise<State<T>>;
+  /** Removes the sessions that no longer exist from all state. Call it after deleting sessions. */
+  forgetSessions(exists: (session: SessionRef) => Promise<boolean>): Promise<void>;
+}
+
+/** Something that the owner should know even though nobody may be reading the log. */
+export interface Notice {
+  /** A notice replaces an earlier one with the same id. */
+  readonly id: string;
+  /** What happened, as a full sentence. */
+  readonly text: string;
+  /** What to do about it, as a full sentence. */
+  readonly remedy: string;
+}
+
+/** The notices on the page and in `aep doctor`. Each stays for a week unless it is removed. */
+export interface Notices {
+  /** Logs and saves a notice. Never rejects. */
+  add(notice: Notice): Promise<void>;
+  /** Never rejects. */
+  remove(id: string): Promise<void>;
+  /** Returns at most 50, oldest first. `at` is in milliseconds since 1970. */
+  list(): readonly (Notice & { readonly at: number })[];
+}
