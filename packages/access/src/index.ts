@@ -34,7 +34,7 @@ export {
   requestInfo,
 } from './request-info.js';
 export { isLocal } from './request-rules.js';
-export { parseTokenFile, tokenLine } from './token-file.js';
+export { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 export {
   MAX_TOKEN_CHARS,
   MAX_TOKENS,

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { lstat, rm, unlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
@@ -25,12 +25,13 @@ export const WRITE_PROOF_PATH = '/write-proof';
 /** Header with the secret of a write proof. */
 export const WRITE_PROOF_HEADER = 'aep-write-proof';
 
+const FILE_NAME = 'owner-token';
 const MAX_BYTES = 4096;
 const PROOF_TIMEOUT_MS = 10_000;
 
 /** Returns the file with the owner's token in the data folder of a collector. */
 export function ownerTokenFile(folder: string): string {
-  return join(folder, 'owner-token');
+  return join(folder, FILE_NAME);
 }
 
 /**
@@ -49,15 +50,17 @@ export function createOwnerToken(): string {
  * Writes the file of an endpoint that has started, readable by its owner only. It replaces the file
  * of an earlier run.
  *
- * Rejects if a file with this name exists and is not a token file, or is readable by other users.
- * Also rejects with the errors of the file system.
+ * Unless the file is named `owner-token`, it rejects if the file has other content or is readable
+ * by other users. Also rejects with the errors of the file system.
  */
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
-  const old = await orMissing(readPrivateFile(file, MAX_BYTES));
-  // A relay takes the path from its setting `owner-token`. A wrong path must not destroy an
-  // unrelated file.
-  if (old !== undefined && parse(old) === undefined) {
-    throw new Error('another kind of file has this name. Move it away, or name another file');
+  // A relay takes the path from a setting, and a wrong one must not destroy an unrelated file.
+  if (basename(file) !== FILE_NAME) {
+    const old = (await orMissing(readPrivateFile(file, MAX_BYTES))) ?? '';
+    // A power cut can leave a file empty, or full of zeros.
+    if (/[^\0]/.test(old) && parse(old) === undefined) {
+      throw new Error('another kind of file has this name. Move it away, or name another file');
+    }
   }
   await replaceFile(file, `${JSON.stringify(owner)}\n`);
 }

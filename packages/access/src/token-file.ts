@@ -7,6 +7,12 @@ import { type Scope, SCOPES } from './principal.js';
 import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 
 /**
+ * The line that marks a token file as empty on purpose. Without it, an endpoint that has had tokens
+ * takes them for lost, and stays closed.
+ */
+export const NO_TOKENS_LINE = '# no tokens';
+
+/**
  * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
  * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
  * `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand

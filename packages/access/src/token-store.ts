@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '@aepkit/utils';
 import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
-import { parseTokenFile, tokenLine } from './token-file.js';
+import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
 
 /** Longest wait for another process that changes the file, in milliseconds. */
@@ -54,7 +54,8 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
     if (entries.some(({ name }) => name === entry.name)) {
       throw new TokenStoreError('name-taken', `a token is named ${entry.name} already`);
     }
-    return `${text.trimEnd()}\n${line}\n`.trimStart();
+    const others = text.split('\n').filter((other) => other !== NO_TOKENS_LINE);
+    return withLine(others, line);
   });
 }
 
@@ -69,8 +70,12 @@ export function removeToken(file: string, name: string): Promise<number> {
       throw new TokenStoreError('unknown-name', 'no token has this name');
     }
     const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
-    return others.join('\n');
+    return entries.length === 1 ? withLine(others, NO_TOKENS_LINE) : others.join('\n');
   });
+}
+
+function withLine(lines: readonly string[], line: string): string {
+  return `${lines.join('\n').trimEnd()}\n${line}\n`.trimStart();
 }
 
 interface Content {

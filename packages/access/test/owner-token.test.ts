@@ -52,7 +52,6 @@ describe('the file of an owner token', () => {
 
   it.each([
     ['a key', '-----BEGIN PRIVATE KEY-----\n'],
-    ['an empty file', ''],
     ['another JSON file', '{"url":"http://127.0.0.1:1","token":"short","pid":1}'],
   ])('writeOwnerToken does not replace %s', async (_, text) => {
     await using dir = await tempDir();

@@ -33,6 +33,7 @@ import { loadPlugins } from './load-plugins.js';
 import { SILENT_LOG } from '@aepkit/server/wiring';
 import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
+import { checkTokenFile, type TokenFile } from './token-file.js';
 
 /** The values of all settings of an endpoint and its plugins. */
 export type AllValues = EndpointValues & Values<Settings>;
@@ -117,9 +118,8 @@ export interface Prepared {
   /** Settings in force. All parts share this object, so they see what a reload changes. */
   readonly values: AllValues;
   readonly tls: TlsPair | undefined;
-  /** The file of tokens that counts, and its content. */
-  readonly tokenFile: string | undefined;
-  readonly tokenText: string;
+  /** The file of tokens that counts. */
+  readonly tokenFile: TokenFile | undefined;
   readonly owner: Owner | undefined;
   readonly watermarks: Watermarks;
   readonly access: EndpointAccess;
@@ -133,22 +133,21 @@ export async function prepare(configuration: Configuration, log: Log): Promise<P
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
 
   const files = store.tokenFiles?.(values) ?? {};
-  const tokenFile = values['token-file'] ?? files.tokens;
-  const tokenText = await readTokenFile(tokenFile, {
-    mayBeMissing: values['token-file'] === undefined,
-  });
+  const path = values['token-file'] ?? files.tokens;
+  const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
+  const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
   const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
   const watermarks = new Watermarks(values, log);
   const access = new EndpointAccess(
     values,
-    parseTokens(tokenText, values.token),
+    { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true },
     owner,
     watermarks,
   );
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
   await store.check?.(values);
-  return { values, tls, tokenFile, tokenText, owner, watermarks, access };
+  return { values, tls, tokenFile, owner, watermarks, access };
 }
 
 /** Calls the `check` of a plugin. */

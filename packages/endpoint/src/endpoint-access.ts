@@ -41,7 +41,7 @@ export class EndpointAccess extends Access {
    */
   constructor(
     values: EndpointValues,
-    tokens: readonly TokenEntry[],
+    { tokens, areLost }: { readonly tokens: readonly TokenEntry[]; readonly areLost: boolean },
     owner: Owner | undefined,
     watermarks: Watermarks,
   ) {
@@ -55,6 +55,7 @@ export class EndpointAccess extends Access {
       // Without tokens, local callers may emit and read by default. With tokens they may do
       // neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
+      ...(areLost ? { anonymous: [] } : {}),
       anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
       tls: values['tls-cert'] !== undefined,
       tlsTerminatedByProxy: values['tls-proxy'],

@@ -75,8 +75,11 @@ const READABLE_ERRORS: ReadonlySet<string> = new Set([
   'AccessConfigError',
 ]);
 
-/** Longest time for one step of one plugin, in milliseconds. */
-const MAX_STEP_MS = 30_000;
+/**
+ * Timeout for one step of one plugin, in milliseconds. It only has to catch a step that hangs: a
+ * busy machine can take minutes to start, and giving up would not help it.
+ */
+const MAX_STEP_MS = 600_000;
 
 /**
  * Runs code of a plugin within its time limit. An unexpected error becomes an EndpointError of one
@@ -86,13 +89,14 @@ export async function callPlugin<T>(
   code: EndpointErrorCode,
   problem: string,
   step: () => T | Promise<T>,
+  timeoutMs: number = MAX_STEP_MS,
 ): Promise<T> {
   const run = async () => ({ result: await step() });
   try {
     // The timer also keeps the process alive. Without it, a step that never settles would end the
     // program silently, with exit code 0.
-    const finished = await within(systemTimers, MAX_STEP_MS, run());
-    if (finished === undefined) throw new Error(`it took more than ${MAX_STEP_MS / 1000} seconds`);
+    const finished = await within(systemTimers, timeoutMs, run());
+    if (finished === undefined) throw new Error(`it took more than ${timeoutMs / 1000} seconds`);
     return finished.result;
   } catch (error) {
     if (error instanceof Error && READABLE_ERRORS.has(error.name)) throw error;

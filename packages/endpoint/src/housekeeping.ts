@@ -5,12 +5,13 @@ import type { EndpointDeps, EndpointHub } from './endpoint-hub.js';
 import { errorMessage } from './errors.js';
 import type { Listening } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
+import { checkTokenFile, type TokenFile } from './token-file.js';
 
 /** Options of {@link createHousekeeping}. */
 export interface HousekeepingOptions extends EndpointDeps {
-  readonly tokenFile: string | undefined;
-  /** Content of `tokenFile` at the start. */
-  readonly tokenText: string;
+  /** The token file as it was at the start. */
+  readonly tokenFile: TokenFile | undefined;
+  readonly recordTokens: (file: TokenFile) => Promise<void>;
   /** Content of the TLS files at the start. */
   readonly tls: TlsPair | undefined;
   /** Returns the server, once it listens. */
@@ -29,7 +30,7 @@ export interface HousekeepingOptions extends EndpointDeps {
 export function createHousekeeping({
   values,
   tokenFile,
-  tokenText,
+  recordTokens,
   tls,
   access,
   watermarks,
@@ -38,17 +39,19 @@ export function createHousekeeping({
   log,
 }: HousekeepingOptions): () => Promise<readonly string[]> {
   // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
-  const loaded = { tokenText, token: values.token, tls };
+  const loaded = { tokenText: tokenFile?.text ?? '', token: values.token, tls };
   let problems: readonly string[] = [];
 
   async function reloadTokens(): Promise<void> {
     // If the file was deleted, its tokens are revoked.
-    const text = await readTokenFile(tokenFile, { mayBeMissing: true });
+    const text = await readTokenFile(tokenFile?.path, { mayBeMissing: true });
     if (text === loaded.tokenText && values.token === loaded.token) return;
+    const file = tokenFile && (await checkTokenFile(tokenFile.path, text, values));
     access.setTokens(parseTokens(text, values.token));
     loaded.tokenText = text;
     loaded.token = values.token;
     log.info({}, 'loaded the new tokens');
+    if (file !== undefined) await recordTokens(file);
   }
 
   async function reloadTls(): Promise<void> {

@@ -9,6 +9,9 @@ import { checkLifecycle } from './check-plugins.js';
 import { type AllValues, checkValues } from './configuration.js';
 import { callPlugin } from './errors.js';
 
+/** A start that takes longer is logged, and an end that takes longer is skipped. */
+const SLOW_STEP_MS = 30_000;
+
 interface SetUpPlugin {
   readonly plugin: Plugin;
   readonly lifecycle: Lifecycle;
@@ -59,7 +62,11 @@ export class PluginRunner {
   /** Starts all plugins. Rejects with the first failure. */
   async start(url: string): Promise<void> {
     for (const { plugin, lifecycle } of this.#plugins) {
-      await runStep(plugin, 'start', () => lifecycle.start?.(url));
+      const warn = (): void => this.#log.warn({ plugin: plugin.name }, 'a plugin is slow to start');
+      const timer = setTimeout(warn, SLOW_STEP_MS);
+      await runStep(plugin, 'start', () => lifecycle.start?.(url)).finally(() =>
+        clearTimeout(timer),
+      );
     }
   }
 
@@ -110,7 +117,7 @@ export class PluginRunner {
   async #runEach(plugins: readonly SetUpPlugin[], step: 'ready' | 'stop' | 'close'): Promise<void> {
     for (const { plugin, lifecycle } of plugins) {
       try {
-        await runStep(plugin, `run its step ${step}`, () => lifecycle[step]?.());
+        await runStep(plugin, `run its step ${step}`, () => lifecycle[step]?.(), SLOW_STEP_MS);
       } catch (error) {
         this.#logFailure(plugin, error);
       }
@@ -127,6 +134,7 @@ async function runStep(
   { name }: Plugin,
   action: string,
   step: () => void | Promise<void>,
+  timeoutMs?: number,
 ): Promise<void> {
-  await callPlugin('plugin-failed', `the plugin ${name} cannot ${action}`, step);
+  await callPlugin('plugin-failed', `the plugin ${name} cannot ${action}`, step, timeoutMs);
 }

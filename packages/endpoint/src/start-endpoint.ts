@@ -25,6 +25,7 @@ import { PluginRunner } from './plugin-runner.js';
 import { addHealthRoutes, Router } from './router.js';
 import { WorkerGuard } from './service-workers.js';
 import { EndpointState } from './state-store.js';
+import { createTokenRecorder, type TokenFile } from './token-file.js';
 
 /** Time between two runs of the work in `housekeeping.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
@@ -106,6 +107,7 @@ class Server {
   readonly #workers: WorkerGuard;
   readonly #plugins: PluginRunner;
   readonly #state: EndpointState;
+  readonly #recordTokens: (file: TokenFile) => Promise<void>;
   readonly #settings: LiveSettings;
   readonly #housekeeping: () => Promise<readonly string[]>;
   #listening: Listening | undefined;
@@ -117,6 +119,7 @@ class Server {
     const { configuration, store, access, values, log } = deps;
     this.#deps = deps;
     this.#state = new EndpointState(values.data, log);
+    this.#recordTokens = createTokenRecorder(this.#state, log);
     this.#advertised = new Advertised(() => this.#settings.values['public-url']);
     this.#hub = new EndpointHub({
       ...deps,
@@ -138,15 +141,17 @@ class Server {
     this.#housekeeping = createHousekeeping({
       ...deps,
       hub: this.#hub,
+      recordTokens: this.#recordTokens,
       listening: () => this.#listening,
     });
   }
 
   async start(signal: AbortSignal | undefined): Promise<Endpoint> {
-    const { configuration, store, watermarks } = this.#deps;
+    const { configuration, store, watermarks, tokenFile } = this.#deps;
     await watermarks.measure();
     await this.#state.load();
     for (const notice of store.notices ?? []) await this.#state.notices.add(notice);
+    if (tokenFile !== undefined) await this.#recordTokens(tokenFile);
     const host = this.#createHost();
     for (const plugin of configuration.plugins) {
       await this.#plugins.setUp(plugin, host, configuration.values);

@@ -58,7 +58,7 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
  */
 export interface Lifecycle<S extends Settings = Settings> {
   /**
-   * Called when the endpoint listens at `url`. If it throws or takes more than 30 seconds, the
+   * Called when the endpoint listens at `url`. If it throws or takes more than 10 minutes, the
    * endpoint does not start.
    */
   start?(url: string): void | Promise<void>;
