@@ -16,12 +16,21 @@ import {
 import { dataSettings, type SettingSources } from '@aepkit/config';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
-import { definePlugin, type Host, type Log, type Plugin, type Service } from '@aepkit/plugin';
+import {
+  definePlugin,
+  type Host,
+  type Log,
+  type Plugin,
+  type Service,
+  type StateStore,
+} from '@aepkit/plugin';
 import { serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
 import type { Store } from './definition.js';
+import { SILENT_LOG } from './log.js';
 import { type Endpoint, startEndpoint } from './start-endpoint.js';
+import { EndpointState } from './state-store.js';
 
 /** Options of {@link startPlugins}. */
 export interface TestOptions {
@@ -108,6 +117,14 @@ export function fakeService<T>(service: Service<T>, value: NoInfer<T | Partial<T
       host.provide(service, value as T);
     },
   });
+}
+
+/**
+ * Returns a `host.state` for testing part of a plugin without an endpoint. A second one for the
+ * same folder acts as a restart. Without a folder, it keeps values in memory.
+ */
+export function createStateStore(data?: string): StateStore {
+  return new EndpointState(data, SILENT_LOG);
 }
 
 /**
