@@ -1867,6 +1867,13 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+    devDependencies:
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
 
   packages/monitor/plugins/uplink:
     dependencies:
@@ -1944,6 +1951,12 @@ importers:
         specifier: 4.0.0
         version: 4.0.0
     devDependencies:
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../../endpoint
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../../tools/testkit
       '@types/web-push':
         specifier: 3.6.4
         version: 3.6.4
@@ -2065,6 +2078,15 @@ importers:
         specifier: workspace:^
         version: link:../../utils
     devDependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../../binding-http
+      '@aepkit/binding-sse':
+        specifier: workspace:*
+        version: link:../../binding-sse
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../endpoint
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../tools/testkit

@@ -395,7 +395,7 @@ it('each route answers as the description says', async () => {
   await change('POST /api/browser-keys/phone-codes');
   for (const path of ['storage', 'tailscale', 'push/browsers', 'setup/service']) await get(path);
   await change('DELETE /api/tailscale');
-  // Their success needs a phone, or would change this machine: see phone.test.ts.
+  // Their success needs a phone, or would change this machine. Their plugins test that.
   for (const name of [
     ...['GET /api/push', 'PUT /api/push', 'DELETE /api/push'],
     ...['PUT /api/tailscale', 'PUT /api/setup/service', 'DELETE /api/setup/service'],

@@ -4,10 +4,10 @@ import { createClient } from '@aepkit/api/client';
 import { LISTEN_TYPE } from '@aepkit/hook-client/protocol';
 import { pageAddress } from '@aepkit/plugin-core';
 import { tempDir } from '@aepkit/testkit';
+import { createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { type CollectorSettings, startCollector } from '../src/index.js';
-import { createBrowser } from './browser-support.js';
 import { asOwner } from './support.js';
 
 const READ = 'GET /api/sessions/{sessionId}/replies';

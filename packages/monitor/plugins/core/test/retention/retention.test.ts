@@ -28,6 +28,14 @@ it('deletes sessions that are older than the settings allow, but no pinned ones'
     .toMatchObject({ sessions: [{ session: 'new' }, { session: 'pinned' }] });
 });
 
+it('a new limit needs no restart, and deletes nothing before it is applied', async () => {
+  await using collector = await startRetention({});
+  await postLongAgo(collector.url, [buildWire({ session: 'old' })]);
+  await collector.configure({ 'keep-days': 1 });
+  expect((await collector.call('GET /api/storage')).body).toMatchObject({ sessions: 1 });
+  expect((await collector.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
+});
+
 it('a start that fails deletes no sessions', async () => {
   await using dir = await tempDir();
   const data = dir.file('data');

@@ -1,22 +1,19 @@
-import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildWire } from '@aepkit/testkit';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { ndjson, post } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
-let collector: Collector;
-let token = '';
+let collector: TestEndpoint;
+let owner: Record<string, string>;
 
 /**
  * Starts a collector with one session, and returns its teardown. Suites that only read share one,
  * and the others start one for each test.
  */
 async function startShop(): Promise<() => Promise<void>> {
-  const dir = await tempDir();
-  collector = await startCollector({ port: 0, data: dir.path });
-  token = (await proveOwner(ownerTokenFile(dir.path)))?.token ?? '';
+  collector = await startHistory();
+  owner = await collector.authorize('owner');
   const time = new Date().toISOString();
   const event = (seq: number, type: string, data: object) =>
     buildWire({
@@ -42,15 +39,12 @@ async function startShop(): Promise<() => Promise<void>> {
   await vi.waitFor(async () => {
     expect((await get('find?text=rule')).body.hits).toHaveLength(1);
   }, 20_000);
-  return async () => {
-    await collector.close();
-    await dir.remove();
-  };
+  return () => collector.close();
 }
 
 async function get(
   path: string,
-  headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+  headers: Readonly<Record<string, string>> = owner,
 ): Promise<{ status: number; body: Record<string, never> }> {
   const response = await fetch(`${collector.url}/api/${path}`, { headers });
   return { status: response.status, body: (await response.json()) as Record<string, never> };
@@ -223,75 +217,6 @@ describe('/api/find', () => {
 describe('/api/requests', () => {
   beforeEach(startShop);
 
-  const question = {
-    session_id: 'ask',
-    prompt_id: 'p',
-    hook_event_name: 'PermissionRequest',
-    tool_name: 'Bash',
-    tool_input: { command: 'rm -r build' },
-  };
-  const hold = (): Promise<Response> => {
-    const body = JSON.stringify(question);
-    return fetch(`${collector.url}/hooks/claude-code`, {
-      method: 'POST',
-      body,
-      headers: {
-        'content-type': 'application/json',
-        'aep-hold': '20000',
-        authorization: `Bearer ${token}`,
-      },
-    });
-  };
-  const waiting = async (): Promise<{ sessionId: number; event: string }> => {
-    await expect
-      .poll(async () => (await get('requests')).body.requests)
-      .toMatchObject([{ kind: 'permission', name: 'ask', outcome: 'open' }]);
-    const [request] = (await get('requests')).body.requests as unknown as {
-      sessionId: number;
-      event: string;
-    }[];
-    return request!;
-  };
-  const answer = (
-    path: string,
-    body: unknown,
-    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
-  ): Promise<Response> =>
-    fetch(`${collector.url}/api/${path}`, { method: 'POST', body: JSON.stringify(body), headers });
-
-  it('/api/requests lets the owner answer a permission prompt once, and the agent gets the answer', async () => {
-    const agent = hold();
-    const { sessionId, event } = await waiting();
-    const path = `sessions/${sessionId}/requests/${event}/decision`;
-    expect((await answer(path, { decision: { option: 'allow' } }, {})).status).toBe(403);
-    expect(await (await answer(path, { decision: { option: 'maybe' } })).json()).toMatchObject({
-      error: 'invalid-answer',
-    });
-    expect(await (await answer(path, { option: 'allow' })).json()).toMatchObject({
-      error: 'invalid-answer',
-    });
-    const withKey = async (option: string, key = 'k1') =>
-      (
-        await answer(
-          path,
-          { decision: { option } },
-          { authorization: `Bearer ${token}`, 'idempotency-key': key },
-        )
-      ).status;
-    expect(await Promise.all([withKey('allow'), withKey('allow')])).toEqual([200, 200]);
-    expect(await (await agent).text()).toContain('allow');
-    await expect
-      .poll(async () => (await get('requests?state=sent')).body.requests)
-      .toMatchObject([{ outcome: 'sent', decision: 'allow' }]);
-    expect(await (await answer(path, { decision: { option: 'allow' } })).json()).toMatchObject({
-      error: 'settled',
-      first: { decision: 'allow', by: 'aepkit' },
-    });
-    expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([
-      200, 409, 409,
-    ]);
-  });
-
   it('/api/requests has the command, the reason and the failure before a permission prompt, but no text for a client without a key', async () => {
     const failure = (command: string, id: string) => [
       {
@@ -341,41 +266,6 @@ describe('/api/requests', () => {
       { command: null, reason: null, failedBefore: { tool: 'Bash', text: null, times: 2 } },
     ]);
     expect(JSON.stringify(requests)).not.toMatch(/lockfile|table|migrate/);
-  });
-
-  it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {
-    void hold().catch(() => undefined);
-    const { event } = await waiting();
-    const data = {
-      kind: 'permission',
-      prompt: 'Run ls?',
-      options: [{ id: 'allow', label: 'Allow' }],
-    };
-    await post(
-      collector.url,
-      buildWire({
-        id: event,
-        type: 'attention.requested',
-        session: 'ask',
-        time: new Date().toISOString(),
-        data,
-      }).json,
-      { authorization: `Bearer ${token}` },
-    );
-    const copy = await vi.waitUntil(
-      async () =>
-        (
-          (await get('requests')).body.requests as unknown as { sessionId: number; agent: string }[]
-        ).find(({ agent }) => agent === 'a1'),
-      30_000,
-    );
-    expect(
-      await (
-        await answer(`sessions/${copy.sessionId}/requests/${event}/decision`, {
-          decision: { option: 'allow' },
-        })
-      ).json(),
-    ).toMatchObject({ error: 'ambiguous' });
   });
 });
 
@@ -444,7 +334,7 @@ describe('names, pins and what was seen', () => {
   const put = async (
     path: string,
     body: object,
-    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+    headers: Readonly<Record<string, string>> = owner,
   ): Promise<{ status: number; body: unknown }> => {
     const response = await fetch(`${collector.url}/api/${path}`, {
       method: 'PUT',
@@ -508,7 +398,7 @@ describe('/api/delete', () => {
 
   const remove = (
     body: unknown,
-    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+    headers: Readonly<Record<string, string>> = owner,
   ): Promise<Response> =>
     fetch(`${collector.url}/api/delete`, { method: 'POST', body: JSON.stringify(body), headers });
 

@@ -1,16 +1,22 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { pageAddress } from '@aepkit/plugin-core';
+import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
 import { reservePort, tempDir } from '@aepkit/testkit';
+import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { call, createBrowser } from './browser-support.js';
+import { browserKeysPlugin, pageAddress } from '../../src/index.js';
+import { startHistory } from '../support.js';
+
+function startCollector(settings: Record<string, unknown>): Promise<TestEndpoint> {
+  return startHistory(settings, [ssePlugin, browserKeysPlugin]);
+}
 
 async function codeOf(url: string, token: string): Promise<string> {
-  return (await pageAddress({ url, token })).split('#code=')[1] ?? '';
+  return codeIn(await pageAddress({ url, token }));
 }
 
 async function ownerOf(data: string): Promise<string> {
@@ -19,8 +25,7 @@ async function ownerOf(data: string): Promise<string> {
 
 it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {
   await using dir = await tempDir();
-  const start = (port: number): Promise<Collector> =>
-    startCollector({ port, data: dir.path, spool: 'off' });
+  const start = (port: number): Promise<TestEndpoint> => startCollector({ port, data: dir.path });
   let collector = await start(await reservePort());
   const { url, port } = collector;
   const code = await codeOf(url, await ownerOf(dir.path));
@@ -64,11 +69,11 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
 
 it('the key of a browser works for no collector at another address, even if another program passes on its signature', async () => {
   await using dir = await tempDir();
-  const first = await startCollector({ port: 0, data: dir.path, spool: 'off' });
+  const first = await startCollector({ port: 0, data: dir.path });
   const code = await codeOf(first.url, await ownerOf(dir.path));
   const browser = await createBrowser(first.url, code);
   await first.close();
-  const second = await startCollector({ port: 0, data: dir.path, spool: 'off' });
+  const second = await startCollector({ port: 0, data: dir.path });
   for (const origin of [first.url, second.url]) {
     expect((await browser.signIn(second.url, { origin })).status).toBe(403);
   }
@@ -79,7 +84,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
   await using dir = await tempDir();
   const token = 'a-configured-token-0123456789';
   const port = await reservePort();
-  const first = await startCollector({ port, data: dir.path, spool: 'off', token });
+  const first = await startCollector({ port, data: dir.path, token });
   const code = await codeOf(first.url, token);
   const browser = await createBrowser(first.url, code);
   const { body } = await browser.signIn(first.url);
@@ -91,7 +96,6 @@ it('a browser has the rights of the token that let it in, while the collector kn
   const second = await startCollector({
     port,
     data: dir.path,
-    spool: 'off',
     token: 'another-token-with-the-same-name',
   });
   const later = await browser.signIn(second.url);
@@ -102,7 +106,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
 it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
   await using dir = await tempDir();
   const token = 'a-configured-token-0123456789';
-  const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', token });
+  const collector = await startCollector({ port: 0, data: dir.path, token });
   const { url } = collector;
   const browser = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)));
   await fetch(url, { headers: { 'service-worker': 'script', 'x-forwarded-for': '192.0.2.1' } });
@@ -120,7 +124,6 @@ it('a phone that the owner lets in can read, but is not the owner, even if a pro
   const collector = await startCollector({
     port: 0,
     data: dir.path,
-    spool: 'off',
     token: 't'.repeat(32),
     'tls-proxy': true,
     'public-url': [origin],

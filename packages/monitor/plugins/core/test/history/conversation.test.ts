@@ -1,33 +1,23 @@
-import { cpSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-
 import { type Client, createClient, describeItem } from '@aepkit/api/client';
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildWire } from '@aepkit/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { type Collector, startCollector } from '../src/index.js';
-import { asOwner, ndjson, post } from './support.js';
+import { ndjson, post, startHistory } from '../support.js';
 
 const CONVERSATION = 'GET /api/sessions/{sessionId}/conversation';
 const START = Date.now() - 600_000;
 
-let home: TempDir;
-let collector: Collector;
+let collector: TestEndpoint;
 let api: Client;
 
 beforeAll(async () => {
-  home = await tempDir();
-  vi.stubEnv('CLAUDE_CONFIG_DIR', home.file('claude'));
-  collector = await startCollector({ port: 0, data: home.file('data'), capture: 'redacted' });
-  const { authorization } = await asOwner(collector);
+  collector = await startHistory();
+  const { authorization = '' } = await collector.authorize('owner');
   api = createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
 });
 
-afterAll(async () => {
-  await collector.close();
-  vi.unstubAllEnvs();
-  await home.remove();
-});
+afterAll(() => collector.close());
 
 type Step = readonly [type: string, data: object, more?: object];
 
@@ -216,37 +206,3 @@ it('a session without text says so', async () => {
   const { sessionId } = await startSession('bare', 'metadata');
   expect(await api.call(CONVERSATION, { sessionId })).toMatchObject({ textState: 'not-stored' });
 });
-
-it('a session that was imported without messages gains them from the next import, once', async () => {
-  const adapter = import.meta.resolve('@aepkit/adapters/package.json');
-  const recorded = fileURLToPath(new URL('recordings/claude-code/transcripts', adapter));
-  const runImport = async (into: Client): Promise<void> => {
-    // A new copy counts as a changed file.
-    cpSync(recorded, home.file('claude/projects'), { recursive: true });
-    await into.call('POST /api/import', { body: { from: ['claude-code'] } });
-    const state = async () => (await into.call('GET /api/import')).import?.state;
-    await expect.poll(state, { timeout: 30_000 }).toBe('done');
-  };
-  await runImport(api);
-  const whole = await readLines(await findSessionId('a000'));
-  expect(whole).toContain('text: I run the tests.');
-  const exported = await fetch(`${collector.url}/api/export`, {
-    headers: await asOwner(collector),
-  });
-  const events = (await exported.text()).split('\n');
-  const old = events.filter(
-    (line) => line.includes('"session":"a000') && !line.includes('.replied'),
-  );
-
-  await collector.close();
-  collector = await startCollector({ port: 0, data: home.file('old'), capture: 'redacted' });
-  const owner = await asOwner(collector);
-  api = createClient({ url: collector.url, token: owner.authorization.slice('Bearer '.length) });
-  await post(collector.url, old.join('\n'), owner);
-  const sessionId = await findSessionId('a000');
-  expect(await readLines(sessionId)).not.toContain('text: I run the tests.');
-  await runImport(api);
-  await runImport(api);
-  expect(await readLines(sessionId)).toEqual(whole);
-  expect((await api.call('GET /api/find', { text: '"I run the tests"' })).hits).toHaveLength(1);
-}, 60_000);

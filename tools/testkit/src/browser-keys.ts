@@ -1,15 +1,14 @@
+// Signs in to a collector the way its page does.
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' };
 const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
 
-interface Reply {
+interface ApiResponse {
   readonly status: number;
-  readonly body: Readonly<Record<string, string>> & {
-    readonly keys?: readonly { readonly id: string; readonly name: string }[];
-  };
+  readonly body: Readonly<Record<string, string>>;
 }
 
 /** Calls a route with a token, or else as a page at `origin`. */
-export async function call(
+export async function callApi(
   url: string,
   method: string,
   path: string,
@@ -18,7 +17,7 @@ export async function call(
     origin = url,
     body,
   }: { token?: string | undefined; origin?: string; body?: object } = {},
-): Promise<Reply> {
+): Promise<ApiResponse> {
   const headers = {
     'content-type': 'application/json',
     ...(token === undefined ? { origin } : { authorization: `Bearer ${token}` }),
@@ -28,7 +27,7 @@ export async function call(
     headers,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
-  return { status: response.status, body: (await response.json()) as Reply['body'] };
+  return { status: response.status, body: (await response.json()) as ApiResponse['body'] };
 }
 
 /** Does what the page does, with the same functions of the platform. */
@@ -42,7 +41,7 @@ export async function createBrowser(
   signIn: (
     at: string,
     as?: { origin?: string; nonce?: string },
-  ) => Promise<Reply & { nonce: string }>;
+  ) => Promise<ApiResponse & { nonce: string }>;
 }> {
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, [
     'sign',
@@ -51,7 +50,7 @@ export async function createBrowser(
   const {
     status,
     body: { id = '' },
-  } = await call(url, 'POST', 'browser-keys', {
+  } = await callApi(url, 'POST', 'browser-keys', {
     origin: page,
     body: {
       code,
@@ -63,7 +62,7 @@ export async function createBrowser(
     status,
     id,
     async signIn(at, { origin = at, nonce: given } = {}) {
-      const nonce = given ?? (await call(at, 'POST', 'browser-keys/nonces')).body.nonce ?? '';
+      const nonce = given ?? (await callApi(at, 'POST', 'browser-keys/nonces')).body.nonce ?? '';
       const signature = base64(
         await crypto.subtle.sign(
           { name: 'ECDSA', hash: 'SHA-256' },
@@ -73,11 +72,30 @@ export async function createBrowser(
       );
       return {
         nonce,
-        ...(await call(at, 'POST', `browser-keys/${id}/tokens`, {
+        ...(await callApi(at, 'POST', `browser-keys/${id}/tokens`, {
           origin,
           body: { nonce, signature },
         })),
       };
     },
   };
+}
+
+/** A browser that has signed in. */
+export interface SignedIn {
+  readonly id: string;
+  /** Identify the browser in a request. */
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Opens a pairing link at `origin`, and signs in there. Requests really go to `url`. */
+export async function openPairingLink(url: string, link: string, origin = url): Promise<SignedIn> {
+  const browser = await createBrowser(url, codeIn(link), origin);
+  const { body } = await browser.signIn(url, { origin });
+  return { id: browser.id, headers: { authorization: `Bearer ${body.token}` } };
+}
+
+/** Returns the one-time code in a pairing link. */
+export function codeIn(link: string): string {
+  return link.split('#code=')[1] ?? '';
 }

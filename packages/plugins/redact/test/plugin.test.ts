@@ -1,0 +1,76 @@
+import { writeFile } from 'node:fs/promises';
+
+import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { redactPlugin } from '../src/index.js';
+
+const call = (seq: number, command: string) =>
+  buildWire({
+    id: `call-${seq}`,
+    seq,
+    type: 'tool.requested',
+    capture: 'full',
+    data: { tool: { name: 'Bash' }, args: { command } },
+  }).json;
+const LINES = [call(0, 'deploy --with our-own-word'), call(1, 'login password=hunter2hunter2')];
+const REDACTED = ['deploy --with [REDACTED:secret]', 'login password=[REDACTED:secret]'].map(
+  (command) => ({ capture: 'redacted', data: { args_redacted: { command } } }),
+);
+const SECRETS = /hunter2|our-own-word/;
+
+async function start(at: 'fan-out' | 'ingest'): Promise<TestEndpoint> {
+  const dir = await tempDir();
+  onTestFinished(() => dir.remove());
+  await writeFile(dir.file('secrets'), 'our-own-word\n');
+  const settings = { 'redact-at': at, 'redact-file': dir.file('secrets') };
+  return startPlugins([httpPlugin, ssePlugin, redactPlugin], { settings });
+}
+
+async function postEvents(endpoint: TestEndpoint): Promise<void> {
+  const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+  const { status } = await endpoint.call('POST /events', { body: LINES.join('\n'), headers });
+  expect(status).toBe(202);
+}
+
+/** Returns the data of the complete lines in a part of a stream. */
+function dataLines(text: string): string[] {
+  return text.match(/(?<=^data: ).*(?=\n)/gm) ?? [];
+}
+
+async function replay(endpoint: TestEndpoint, query = '', as?: Caller): Promise<string[]> {
+  const { body } = await endpoint.call<string>(`GET /stream?from=all&live=0&${query}`, { as });
+  return dataLines(body);
+}
+
+it('redact-at fan-out gives a redacted reader the same redacted text live and in a replay [B-144] [E-098]', async () => {
+  await using endpoint = await start('fan-out');
+  const headers = await endpoint.authorize('owner');
+  const stream = await fetch(`${endpoint.url}/stream?capture=redacted`, { headers });
+  await postEvents(endpoint);
+
+  let text = '';
+  for await (const chunk of stream.body!.pipeThrough(new TextDecoderStream())) {
+    text += chunk;
+    if (dataLines(text).length === LINES.length) break;
+  }
+  const live = dataLines(text);
+  expect(live.map((line): unknown => JSON.parse(line))).toMatchObject(REDACTED);
+  expect(text).not.toMatch(SECRETS);
+  expect(await replay(endpoint, 'capture=redacted')).toEqual(live);
+  expect(await replay(endpoint)).toEqual(LINES);
+  // The ceiling of a caller without a token is still `metadata`.
+  expect((await replay(endpoint, 'capture=redacted', 'anonymous')).join()).not.toContain('deploy');
+});
+
+it('redact-at ingest keeps the secrets of a full Event out of the store [B-150]', async () => {
+  await using endpoint = await start('ingest');
+  await postEvents(endpoint);
+
+  expect(endpoint.events).toMatchObject(REDACTED);
+  expect(JSON.stringify(endpoint.events)).not.toMatch(SECRETS);
+  expect((await replay(endpoint)).join()).not.toMatch(SECRETS);
+});
