@@ -24,11 +24,11 @@ import {
   type Service,
   type StateStore,
 } from '@aepkit/plugin';
+import { SILENT_LOG } from '@aepkit/server/wiring';
 import { serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
 import type { Store } from './definition.js';
-import { SILENT_LOG } from './log.js';
 import { type Endpoint, startEndpoint } from './start-endpoint.js';
 import { EndpointState } from './state-store.js';
 

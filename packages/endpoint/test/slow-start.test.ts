@@ -1,7 +1,7 @@
 import { definePlugin } from '@aepkit/plugin';
+import { SILENT_LOG } from '@aepkit/server/wiring';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { SILENT_LOG } from '../src/log.js';
 import { startPlugins } from '../src/testing.js';
 
 /** Starts a plugin whose `start` takes `ms`, and lets that time pass. */

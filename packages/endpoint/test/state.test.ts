@@ -3,12 +3,12 @@ import { chmod, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/pr
 
 import type { SessionRef, StateDefinition } from '@aepkit/plugin';
 import { pluginStateFolder, readState, stateFile } from '@aepkit/plugin/state-files';
+import { SILENT_LOG } from '@aepkit/server/wiring';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { own } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
-import { SILENT_LOG } from '../src/log.js';
 import { EndpointState, readNotices } from '../src/state-store.js';
 import { startPlugins } from '../src/testing.js';
 
