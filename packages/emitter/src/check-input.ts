@@ -1,7 +1,6 @@
-// Checks and copies the values that a program passes to the emitter.
-import { isJsonContainer, type JsonObject, type JsonValue } from '@aepkit/envelope';
+// Checks the identifiers and arguments that a program passes to the emitter.
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
-import { formatPath, ignoreErrors, isObject } from '@aepkit/utils';
+import { ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
 
@@ -48,98 +47,6 @@ export function subjectIdentifier(value: unknown): string {
     );
   }
   return subject;
-}
-
-/**
- * Characters that each value adds to the length of a payload. So `maxLength` also limits the number
- * of values.
- */
-const VALUE_LENGTH = 16;
-
-/** Limits of {@link snapshot}. */
-interface SnapshotLimits {
-  readonly maxDepth: number;
-  /** Characters in all names and strings, plus `VALUE_LENGTH` for each value. */
-  readonly maxLength: number;
-}
-
-/**
- * Returns a copy of a value as a JSON object. Each member is read once, so that a getter or proxy
- * cannot return another value after the check. Undefined members are left out. Halves of surrogate
- * pairs in strings become U+FFFD.
- *
- * Throws {@link EmitterError} `too-large`, and `invalid-payload` for a value without a JSON form
- * (`NaN`, a `bigint`, a `Date`, a cycle).
- *
- * @param name start of the path in errors
- */
-export function snapshot(
-  root: unknown,
-  name: string,
-  { maxDepth, maxLength }: SnapshotLimits,
-): JsonObject {
-  const path: (string | number)[] = [];
-  let length = 0;
-  const invalid = (problem: string, cause?: unknown): EmitterError =>
-    new EmitterError('invalid-payload', problem, { path: formatPath(path), cause });
-
-  function copyMember(key: string | number, value: unknown): JsonValue {
-    path.push(key);
-    length += VALUE_LENGTH;
-    if (typeof key === 'string') length += key.length;
-    if (typeof value === 'string') length += value.length;
-    if (length > maxLength) {
-      throw new EmitterError('too-large', `the payload must have at most ${maxLength} characters`, {
-        path: formatPath(path),
-      });
-    }
-    const result = copy(value);
-    path.pop();
-    return result;
-  }
-
-  function copy(value: unknown): JsonValue {
-    if (typeof value === 'string') return value.toWellFormed();
-    if (typeof value === 'boolean' || value === null) return value;
-    // Adding 0 turns -0 into 0.
-    if (typeof value === 'number' && Number.isFinite(value)) return value + 0;
-    if (typeof value !== 'object' || !isJsonContainer(value)) throw invalid('must be a JSON value');
-    if (path.length > maxDepth) {
-      throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
-    }
-    if (Array.isArray(value)) return Array.from(value, (item, index) => copyMember(index, item));
-    return copyObject(value);
-  }
-
-  function copyObject(value: object): JsonValue {
-    const result: Record<string, JsonValue> = {};
-    for (const key of Object.keys(value)) {
-      if (!key.isWellFormed()) throw invalid('must not have a name with half of a surrogate pair');
-      const item: unknown = Reflect.get(value, key);
-      // An undefined member is left out, but counts towards the limit.
-      const member = copyMember(key, item ?? null);
-      if (item === undefined) continue;
-      // An assignment to this name would set the prototype.
-      if (key === '__proto__') {
-        Object.defineProperty(result, key, {
-          value: member,
-          enumerable: true,
-          configurable: true,
-          writable: true,
-        });
-      } else {
-        result[key] = member;
-      }
-    }
-    return result;
-  }
-
-  try {
-    if (isObject(root)) return copyMember(name, root) as JsonObject;
-  } catch (error) {
-    throw error instanceof EmitterError ? error : invalid('cannot be read. Pass plain data', error);
-  }
-  throw new EmitterError('invalid-payload', 'must be an object', { path: `$.${name}` });
 }
 
 /**

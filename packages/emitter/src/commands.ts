@@ -161,6 +161,8 @@ function commandSession(
       return session.signal;
     },
     ask: (question) => session.ask(question),
+    run: (options, work) => session.run(options, work),
+    startRun: (options) => session.startRun(options),
     resumed: () => session.resumed(),
     emit: (type, ...[emission]) => session.emit(type, linked(emission)),
     end: (emission) => session.end(linked(emission)),

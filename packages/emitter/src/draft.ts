@@ -15,11 +15,12 @@ import {
 } from '@aepkit/envelope';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf } from '@aepkit/taxonomy/producer';
-import { memberPath } from '@aepkit/utils';
+import { isObject, memberPath } from '@aepkit/utils';
 
-import { copyArgument, identifier, snapshot, subjectIdentifier } from './check-input.js';
+import { copyArgument, identifier, subjectIdentifier } from './check-input.js';
 import type { SessionEnd } from './emission.js';
 import { EmitterError } from './errors.js';
+import { snapshot } from './snapshot.js';
 
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
@@ -40,7 +41,17 @@ export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
   type: string;
   time: string;
   data: JsonObject | undefined;
+  /** What had to be replaced or left out to turn `data` into JSON. */
+  problems: readonly EmitterError[];
 };
+
+/**
+ * Whether content of this type may be shortened to fit. Part of a question could mislead whoever
+ * answers it, and part of a state would corrupt the consumer's copy.
+ */
+export function canShorten(type: string): boolean {
+  return !type.startsWith('attention.') && !type.startsWith('state.');
+}
 
 /**
  * Checks everything in the arguments of `emit` that does not depend on earlier Events. Throws
@@ -59,6 +70,9 @@ export function createDraft(
     });
   }
   checkIdentifiers(type, given);
+  const { data, problems } = copyPayload(given);
+  const loss = problems.find(({ code }) => code === 'too-large');
+  if (loss !== undefined && !canShorten(type)) throw loss;
 
   // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make
   // room (AEP-0003 §8.4).
@@ -74,7 +88,8 @@ export function createDraft(
     severity: given.severity ?? defaultSeverity,
     capture: given.capture,
     extensions: copyExtensions(given.extensions),
-    data: copyPayload(given),
+    data: type === 'tool.requested' ? withObjectArguments(data) : data,
+    problems,
     late: given.late,
     requests: given.requests,
   };
@@ -146,18 +161,30 @@ function formatTime(time: unknown = currentTime()): string {
   });
 }
 
-function copyPayload(given: AnyEmission): JsonObject | undefined {
-  const data = given.data === undefined ? undefined : snapshot(given.data, 'data', PAYLOAD_LIMITS);
-  const members =
-    given.members === undefined ? undefined : snapshot(given.members, 'members', PAYLOAD_LIMITS);
-  if (data === undefined || members === undefined) return data ?? members;
+/** Arguments must be an object (AEP-0002 §8), but a tool can take anything. */
+function withObjectArguments(data: JsonObject | undefined): JsonObject | undefined {
+  const args = data?.args;
+  return args === undefined || isObject(args) ? data : { ...data, args: { input: args } };
+}
+
+function copyPayload(given: AnyEmission): Pick<Draft, 'data' | 'problems'> {
+  const problems: EmitterError[] = [];
+  const copy = (name: 'data' | 'members'): JsonObject | undefined => {
+    if (given[name] === undefined) return undefined;
+    const result = snapshot(given[name], name, PAYLOAD_LIMITS);
+    problems.push(...result.problems);
+    return result.value;
+  };
+  const data = copy('data');
+  const members = copy('members');
+  if (data === undefined || members === undefined) return { data: data ?? members, problems };
   const twice = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (twice !== undefined) {
     throw new EmitterError('invalid-payload', 'must not be in data, too', {
       path: memberPath(twice, '$.members'),
     });
   }
-  return { ...data, ...members };
+  return { data: { ...data, ...members }, problems };
 }
 
 /**

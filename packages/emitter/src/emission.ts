@@ -4,6 +4,8 @@ import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@a
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';
 
+import type { Run, RunOptions } from './run-types.js';
+
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {
   /**
@@ -101,6 +103,8 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
   readonly subject?: string;
   /** Run that waits for the decision. */
   readonly run?: string;
+  /** Id of the Event that led to the question, such as a `tool.requested`. */
+  readonly cause?: string;
   /** Longest wait for the decision, in milliseconds. Default: no limit. */
   readonly timeoutMs?: number;
   /** Takes the question back. */
@@ -129,6 +133,19 @@ export interface Session {
    */
   readonly signal: AbortSignal;
   /**
+   * Reports `work` as a turn, which finishes when `work` returns and fails when it throws. You get
+   * its result or error unchanged. A string result is reported as the agent's final message.
+   *
+   * @example
+   * await session.run('Check the backups', (run) => run.tool('verify', { day: 1 }, verify));
+   */
+  run<Result>(
+    options: string | RunOptions,
+    work: (run: Run) => Result | PromiseLike<Result>,
+  ): Promise<Result>;
+  /** Starts a turn that you end yourself, for example from the callbacks of a framework. */
+  startRun(options?: string | RunOptions): Run;
+  /**
    * Asks a person, and resolves with the decision. A string asks for a permission, with the options
    * `allow` and `deny`. After a cancel, each question is `dismissed`.
    *
@@ -148,6 +165,9 @@ export interface Session {
   /**
    * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event.
    * Then nothing was sent, and no position was used. Errors of the transport are not thrown.
+   *
+   * `data` is converted as `JSON.stringify` would. Cycles, bigints, getters that throw and content
+   * that is too large don't throw: they are replaced or cut, and reported to `onIssue`.
    *
    * `session.ended` closes open requests first, as `end` does.
    *

@@ -14,9 +14,9 @@ import { CodedError } from '@aepkit/utils';
  * - `invalid-extension`: an extension attribute has an illegal name or value, or the name of a core
  *   attribute.
  * - `invalid-attribute`: `time`, `severity`, `capture` or `traceparent` is invalid.
- * - `invalid-payload`: `data` does not match the schema of its type, or has no JSON form. `issues`
- *   or `path` say where.
- * - `too-large`: `data` or the Event is larger than its limit.
+ * - `invalid-payload`: `data` does not match the schema of its type. `issues` or `path` say where.
+ * - `too-large`: the Event exceeds its limit even without content, or is a question or a state,
+ *   which are never cut.
  * - `missing-run`, `missing-step`, `missing-subject`, `missing-cause`: the type requires it.
  *
  * About the session:
@@ -35,7 +35,9 @@ import { CodedError } from '@aepkit/utils';
  *
  * About a question:
  * - `cannot-ask`: the emitter does not accept `control.attention.respond`, so no answer can arrive.
+ *   Or `ask: true` can't show the arguments of a call in full.
  * - `undelivered`: the endpoint has not taken the question within 10 seconds. It is dismissed.
+ * - `denied`: nobody allowed a call of `run.tool` with `ask`, so the tool didn't run.
  *
  * About the emitter:
  * - `queue-full`: with `whenFull: 'throw'`, the queue is full of Events that are never dropped.
@@ -66,6 +68,7 @@ export type EmitterErrorCode =
   | 'not-for-models'
   | 'cannot-ask'
   | 'undelivered'
+  | 'denied'
   | 'queue-full'
   | 'closed';
 

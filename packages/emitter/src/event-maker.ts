@@ -1,9 +1,11 @@
 import {
   AEP_VERSION,
   type AepEvent,
+  type Capture,
   createId,
   EnvelopeError,
   isLargerThan,
+  type JsonObject,
   validateEvent,
   type WireEvent,
   wireEvent,
@@ -19,7 +21,7 @@ import {
 import { ceilingOf, lowerLevel } from '@aepkit/taxonomy/producer';
 import { ownString } from '@aepkit/utils';
 
-import { type Draft, DROPS_ATTRIBUTE } from './draft.js';
+import { canShorten, type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
 
@@ -60,7 +62,25 @@ export class EventMaker {
    * @param fields fields of the form that the Event answers
    */
   make(draft: Draft, fields?: readonly FieldSpec[]): WireEvent {
-    const { maxEventBytes } = this.#settings;
+    const { maxEventBytes, onIssue } = this.#settings;
+    const fits = (wire: WireEvent): boolean => !isLargerThan(wire.json, maxEventBytes);
+    let wire = this.#build(draft, fields);
+    if (!fits(wire) && canShorten(draft.type) && wire.event.capture !== undefined) {
+      // The envelope, redaction or escaping has pushed it over the limit.
+      wire = this.#build({ ...draft, capture: 'metadata' }, fields);
+      this.#reportCut();
+    }
+    if (!fits(wire)) {
+      throw new EmitterError(
+        'too-large',
+        `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`,
+      );
+    }
+    for (const error of draft.problems) onIssue({ type: 'report', error });
+    return wire;
+  }
+
+  #build(draft: Draft, fields: readonly FieldSpec[] | undefined): WireEvent {
     const event = this.#assemble(draft, this.#lower(draft, fields));
     throwIssues(checkEmission(event));
     checkEnvelope(event);
@@ -70,16 +90,9 @@ export class EventMaker {
     const hasBigint = Object.values(draft.extensions ?? {}).some(
       (value) => typeof value === 'bigint',
     );
-    const wire = hasBigint
+    return hasBigint
       ? wireEvent(event, { maxBytes: Infinity })
       : { event, json: JSON.stringify(event) };
-    if (isLargerThan(wire.json, maxEventBytes)) {
-      throw new EmitterError(
-        'too-large',
-        `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`,
-      );
-    }
-    return wire;
   }
 
   /** Returns whether the ceiling or redaction would hide a part of a permission prompt. */
@@ -140,10 +153,28 @@ export class EventMaker {
     const ceiling = lowerLevel(capture, ceilingOf(this.#settings, type));
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };
     // Check the complete payload first. Removing content must not hide a mistake.
-    throwIssues(validatePayload({ type, data } as unknown as AepEvent));
-    const lowered = lowerData(type, data, ceiling, { agent, subject, fields, redactor });
+    // A tool can return anything, which `lowerData` turns into an object or a string.
+    const checked = type === 'tool.completed' ? { ...data, result: '' } : data;
+    throwIssues(validatePayload({ type, data: checked } as unknown as AepEvent));
+    const maxBytes = this.#contentLimit(type, data, ceiling);
+    const lowered = lowerData(type, data, ceiling, { agent, subject, fields, redactor, maxBytes });
     if (lowered.failure !== undefined) onIssue({ type: 'redaction', error: lowered.failure });
     return lowered;
+  }
+
+  /** Returns the size to shorten a payload to, or undefined to leave it as it is. */
+  #contentLimit(type: string, data: JsonObject, ceiling: Capture): number | undefined {
+    const { maxEventBytes } = this.#settings;
+    if (ceiling === 'none' || ceiling === 'metadata' || !canShorten(type)) return undefined;
+    if (!isLargerThan(JSON.stringify(data), maxEventBytes)) return undefined;
+    this.#reportCut();
+    return maxEventBytes / 2;
+  }
+
+  #reportCut(): void {
+    const { maxEventBytes, onIssue } = this.#settings;
+    const problem = `content was cut to fit an Event of ${maxEventBytes} bytes`;
+    onIssue({ type: 'report', error: new EmitterError('too-large', problem, { path: '$.data' }) });
   }
 }
 

@@ -25,6 +25,7 @@ export type { EpochStore, SessionMemory, SessionChange } from './epoch-store.js'
 export type { Emitter, SessionOptions } from './emitter.js';
 export type { EmitterStats, FlushOptions, FlushOutcome } from './uploader.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';
+export type { Run, RunOptions, ToolCall, ToolOptions, ToolQuestion, Usage } from './run-types.js';
 export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
 export type {

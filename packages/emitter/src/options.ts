@@ -105,16 +105,21 @@ export interface EmitterOptions
   /** Receives every failed attempt to send. Its errors are ignored. */
   readonly onError?: (failure: TransportFailure) => void;
   /**
-   * Receives errors of the redaction pipeline, the epoch store and commands. After an error of the
-   * pipeline, the Event is sent at `metadata`. If a command gets no decision, it is answered
-   * `busy`. Errors of `onIssue` itself are ignored.
+   * Receives the problems that the emitter works around instead of throwing. Its own errors are
+   * ignored.
    */
   readonly onIssue?: (issue: EmitterIssue) => void;
 }
 
-/** An error of the redaction pipeline, the epoch store (`memory`) or a command. */
+/** A problem that the emitter has worked around. */
 export interface EmitterIssue {
-  readonly type: 'redaction' | 'memory' | 'command';
+  /**
+   * - `report`: part of a payload was replaced or cut, or a `Run` couldn't emit an Event.
+   * - `redaction`: the pipeline threw, so the Event was sent at `metadata`.
+   * - `memory`: the epoch store threw.
+   * - `command`: handling a command failed. Without a decision, it is answered `busy`.
+   */
+  readonly type: 'report' | 'redaction' | 'memory' | 'command';
   readonly error: unknown;
 }
 

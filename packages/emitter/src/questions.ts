@@ -53,14 +53,17 @@ export class Questions {
 
   /** Emits a question, and waits until an Event closes it. */
   async ask(question: Question): Promise<Decision> {
-    const { subject, run, timeoutMs = Infinity, signal } = question;
+    const { subject, run, cause, timeoutMs = Infinity, signal } = question;
     checkDuration('timeoutMs', timeoutMs);
     if (signal?.aborted === true) return { outcome: 'dismissed' };
 
     const data = toRequest(question, timeoutMs);
     const isHidden = data.kind === 'permission' && this.#events.hidesPrompt(question.prompt);
     const members = isHidden ? NOT_SHOWN : undefined;
-    const id = this.#session.emit('attention.requested', defined({ subject, run, data, members }));
+    const id = this.#session.emit(
+      'attention.requested',
+      defined({ subject, run, cause, data, members }),
+    );
     const result = Promise.withResolvers<Decision>();
     this.#open.set(id, { run, result, isHidden });
 

@@ -59,6 +59,11 @@ export class SessionRules extends SessionState {
     return this.hasEnded(run) || (this.#isNew && this.runs.evicted === 0 && !this.runs.has(run));
   }
 
+  /** Returns whether a tool call of this session has used an id. */
+  hasCall(id: string): boolean {
+    return this.findUnit({ type: 'tool.requested', data: { tool: { call_id: id } } }) !== undefined;
+  }
+
   /** Throws {@link EmitterError} if the Event would break a rule of the session. */
   check(event: Draft): void {
     const { type, cause = '' } = event;

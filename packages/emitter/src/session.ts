@@ -14,7 +14,6 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
-import { snapshot } from './check-input.js';
 import { type AnyEmission, createDraft, type Draft } from './draft.js';
 import type { Decision, Question, Session, SessionAttributes } from './emission.js';
 import type { SessionChange } from './epoch-store.js';
@@ -22,7 +21,10 @@ import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
 import { Questions } from './questions.js';
+import { OwnedRun, wrapRun } from './run.js';
+import type { Run, RunOptions } from './run-types.js';
 import type { SessionRules } from './session-rules.js';
+import { snapshot } from './snapshot.js';
 import { Steering } from './steering.js';
 import type { Uploader } from './uploader.js';
 
@@ -90,6 +92,21 @@ export class OwnedSession implements Session {
     return await this.questions.ask(typeof question === 'string' ? { prompt: question } : question);
   }
 
+  run<Result>(
+    options: string | RunOptions,
+    work: (run: Run) => Result | PromiseLike<Result>,
+  ): Promise<Result> {
+    return wrapRun(this.startRun(options), work);
+  }
+
+  startRun(options?: string | RunOptions): Run {
+    return new OwnedRun(this, options);
+  }
+
+  onIssue(error: unknown): void {
+    this.#host.settings.onIssue({ type: 'report', error });
+  }
+
   resumed(): Promise<void> {
     return this.steering.resumed();
   }
@@ -145,7 +162,7 @@ export class OwnedSession implements Session {
     const { time } = end;
     // An invalid end must throw before anything changes. `make` only checks it here, and uses no
     // position.
-    if (requests.length + calls.length > 0) this.events.make(end);
+    if (requests.length + calls.length > 0) this.events.make({ ...end, problems: [] });
     for (const subject of requests) {
       if (end.requests === 'timeout') this.emit('attention.timeout', { subject, time });
       else this.emit('attention.resolved', { subject, time, data: { resolution: 'dismissed' } });
@@ -261,7 +278,9 @@ const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
  * emitFromModel(session, { type: 'progress.status', data: { phase: 'build', percent: 40 } });
  */
 export function emitFromModel(session: Session, input: unknown): string {
-  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS);
+  const { value, problems } = snapshot(input, 'input', MODEL_LIMITS);
+  if (problems[0] !== undefined) throw problems[0];
+  const { type, ...emission } = value;
   if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) {
     throw new EmitterError('invalid-payload', `can only have ${MODEL_MEMBERS.join(', ')}`, {
       path: '$.input',

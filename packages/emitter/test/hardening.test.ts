@@ -30,39 +30,15 @@ async function rejected(data: unknown, options: Partial<EmitterOptions> = {}): P
   return code;
 }
 
-const cycle: Record<string, unknown> = {};
-cycle.self = { cycle };
 const deep = (levels: number): JsonObject =>
   JSON.parse('{"a":'.repeat(levels) + '1' + '}'.repeat(levels)) as JsonObject;
 
 describe('a payload', () => {
   it.each([
-    ['NaN', { a: Number.NaN }],
-    ['Infinity', { a: [Infinity] }],
-    ['a bigint', { a: 1n }],
-    ['a date', { a: new Date() }],
-    ['a map', { a: new Map() }],
-    ['a typed array', { a: new Uint8Array(3) }],
-    ['a function', { a: () => 1 }],
-    ['a symbol', { a: Symbol('x') }],
-    ['something that writes itself', { a: { toJSON: () => 'x' } }],
-    ['a cycle', cycle],
-    ['a hole', { a: [1, , 2] }],
-    ['undefined in a list', { a: [undefined] }],
-    ['too many levels', deep(64)],
-    ['a name with half of a character', { 'a\ud800': 1 }],
     ['a list', [1]],
     ['null', null],
     ['a text', 'x'],
     ['a date itself', new Date()],
-    [
-      'a getter that throws',
-      {
-        get a() {
-          throw new Error('no');
-        },
-      },
-    ],
     [
       'a proxy that throws',
       new Proxy(
@@ -75,7 +51,7 @@ describe('a payload', () => {
       ),
     ],
     ['a proxy that is gone', revoked()],
-  ])('emit rejects a payload with %s, and uses no position', async (_name, data) => {
+  ])('emit rejects a payload that is %s, and uses no position', async (_name, data) => {
     expect(await rejected(data)).toBe('invalid-payload');
   });
 
@@ -175,21 +151,8 @@ describe('a payload', () => {
     expect((await events())[0]!.data).toEqual({ a: { b: 1 } });
   });
 
-  it('emitter limits the size of the given payload and of the Event', async () => {
+  it('emitter limits the size of an Event', async () => {
     expect(await rejected({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
-    expect(await rejected({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe(
-      'too-large',
-    );
-    expect(
-      await rejected(
-        { text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) },
-        { maxEventBytes: Infinity },
-      ),
-    ).toBe('too-large');
-    // One value reached on very many ways.
-    let shared: JsonObject = { a: 'x'.repeat(1000) };
-    for (let level = 0; level < 40; level += 1) shared = { a: shared, b: shared };
-    expect(await rejected(shared)).toBe('too-large');
     // Removed content does not count for the size of the Event.
     const limit = 1000;
     const tool = { name: 'A' };

@@ -274,8 +274,6 @@ describe('an Event of a session', () => {
       'resource.citation.recorded',
       { citations: [{ source: {}, offset: { char: { start: 0, end: 1 }, page: { page: 1 } } }] },
     ],
-    ['tool.completed', { tool, result: [1, 2] }],
-    ['tool.requested', { tool, args: 'ls' }],
     ['progress.status', { percent: '5' }],
   ] as const)(
     'emit rejects an invalid payload: %s %j [E-029, T-039, T-040, T-047, T-049, T-056, T-078, T-080, T-237]',

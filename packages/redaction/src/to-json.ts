@@ -52,7 +52,7 @@ function copyObject(value: object, copy: (item: unknown) => unknown): unknown {
   return Object.fromEntries(membersOf(value, tag).map(([name, item]) => [name, copy(item)]));
 }
 
-function membersOf(value: object, tag: string): [string, unknown][] {
+function membersOf(value: object, tag: string): [name: string, item: unknown][] {
   if (DICTIONARIES.has(tag)) {
     return Array.from(value as Map<unknown, unknown>, ([name, item]) => [String(name), item]);
   }

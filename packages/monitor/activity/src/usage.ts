@@ -12,8 +12,10 @@ const MAX_MODELS = 100;
  * a plugin.
  */
 export function addUsage(step: Step): void {
-  const turn = findTurn(step);
   const { activity, data, time } = step;
+  // `@aepkit/emitter` reports each response, and repeats the totals for other consumers.
+  if (memberAt(data, 'aepkit.itemized') === true) return;
+  const turn = findTurn(step);
   const models = memberAt(data, 'models');
   const parts = Array.isArray(models)
     ? models.slice(0, MAX_MODELS).map(modelTokens)

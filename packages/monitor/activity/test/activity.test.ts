@@ -324,6 +324,17 @@ it('a call fails after its end if only a transcript knows it', () => {
 });
 
 describe('usage', () => {
+  it('totals that repeat the usage of each response are not counted again', () => {
+    const event = writer();
+    const data = { 'gen_ai.usage.input_tokens': 5, 'aepkit.itemized': true };
+    const { activity } = read([
+      event('run.started', { run: 'r' }),
+      event('x.aepkit.run.usage', { run: 'r', data: { models: [{ input: 5 }] } }),
+      event('run.finished', { run: 'r', data }),
+    ]);
+    expect(activity.inputTokens).toBe(5);
+  });
+
   it('is what the end of a turn and later reports state together', () => {
     const event = writer();
     const models = [

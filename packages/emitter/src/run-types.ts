@@ -1,0 +1,100 @@
+// Public types of `session.run`.
+import type { PayloadOf } from '@aepkit/taxonomy';
+
+/** Options of `session.run` and `session.startRun`. A string is short for `{ prompt }`. */
+export interface RunOptions {
+  /** What the agent was asked to do. */
+  readonly prompt?: string | undefined;
+  /** What started the turn. Default `user`. */
+  readonly trigger?: PayloadOf<'run.started'>['trigger'];
+}
+
+/** The question to ask before a tool runs. A string is short for `{ prompt }`. */
+export interface ToolQuestion {
+  /** Default: the name of the tool and all of its arguments. */
+  readonly prompt?: string;
+  /** How long to wait before the call counts as denied, in milliseconds. Default: no limit. */
+  readonly timeoutMs?: number;
+  /** Withdraws the question, which denies the call. */
+  readonly signal?: AbortSignal;
+}
+
+/** Options of `run.tool`. */
+export interface ToolOptions {
+  /** Runs the tool only if a person allows it. `true` shows them its name and arguments. */
+  readonly ask?: boolean | string | ToolQuestion | undefined;
+  /** The model's id for the call. Without one, or if it was used before, it gets a new id. */
+  readonly callId?: string | undefined;
+}
+
+/** What one response of a model used. Counts default to 0. */
+export interface Usage {
+  /** The provider's id of the model, which the monitor uses to look up its price. */
+  readonly model?: string | undefined;
+  /** All input tokens, including those read from or written to the cache. */
+  readonly inputTokens?: number | undefined;
+  /** All output tokens, including reasoning. */
+  readonly outputTokens?: number | undefined;
+  readonly cacheReadTokens?: number | undefined;
+  readonly cacheWriteTokens?: number | undefined;
+  /** What you were charged, in US dollars. Without it, the monitor estimates from list prices. */
+  readonly costUsd?: number | undefined;
+}
+
+/**
+ * A turn: one prompt and the work that follows (AEP-0002 §5.3). Problems with reporting never reach
+ * your code, and go to the emitter's `onIssue`. Only the first of `finish`, `fail` and `cancel`
+ * counts.
+ */
+export interface Run {
+  /** The `run` attribute of its Events. */
+  readonly id: string;
+  /** Aborts when a person stops the turn or its session. */
+  readonly signal: AbortSignal;
+  /**
+   * Calls `execute(args, { signal })`, and reports the call with its duration and outcome. You get
+   * the very value that `execute` returned or threw. It passes a {@link checkpoint} first.
+   *
+   * With `ask`, it rejects like {@link ToolCall.ask} unless a person allows the call.
+   *
+   * @example
+   * const receipt = await run.tool('refund', { order: 4711 }, refund, { ask: true });
+   */
+  tool<Args, Result>(
+    name: string,
+    args: Args,
+    execute: (args: Args, context: { readonly signal: AbortSignal }) => Result,
+    options?: ToolOptions,
+  ): Promise<Awaited<Result>>;
+  /** Reports the start of a call that a framework runs for you. Otherwise, use {@link tool}. */
+  startTool(name: string, args: unknown, callId?: string): ToolCall;
+  /** Waits while the session is paused, then rejects with the reason of `signal` after a stop. */
+  checkpoint(): Promise<void>;
+  /**
+   * Reports the tokens of one response as `x.aepkit.run.usage`, so its cost shows at once.
+   * `run.finished` carries the totals.
+   *
+   * @example
+   * run.usage({ model: 'claude-sonnet-4-5', inputTokens: 1200, outputTokens: 80 });
+   */
+  usage(usage: Usage): void;
+  /** Ends the turn, optionally with the agent's final message. */
+  finish(summary?: string): void;
+  /** Ends the turn as failed, or as cancelled after a stop or for an `AbortError`. */
+  fail(error: unknown): void;
+  /** Ends the turn as cancelled. */
+  cancel(): void;
+}
+
+/** A tool call in progress. Only its first end counts. */
+export interface ToolCall {
+  /**
+   * Resolves if a person allows the call. Otherwise it ends the call, and rejects with
+   * {@link EmitterError} `denied`, with an error of `session.ask`, or with the reason of
+   * `run.signal` after a stop.
+   */
+  ask(question?: string | ToolQuestion): Promise<void>;
+  /** `durationMs` defaults to the time since the call started, or since it was allowed. */
+  complete(result?: unknown, durationMs?: number): void;
+  fail(error: unknown, durationMs?: number): void;
+}

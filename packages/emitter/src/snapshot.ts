@@ -1,0 +1,147 @@
+// Copies a payload as JSON. Tools return all kinds of values, and none of them may break `emit`.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { formatPath, isObject } from '@aepkit/utils';
+
+import { EmitterError } from './errors.js';
+
+/** What each value adds to the length of a payload, so `maxLength` also limits their number. */
+const VALUE_LENGTH = 16;
+const OVERFLOW = new RangeError('the payload is too large');
+
+interface SnapshotLimits {
+  readonly maxDepth: number;
+  /** Characters in all names and strings, plus `VALUE_LENGTH` for each value. */
+  readonly maxLength: number;
+}
+
+interface Snapshot {
+  readonly value: JsonObject;
+  /** The first problem of each kind. `too-large` means that something was left out. */
+  readonly problems: readonly EmitterError[];
+}
+
+/**
+ * Copies an object as `JSON.stringify` would write it, with lone surrogates as U+FFFD. Each member
+ * is read once, so a getter can't return something else after the check.
+ *
+ * Where `JSON.stringify` would throw, the copy has a placeholder. A member of `root` that exceeds
+ * `maxLength` is left out whole, because a cut could hide a secret from redaction.
+ *
+ * Throws {@link EmitterError} `invalid-payload` only if `root` itself isn't an object.
+ *
+ * @param name start of the path in errors
+ */
+export function snapshot(root: unknown, name: string, limits: SnapshotLimits): Snapshot {
+  const copier = new Copier(limits);
+  const value = copier.member({ [name]: root }, name);
+  if (!isObject(value)) {
+    throw new EmitterError('invalid-payload', 'must be an object', { path: `$.${name}` });
+  }
+  return { value, problems: [...copier.problems.values()] };
+}
+
+class Copier {
+  readonly problems = new Map<string, EmitterError>();
+  readonly #limits: SnapshotLimits;
+  readonly #path: (string | number)[] = [];
+  readonly #ancestors: object[] = [];
+  #length = 0;
+
+  constructor(limits: SnapshotLimits) {
+    this.#limits = limits;
+  }
+
+  /** Returns undefined for a member that JSON leaves out. */
+  member(holder: object, key: string | number): JsonValue | undefined {
+    const lengthBefore = this.#length;
+    const depth = this.#path.push(key);
+    try {
+      this.#count(VALUE_LENGTH + (typeof key === 'string' ? key.length : 0));
+      return this.#copy(this.#unwrap(Reflect.get(holder, key), key));
+    } catch (error) {
+      if (error !== OVERFLOW) {
+        this.#report('invalid-payload', 'threw when it was read', error);
+        return '[Unreadable]';
+      }
+      if (depth > 2) throw error;
+      this.#length = lengthBefore;
+      this.#report('too-large', 'is too large, and was left out');
+      return undefined;
+    } finally {
+      this.#path.pop();
+    }
+  }
+
+  /** The steps that `JSON.stringify` takes before it looks at the type of a value. */
+  #unwrap(given: unknown, key: string | number): unknown {
+    if (given === null || (typeof given !== 'object' && typeof given !== 'bigint')) return given;
+    // Check before `toJSON` or `Object.keys` builds a list with an item for every byte.
+    if (ArrayBuffer.isView(given) && given.byteLength * VALUE_LENGTH > this.#limits.maxLength) {
+      throw OVERFLOW;
+    }
+    const { toJSON } = given as { toJSON?: unknown };
+    const value: unknown = typeof toJSON === 'function' ? toJSON.call(given, String(key)) : given;
+    const isBoxed = value instanceof String || value instanceof Number || value instanceof Boolean;
+    return isBoxed ? value.valueOf() : value;
+  }
+
+  #copy(value: unknown): JsonValue | undefined {
+    if (typeof value === 'string') {
+      this.#count(value.length);
+      return value.toWellFormed();
+    }
+    if (typeof value === 'boolean' || value === null) return value;
+    // Adding 0 turns -0 into 0.
+    if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
+    if (typeof value === 'bigint') {
+      this.#report('invalid-payload', 'is a bigint, and was converted to a string');
+      return this.#copy(String(value));
+    }
+    return typeof value === 'object' ? this.#copyContainer(value) : undefined;
+  }
+
+  #copyContainer(value: object): JsonValue {
+    if (this.#ancestors.includes(value)) {
+      this.#report('invalid-payload', 'contains itself');
+      return '[Circular]';
+    }
+    if (this.#path.length > this.#limits.maxDepth) {
+      this.#report('too-large', 'is nested too deeply, and was left out');
+      return '…';
+    }
+    this.#ancestors.push(value);
+    try {
+      return Array.isArray(value) ? this.#copyArray(value) : this.#copyObject(value);
+    } finally {
+      this.#ancestors.pop();
+    }
+  }
+
+  #copyArray(value: readonly unknown[]): JsonValue {
+    const items: JsonValue[] = [];
+    const { length } = value;
+    for (let index = 0; index < length; index += 1) items.push(this.member(value, index) ?? null);
+    return items;
+  }
+
+  #copyObject(value: object): JsonValue {
+    const members: [name: string, item: JsonValue][] = [];
+    for (const key of Object.keys(value)) {
+      const item = this.member(value, key);
+      if (item !== undefined) members.push([key.toWellFormed(), item]);
+    }
+    // Unlike an assignment, this treats `__proto__` as a name like any other.
+    return Object.fromEntries(members);
+  }
+
+  #count(length: number): void {
+    this.#length += length;
+    if (this.#length > this.#limits.maxLength) throw OVERFLOW;
+  }
+
+  #report(code: 'invalid-payload' | 'too-large', message: string, cause?: unknown): void {
+    if (this.problems.has(message)) return;
+    const path = formatPath(this.#path);
+    this.problems.set(message, new EmitterError(code, message, { path, cause }));
+  }
+}
