@@ -121,12 +121,13 @@ describe('hook calls without a collector', () => {
   );
 });
 
-/** Answers every call with the same status. */
-const answering = (home: string, status: number): Promise<FakeCollector> =>
-  fakeCollector(
-    home,
-    (socket) => void socket.end(`HTTP/1.1 ${status} Whatever\r\ncontent-length: 2\r\n\r\n{}`),
-  );
+/** Answers every call with the same status, in the form that a collector uses. */
+function answering(home: string, status: number): Promise<FakeCollector> {
+  const body = status < 300 ? '{"accepted":1}' : '{"error":"whatever","detail":"no"}';
+  const head = `content-type: application/json\r\ncontent-length: ${body.length}`;
+  const response = `HTTP/1.1 ${status} Whatever\r\n${head}\r\n\r\n${body}`;
+  return fakeCollector(home, (socket) => void socket.end(response));
+}
 
 describe('the hook command', () => {
   const payload = '{"session_id":"s","hook_event_name":"UserPromptSubmit","prompt":"secret"}';
@@ -143,7 +144,7 @@ describe('the hook command', () => {
   };
 
   it.each([
-    [200, 0],
+    [200, 1],
     [202, 0],
     [400, 0],
     [401, 1],

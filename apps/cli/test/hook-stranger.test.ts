@@ -11,7 +11,7 @@ const payload =
   '{"session_id":"s","hook_event_name":"UserPromptSubmit","prompt":"secret","prompt_id":"p"}';
 const TOKEN = 'a-token-of-the-owner';
 const accept = (socket: Socket): void =>
-  void socket.end('HTTP/1.1 202 Accepted\r\ncontent-length: 0\r\n\r\n');
+  void socket.end('HTTP/1.1 202 Accepted\r\ncontent-type: application/json\r\n\r\n{"accepted":1}');
 /** Everything that another user may see. */
 const ASKED = new RegExp(
   `^GET /hooks/[a-z-]+ HTTP/1.1\r\nhost: 127.0.0.1:\\d+\r\n${PROOF_HEADER}: ([0-9A-Z]{26} [0-9a-f]{64})\r\n\r\n$`,

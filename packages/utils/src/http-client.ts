@@ -81,6 +81,23 @@ export async function responseObject(
   return isObject(value) ? value : {};
 }
 
+const HTML_TAG = /<(?:!doctype|html|head|body|meta|title|script|form|div|h1|p|a)[\s>]/i;
+
+/**
+ * Returns whether a response is meant for a browser. Login walls, captive portals and bot checks
+ * answer a POST with a page and a 2xx status, which must not count as a delivery. Consumes the body
+ * unless it is JSON. Never rejects.
+ */
+export async function isWebPage(response: Response): Promise<boolean> {
+  // The bot check of AWS WAF is a 202, and has no body unless the client accepts HTML.
+  if (response.headers.has('x-amzn-waf-action')) return true;
+  const type = response.headers.get('content-type') ?? '';
+  if (/json/i.test(type)) return false;
+  // The type alone proves little: Express and Flask label even an empty response as HTML.
+  const text = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
+  return text === undefined ? /html/i.test(type) : HTML_TAG.test(text);
+}
+
 /**
  * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that
  * doubles with each failure. So clients that failed together do not retry together.

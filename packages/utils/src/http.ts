@@ -4,6 +4,7 @@ export {
   endpointUrl,
   type FetchLike,
   isTemporaryStatus,
+  isWebPage,
   parseRetryAfter,
   resolveBelow,
   responseObject,

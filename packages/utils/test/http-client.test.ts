@@ -4,6 +4,7 @@ import {
   backoffMs,
   bearer,
   endpointUrl,
+  isWebPage,
   parseRetryAfter,
   responseObject,
   responseText,
@@ -85,6 +86,18 @@ describe('responses', () => {
       ),
     ).toEqual({});
   });
+});
+
+it.each<[string, boolean, string, Record<string, string>]>([
+  ['a login page', true, '<!DOCTYPE html><form>', { 'content-type': 'text/html' }],
+  ['a page with the wrong type', true, '\n<html lang="en">', {}],
+  ['a huge page', true, ' '.repeat(100_000), { 'content-type': 'text/html; charset=utf-8' }],
+  ['a bot check without a body', true, '', { 'x-amzn-waf-action': 'challenge' }],
+  ['a word that is labelled as HTML', false, 'Accepted', { 'content-type': 'text/html' }],
+  ['JSON that quotes a tag', false, '{"text":"<p>"}', { 'content-type': 'application/json' }],
+  ['XML', false, '<?xml version="1.0"?><Response/>', { 'content-type': 'text/xml' }],
+])('isWebPage of %s is %s', async (_what, expected, body, headers) => {
+  expect(await isWebPage(new Response(body, { headers }))).toBe(expected);
 });
 
 describe('retries', () => {

@@ -1,7 +1,8 @@
 import { AEP_VERSION } from '@aepkit/envelope';
-import { type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/http';
+import { type FetchLike, isWebPage, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import type { ClientOptions } from '../client.js';
+import { ClientError } from '../errors.js';
 import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
 import { routeUrl } from '../route-url.js';
 import { requestHeaders } from './request-headers.js';
@@ -44,6 +45,12 @@ function createPost(options: HttpUploaderOptions): PostBatch {
       redirect: 'manual',
       credentials: 'omit',
     });
+    if (response.ok && (await isWebPage(response))) {
+      throw new ClientError(
+        'unexpected-response',
+        `the answer is a web page with status ${response.status}, such as the login page of a proxy. Check the URL, and let requests to it pass the proxy`,
+      );
+    }
     return {
       status: response.status,
       // Read the body of a 202 as well, so that the connection can be reused.

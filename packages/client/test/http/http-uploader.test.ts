@@ -255,6 +255,18 @@ describe('HttpUploader', () => {
     expect(seen).toHaveLength(1);
   });
 
+  it.each([200, 202])(
+    'HttpUploader does not take a login page with %i for a receipt',
+    async (status) => {
+      const { emitter } = setup([new Response('<html><form>', { status })]);
+      expect(await failure(emitter.send(buildWire()))).toMatchObject({
+        code: 'unexpected-response',
+        accepted: 0,
+        message: expect.stringContaining('login page'),
+      });
+    },
+  );
+
   it('HttpUploader recognises a redirect as browsers report it', async () => {
     const opaque = Object.defineProperty(new Response(null), 'status', { value: 0 });
     const { emitter } = setup([opaque]);

@@ -8,7 +8,7 @@ import type { HookCall, HookTarget } from './hook-target.js';
 import { EXPECTS_JSON_HEADER } from './protocol/output.js';
 import { type LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from './protocol/pause-point.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
-import { ResponseReader } from './response-reader.js';
+import { type ResponseHead, ResponseReader } from './response-reader.js';
 
 /**
  * A request to the route for hooks. A new call also has its idempotency key, and may wait for a
@@ -44,13 +44,16 @@ const MAX_DECISION_BYTES = 262_144;
  */
 export const APPROVAL_SLACK_MS = 3000;
 
-/** An error response of the collector. */
+/** An error response of the collector, or of a proxy in front of it. */
 export class StatusError extends Error {
   readonly status: number;
+  /** Only the collector can tell that a call itself is at fault. */
+  readonly isFromCollector: boolean;
 
-  constructor(status: number, message: string) {
-    super(message);
+  constructor({ host }: URL, status: number, body: string) {
+    super(`${host} answered ${status}: ${body}`);
     this.status = status;
+    this.isFromCollector = /\{"error":"[\w-]+","detail":/.test(body);
   }
 }
 
@@ -104,17 +107,35 @@ export async function postHook(
 
     const { status, headers } = head;
     if (status < 300) {
+      if (!isPending) checkAcknowledgement(url, request, head);
       const hasBody = isPending || request.type === TICKET_TYPE;
       const body = await responses.body(hasBody ? MAX_DECISION_BYTES : 0);
       const expectsJson = headers.has(EXPECTS_JSON_HEADER);
       return { body, ticket: headers.get(TICKET_HEADER), expectsJson };
     }
     const detail = await responses.body(MAX_ERROR_BYTES);
-    throw new StatusError(status, `${url.host} answered ${status}: ${detail}`);
+    throw new StatusError(url, status, detail);
   } finally {
     clearTimeout(timer);
     socket.destroy();
   }
+}
+
+/**
+ * A certificate only proves the host, where a proxy may answer with its login page. The collector
+ * answers in JSON, and acknowledges a call that does not wait with 202.
+ */
+function checkAcknowledgement(
+  url: URL,
+  { type }: HookRequest,
+  { status, headers }: ResponseHead,
+): void {
+  const isCall = type === 'application/json' || type === 'application/x-ndjson';
+  const isJson = headers.get('content-type')?.startsWith('application/json') === true;
+  if (!isCall || (status === 202 && isJson)) return;
+  throw new Error(
+    `${url.host} answered ${status}, but not as a collector does. Check AEP_URL, and that no proxy asks for a login`,
+  );
 }
 
 /**

@@ -32,12 +32,12 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
     return 'taken';
   } catch (error) {
     report(error);
-    return error instanceof StatusError ? classifyStatus(error.status) : 'failed';
+    return error instanceof StatusError ? classifyStatus(error) : 'failed';
   }
 }
 
-function classifyStatus(status: number): SendResult {
+function classifyStatus({ status, isFromCollector }: StatusError): SendResult {
   if (status === 413) return 'too-large';
-  const isClientError = status >= 400 && status < 500;
+  const isClientError = isFromCollector && status >= 400 && status < 500;
   return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
 }

@@ -8,5 +8,11 @@ export {
   toLogRecord,
 } from './log-record.js';
 export { CONTENT_TYPES, type Encoding, findEncoding } from './messages.js';
-export { decodeResponse, encodeFailure, encodeResponse, type Rejection } from './responses.js';
+export {
+  decodeResponse,
+  encodeFailure,
+  encodeResponse,
+  isAcknowledgement,
+  type Rejection,
+} from './responses.js';
 export { OWN_SCOPE, type Span, type SpanEvent, type SpanLink } from './span.js';

@@ -1,7 +1,11 @@
-import { ignoreErrors, own, ownString } from '@aepkit/utils';
+import { ignoreErrors, isObject, own, ownString } from '@aepkit/utils';
 
-import { decodeMessage, encodeMessage, type Encoding } from './messages.js';
+import { decodeMessage, encodeMessage, type Encoding, findEncoding } from './messages.js';
 import { readInteger } from './values.js';
+
+const PARTIAL_SUCCESS_TAG = 0x0a;
+/** Members of a JSON response that turn the caller away. */
+const REFUSAL = /error|log.?in|sign.?in|redirect|auth/i;
 
 /** Items that a receiver has not taken, and its reason. */
 export interface Rejection {
@@ -35,4 +39,27 @@ export function decodeResponse(bytes: Uint8Array, encoding: Encoding, status: nu
     rejected: Math.max(0, Number(rejected ?? 0)),
     message: ownString(partial, 'errorMessage') ?? ownString(body, 'message') ?? '',
   };
+}
+
+/**
+ * Returns whether a 2xx response comes from an OTLP receiver, and not from something in
+ * front of it, such as a proxy that asks for a login. Besides what OTLP prescribes, it accepts what
+ * lax receivers send: a bare `OK`, or JSON that reports no error.
+ */
+export function isAcknowledgement(
+  { status, headers }: Pick<Response, 'status' | 'headers'>,
+  bytes: Uint8Array,
+): boolean {
+  const contentType = headers.get('content-type');
+  // A bot check can be an empty 202. OTLP itself only knows 200.
+  if (status !== 200 && /html/i.test(contentType ?? '')) return false;
+  const text = Buffer.from(bytes).toString().trim();
+  if (/^(?:ok|accepted|success)?$/i.test(text)) return true;
+
+  const json = ignoreErrors(() => decodeMessage('Response', bytes, 'json'));
+  if (isObject(json)) return !Object.keys(json).some((key) => REFUSAL.test(key) && json[key]);
+  // Almost any text passes for unknown fields of protobuf, so the only known one must come first.
+  const isProtobuf = contentType === null || findEncoding(contentType) === 'protobuf';
+  if (!isProtobuf || bytes[0] !== PARTIAL_SUCCESS_TAG) return false;
+  return ignoreErrors(() => decodeMessage('Response', bytes, 'protobuf')) !== undefined;
 }

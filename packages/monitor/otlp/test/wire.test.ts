@@ -10,6 +10,7 @@ import {
   encodeFailure,
   encodeResponse,
   encodeTraces,
+  isAcknowledgement,
 } from '../src/index.js';
 import { buildSpan, idOf, TRACE_ID } from './support.js';
 
@@ -57,6 +58,23 @@ describe.each(['protobuf', 'json'] as const)('in %s', (encoding) => {
     expect(decodeResponse(encodeFailure(encoding, 'no'), encoding, 400).message).toBe('no');
     expect(decodeResponse(Buffer.from('OK'), encoding, 200)).toEqual({ rejected: 0, message: '' });
   });
+});
+
+it.each<[string | Uint8Array, string | null, boolean]>([
+  ['', null, true],
+  [encodeResponse('protobuf', { rejected: 0, message: '' }), 'application/x-protobuf', true],
+  [encodeResponse('protobuf', { rejected: 2, message: 'too old' }), null, true],
+  ['{"partialSuccess":{"errorMessage":"deprecated"}}', 'application/json', true],
+  ['{"id":"job-1","error":null}', 'application/json', true],
+  ['OK\n', 'text/plain', true],
+  ['\n<html>Sign in</html>', 'text/html', false],
+  ['<html>Sign in</html>', 'application/x-protobuf', false],
+  ['Please log in', null, false],
+  ['{"error":"unauthorized"}', 'application/json', false],
+  ['{"loginUrl":"/sso"}', 'application/json', false],
+])('isAcknowledgement of %j in %s is %s', (body, type, expected) => {
+  const headers = new Headers(type === null ? {} : { 'content-type': type });
+  expect(isAcknowledgement({ status: 200, headers }, Buffer.from(body))).toBe(expected);
 });
 
 describe('decodeTraces', () => {

@@ -1,6 +1,7 @@
 // The interface, the errors and the HTTP request that all channels share.
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { isWebPage } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 
@@ -40,8 +41,7 @@ export interface PostOptions {
 }
 
 /**
- * Sends a request to a service. It does not follow redirects or read the response. Rejects with
- * {@link SendError}.
+ * Sends a request to a service. It does not follow redirects. Rejects with {@link SendError}.
  *
  * @param remedy ends the message if the server rejects the request
  */
@@ -69,7 +69,12 @@ export async function post(
       `cannot reach ${host}: ${cause}. Check the address and your network`,
     );
   });
+  const isPage = response.ok && (await isWebPage(response));
   await response.body?.cancel().catch(() => undefined);
+  if (isPage) {
+    const message = `${host} answered with a web page, such as the login page of a proxy. ${remedy}`;
+    throw new SendError('unavailable', message);
+  }
   if (response.status === 429 || response.status >= 500) {
     throw new SendError('unavailable', `${host} answered ${response.status}. Try again later`);
   }

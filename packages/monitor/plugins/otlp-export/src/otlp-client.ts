@@ -3,6 +3,7 @@ import {
   decodeResponse,
   type Encoding,
   findEncoding,
+  isAcknowledgement,
   type Rejection,
 } from '@aepkit/otlp';
 import type { Log } from '@aepkit/plugin';
@@ -33,7 +34,9 @@ class ReceiverError extends CodedError<'batch-rejected'> {
 
   constructor({ status, message, retryAfterMs }: Answer) {
     const isRedirect = status >= 300 && status < 400;
-    const advice = isRedirect ? 'Set otlp-export to the new address' : ADVICE[status];
+    const advice = isRedirect
+      ? 'Set otlp-export to the new address, unless that is a login page'
+      : ADVICE[status];
     const reason = message === '' ? '' : ` (${message})`;
     super(
       'batch-rejected',
@@ -124,9 +127,15 @@ export class OtlpClient {
         signal,
       });
       const { status } = response;
+      const bytes = await readStart(response);
+      if (response.ok && !isAcknowledgement(response, bytes)) {
+        throw new Error(
+          `it answered ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
+        );
+      }
       // Some receivers respond in JSON, whatever they were sent.
       const encoding = findEncoding(response.headers.get('content-type')) ?? 'protobuf';
-      const { rejected, message } = decodeResponse(await readStart(response), encoding, status);
+      const { rejected, message } = decodeResponse(bytes, encoding, status);
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
       return { status, rejected, message: this.#hideSecrets(message), retryAfterMs };
     });

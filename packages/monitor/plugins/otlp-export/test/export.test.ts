@@ -155,6 +155,12 @@ it.each<[string, (response: ServerResponse) => unknown, RegExp]>([
     (response) => response.writeHead(307, { location: '/elsewhere' }).end(),
     /307.*new address/,
   ],
+  ['is behind a login page', (response) => response.end('<html>Sign in'), /200, but not in OTLP/],
+  [
+    'is behind a bot check',
+    (response) => response.writeHead(202, { 'content-type': 'text/html' }).end(),
+    /202, but not in OTLP/,
+  ],
   ['breaks the connection', (response) => response.destroy(), /closed/],
 ])('loses nothing while the receiver %s, and says so', async (_what, respond, reason) => {
   const t = await start({ 'otlp-headers': `authorization=Bearer ${SECRET}`, 'keep-days': 1 });
@@ -169,7 +175,7 @@ it.each<[string, (response: ServerResponse) => unknown, RegExp]>([
 
   t.receiver.respond = (response) => response.end();
   await t.caughtUp();
-  expect(t.receiver.accepted).toHaveLength(3);
+  expect(await t.states()).toMatchObject([{ sent: 3, rejected: 0 }]);
   expect(t.receiver.received.every(({ request }) => request.url === '/v1/traces')).toBe(true);
   expect(JSON.stringify(t.log.messages)).not.toContain(SECRET);
 });

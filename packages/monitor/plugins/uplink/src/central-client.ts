@@ -65,12 +65,12 @@ export function createCentralClient(
       const response = await fetch(url + path, {
         ...init,
         headers: { ...headers, ...bearer(token) },
-        redirect: 'error',
+        redirect: 'manual',
         signal,
       });
       const body = await responseObject(response);
       if (response.status === expectedStatus) return { body, headers: response.headers };
-      throw toCentralError(response, body, token);
+      throw response.status < 400 ? notACollector() : toCentralError(response, body, token);
     });
   }
 
@@ -79,7 +79,7 @@ export function createCentralClient(
     async offset(): Promise<number> {
       const { offset } = (await request(`api/uplinks/${id}`, 200)).body;
       if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
-        throw new CentralError('not-a-collector', 'it is not a collector. Check the URL');
+        throw notACollector();
       }
       return offset;
     },
@@ -101,10 +101,18 @@ export function createCentralClient(
         ...(isKeyless ? { [KEYLESS_HEADER]: 'true' } : {}),
       };
       const response = await request('api/import/events', 202, { method: 'POST', body, headers });
+      if (response.body.accepted !== events.length) throw notACollector();
       const leftOut = new Set(response.headers.get(LEFT_OUT_HEADER)?.split(','));
       return events.filter((_, index) => !leftOut.has(String(index)));
     },
   };
+}
+
+function notACollector(): CentralError {
+  return new CentralError(
+    'not-a-collector',
+    "the answer is not a collector's. Check the URL, and that no proxy redirects it or asks for a login",
+  );
 }
 
 function toCentralError(

@@ -4,10 +4,11 @@ import type { AddressInfo } from 'node:net';
 
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { openHistory } from '@aepkit/history';
-import { tempDir } from '@aepkit/testkit';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
+import { createCentralClient } from '../src/central-client.js';
 import { UplinkUploader } from '../src/uploader.js';
 
 it.each([429, 503])(
@@ -37,3 +38,21 @@ it.each([429, 503])(
     await history.close();
   },
 );
+
+it.each([
+  [200, '<html>Sign in'],
+  [202, '<html>Checking your browser'],
+  [202, '{"status":"queued"}'],
+  [202, '{"accepted":0}'],
+  [302, ''],
+])('the uplink does not take %i with %j for an acknowledgement', async (status, body) => {
+  await using server = createServer((_request, response) =>
+    response.writeHead(status, { location: '/login', connection: 'close' }).end(body),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const settings = { url, token: undefined, capture: 'metadata', acceptsDecisions: false } as const;
+  const central = createCentralClient(settings, 'laptop', new AbortController().signal);
+  const sending = central.send([buildWire()], { after: 0, through: 1, isKeyless: false });
+  await expect(sending).rejects.toMatchObject({ code: 'not-a-collector' });
+});
