@@ -740,6 +740,10 @@ importers:
       '@aepkit/weida':
         specifier: workspace:^
         version: link:../weida
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
 
   packages/cloudevents:
     dependencies:
@@ -1430,6 +1434,10 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/monitor/otlp:
     dependencies:

@@ -154,6 +154,41 @@ describe('the reconciler, with /proc of Linux', () => {
     expect(live.reconciler().mayStillWait(request)).toBe(false);
   });
 
+  it('sees a dialog only while the agent says that it waits', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    expect(live.reconciler().showsDialog(request)).toBe(false);
+    live.setStatus(process.pid, { status: 'waiting' });
+    expect(live.reconciler().showsDialog(request)).toBe(true);
+    expect(live.reconciler().showsDialog({ ...request, session: 'unknown' })).toBe(false);
+    live.setStatus(process.pid, { status: 'busy' });
+    expect(live.reconciler().showsDialog(request)).toBe(false);
+  });
+
+  it('suspects an exit once the status file that used to work is gone', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    live.setStatus(process.pid, { status: 'waiting' });
+    await live.look();
+    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    rmSync(dir.file('sessions', `${process.pid}.json`));
+    expect(live.reconciler().mayBeExiting(request)).toBe(true);
+  });
+
+  it("doesn't offer a session for steering under another agent's name, or after its end", async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const name = { agent: 'claude-code', session: live.session };
+    await live.ask(process.name);
+    expect(live.reconciler().list()).toEqual([name]);
+    expect(live.reconciler().find(name)).toMatchObject({ process: process.name });
+    expect(live.reconciler().find({ ...name, agent: 'codex' })).toBeUndefined();
+
+    await live.hook(process.name, 'SessionEnd');
+    expect(live.reconciler().list()).toEqual([]);
+    expect(live.reconciler().find(name)).toBeUndefined();
+  });
+
   it('notices Esc that came while no collector ran', async () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
     await live.ask(process.name);
