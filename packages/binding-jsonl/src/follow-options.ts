@@ -88,7 +88,13 @@ export interface FollowOptions extends LineReaderOptions {
 
 /** {@link FollowOptions} with defaults. */
 export type FollowSettings = FollowOptions &
-  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
+  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>> & {
+    /** Returns the names beside a file that may be its rotated files. Default: all of its folder. */
+    readonly listSiblings?: ListSiblings | undefined;
+  };
+
+/** See {@link FollowSettings}. Undefined makes the follower list the folder itself. */
+export type ListSiblings = (path: string) => Promise<readonly string[] | undefined>;
 
 /** Adds defaults. Throws RangeError, or {@link JsonlFollowError} `invalid-position`. */
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {

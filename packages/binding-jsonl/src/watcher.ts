@@ -67,10 +67,10 @@ export class Watcher {
 
   /** Returns the rotated files, oldest first. */
   async rotatedFiles(): Promise<FoundFile[]> {
-    const { isRotated = isRotatedName } = this.#settings;
+    const { isRotated = isRotatedName, listSiblings } = this.#settings;
     const files = new Map<string, FoundFile>();
     for (const log of this.#paths) {
-      const names = (await orMissing(readdir(dirname(log)))) ?? [];
+      const names = (await listSiblings?.(log)) ?? (await orMissing(readdir(dirname(log)))) ?? [];
       for (const name of names.filter((each) => isRotated(each, basename(log))).sort()) {
         const path = join(dirname(log), name);
         const stats = await statPath(path);

@@ -38,7 +38,7 @@ describe('findLogs', () => {
       [['-']],
       [[packed]],
     ]);
-    expect(left.sort()).toEqual([packed, dir.file('b', 'round'), other].sort());
+    expect(left.sort()).toEqual([packed, other].sort());
     await expect(findLogs([dir.file('none')], () => undefined)).rejects.toMatchObject({
       code: 'unreadable',
     });
@@ -59,9 +59,9 @@ describe('findLogs', () => {
     symlinkSync('real.jsonl', dir.file('linked.jsonl'));
     const left: string[] = [];
     const groups = await findLogs([dir.path], (path) => left.push(path));
-    expect(groups).toEqual([[[dir.file('linked.jsonl')]], [[dir.file('real.jsonl')]]]);
+    expect(groups).toEqual([[[dir.file('real.jsonl')]]]);
     expect(left.sort()).toEqual(
-      ['folder', 'nowhere', 'self', 'zero'].map((name) => dir.file(`${name}.jsonl`)),
+      ['nowhere', 'self', 'zero'].map((name) => dir.file(`${name}.jsonl`)),
     );
   });
 

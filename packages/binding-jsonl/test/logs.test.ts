@@ -1,4 +1,5 @@
-import { mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
+import { mkdir, readdir, utimes, writeFile } from 'node:fs/promises';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -65,12 +66,12 @@ it('followLogs reports a subfolder that it cannot read, and reads the others', a
     await mkdir(dir.file(folder));
     await writeFile(dir.file(folder, 's.jsonl'), `${EVENTS[index]!.json}\n`);
   }
-  const seen: string[] = [];
-  const onNote: FollowLogsOptions['onNote'] = (_, { type }) =>
-    type === 'unreadable' && seen.push(type);
-  for await (const { event } of followLogs(dir.path, { once: true, onNote })) {
-    seen.push(event.id);
-    await rm(dir.file('b'), { recursive: true, force: true });
-  }
-  expect(seen).toEqual(['a1', 'unreadable', 'a3']);
+  await writeFile(dir.file('a', 'notes.txt'), '');
+  const notes: string[] = [];
+  const onNote: FollowLogsOptions['onNote'] = (_, { type }) => {
+    if (type === 'left-out') rmSync(dir.file('b'), { recursive: true });
+    if (type !== 'opened') notes.push(type);
+  };
+  expect(await readIds(dir.path, { onNote })).toEqual(['a1', 'a3']);
+  expect(notes).toEqual(['left-out', 'unreadable']);
 });

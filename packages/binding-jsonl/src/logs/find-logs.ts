@@ -1,6 +1,6 @@
 import { type Dirent, statSync } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readdir, realpath, stat } from 'node:fs/promises';
+import { basename, join, sep } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -18,6 +18,8 @@ export interface Log {
   /** Path of its current file, which may not exist. */
   readonly path: string;
   readonly files: LogFiles;
+  /** `path` without links to folders. It stays the same if such a link is changed. */
+  readonly realPath: string;
 }
 
 /**
@@ -55,7 +57,7 @@ async function isFolder(path: string): Promise<boolean> {
   return stats.isDirectory();
 }
 
-function* groupBySession(logs: readonly Log[]): Generator<LogFiles[]> {
+function* groupBySession(logs: readonly Omit<Log, 'realPath'>[]): Generator<LogFiles[]> {
   // Events about an agent belong to no session, so there is nothing to merge.
   const bySession = Map.groupBy(logs, ({ path }) =>
     basename(path) === AGENT_LOG_NAME ? path : basename(path),
@@ -74,43 +76,98 @@ interface WalkOptions {
   readonly onUnreadable?: (error: JsonlLogsError) => void;
 }
 
-/**
- * Yields every log below a folder, sorted by name. Does not follow symbolic links to folders, which
- * could lead back to the start.
- */
-export async function* walkLogs(folder: string, options: WalkOptions = {}): AsyncGenerator<Log> {
-  const { onLeftOut, onUnreadable } = options;
-  const entries = await readdir(folder, { withFileTypes: true }).catch((error: unknown) => {
-    throw readError(error, folder);
-  });
-  entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+/** A file or folder, as it was reached and as it really is. */
+interface Place {
+  readonly path: string;
+  readonly realPath: string;
+}
 
-  const fileEntries = entries.filter((entry) => !entry.isDirectory());
-  const byLog = Map.groupBy(fileEntries, (entry) =>
-    isRegularFile(folder, entry) ? findLogName(entry.name) : undefined,
-  );
-  for (const [log, parts] of byLog) {
-    const files = parts.map(({ name }) => join(folder, name));
-    if (log === undefined) {
-      for (const file of files) onLeftOut?.(file);
-      continue;
-    }
-    const path = join(folder, log);
-    yield { path, files: sortByAge(path, files) };
+/**
+ * Yields every log below a folder once, sorted by name. What symbolic links lead to comes last,
+ * under its real path. A link to a folder that contains the start is left out.
+ */
+export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncGenerator<Log> {
+  const { onLeftOut, onUnreadable } = options;
+  const realRoot = await realpath(root).catch((error: unknown) => {
+    throw readError(error, root);
+  });
+  const seen = new Set<string>();
+  const links: string[] = [];
+
+  function isNew({ realPath }: Place): boolean {
+    if (seen.has(realPath)) return false;
+    seen.add(realPath);
+    return true;
   }
 
-  for (const entry of entries) {
-    if (!entry.isDirectory()) continue;
+  async function* walk(folder: Place): AsyncGenerator<Log> {
+    if (!isNew(folder)) return;
+    const listing = await listFolder(folder, onLeftOut);
+    yield* listing.logs.filter(isNew);
+    for (const link of listing.links) links.push(link);
+    for (const subfolder of listing.folders) yield* walkSubfolder(subfolder);
+  }
+
+  async function* walkSubfolder(folder: Place): AsyncGenerator<Log> {
     try {
-      yield* walkLogs(join(folder, entry.name), options);
+      yield* walk(folder);
     } catch (error) {
       if (onUnreadable === undefined || !(error instanceof JsonlLogsError)) throw error;
       onUnreadable(error);
     }
   }
+
+  yield* walk({ path: root, realPath: realRoot });
+  // The loop also visits the links that it finds on its way.
+  for (const link of links) {
+    const realPath = await realpath(link).catch(() => link);
+    const stats = await stat(realPath).catch(() => undefined);
+    const target = { path: realPath, realPath };
+    // Anything else may be a pipe or a device, which never ends.
+    if (stats?.isFile() === true && findLogName(basename(link)) !== undefined) {
+      if (isNew(target)) yield { ...target, files: [realPath] };
+    } else if (stats?.isDirectory() === true && !realRoot.startsWith(join(realPath, sep))) {
+      yield* walkSubfolder(target);
+    } else {
+      onLeftOut?.(link);
+    }
+  }
 }
 
-/** A link may lead to a pipe or a device, which never ends. */
+/** Sorts the entries of one folder by what they are. */
+async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
+  const entries = await readdir(folder.path, { withFileTypes: true }).catch((error: unknown) => {
+    throw readError(error, folder.path);
+  });
+  entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const toPath = ({ name }: Dirent): string => join(folder.path, name);
+  const toPlace = (name: string): Place => ({
+    path: join(folder.path, name),
+    realPath: join(folder.realPath, name),
+  });
+
+  const others = entries.filter((entry) => !entry.isDirectory());
+  const byLog = Map.groupBy(others, (entry) =>
+    isRegularFile(folder.path, entry) ? findLogName(entry.name) : undefined,
+  );
+  const logs: Log[] = [];
+  const links: string[] = [];
+  for (const [name, parts] of byLog) {
+    // A link with rotated files beside it is part of their log: some tools point it at the newest.
+    if (name !== undefined && (parts.length > 1 || parts[0]?.isFile() === true)) {
+      const log = toPlace(name);
+      logs.push({ ...log, files: sortByAge(log.path, parts.map(toPath)) });
+      continue;
+    }
+    for (const entry of parts) {
+      if (entry.isSymbolicLink()) links.push(toPath(entry));
+      else onLeftOut?.(toPath(entry));
+    }
+  }
+  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => toPlace(name));
+  return { logs, links, folders };
+}
+
 function isRegularFile(folder: string, entry: Dirent): boolean {
   return entry.isFile() || ignoreErrors(() => statSync(join(folder, entry.name)).isFile()) === true;
 }

@@ -1,13 +1,16 @@
-import { stat } from 'node:fs/promises';
-import { relative } from 'node:path';
+import type { BigIntStats } from 'node:fs';
+import { realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 
 import type { WireEvent } from '@aepkit/envelope';
 import { defined, delay, systemTimers } from '@aepkit/utils';
 
 import { JsonlFollowError, JsonlLogsError } from '../errors.js';
-import { followJsonl } from '../follow-jsonl.js';
-import type { FollowItem } from '../follow-options.js';
+import { pathOption } from '../file-system.js';
+import { JsonlFollower } from '../follow-jsonl.js';
+import { type FollowItem, type ListSiblings, resolveFollowOptions } from '../follow-options.js';
 import { walkLogs } from './find-logs.js';
+import { FolderIndex } from './folder-index.js';
 import { LogCursor, type LogPositionStore } from './log-cursor.js';
 import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './read-lines.js';
 
@@ -15,13 +18,16 @@ import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './r
 const MIN_INTERVAL_MS = 500;
 /** The next check waits this many times as long as the last one searched for changes. */
 const REST_FACTOR = 10;
+/** After a link has moved on, its old logs are read this much longer, in milliseconds. */
+const LINGER_MS = 60_000;
 
 /**
  * An item of a log that is not an Event. `unreadable`: this log or subfolder is left out until it
- * changes.
+ * changes. `left-out`: a file or link in the folder is not a log. Both are reported once.
  */
 export type LogNote =
   | Exclude<FollowItem | Line, { readonly type: 'event' }>
+  | { readonly type: 'left-out' }
   | { readonly type: 'unreadable'; readonly error: JsonlFollowError | JsonlLogsError };
 
 /** Options of {@link followLogs}. */
@@ -46,6 +52,7 @@ export interface FollowLogsOptions extends ReadLinesOptions {
 /**
  * Yields the Events of a log, of all logs below a folder, or of standard input (`-`), through
  * rotation and truncation. It checks a folder at most twice a second, and opens one log at a time.
+ * It follows symbolic links, and reads a log once even if several lead to it.
  *
  * @throws {@link JsonlLogsError} `missing`, `unreadable`, `not-followable`; and errors of the store
  */
@@ -67,16 +74,30 @@ export async function* followLogs(
   }
 }
 
+/** A log in the followed folder. */
+interface KnownLog {
+  /** Real paths of its files. */
+  readonly files: readonly string[];
+  /** When a search last found it. */
+  readonly foundAt: number;
+  /** What its files were like when it was last read. */
+  readonly fingerprint?: string | undefined;
+}
+
 class LogsFollower {
   readonly #root: string;
   readonly #cursor: LogCursor;
   readonly #options: FollowLogsOptions;
-  /** Fingerprint of each log when it was last read. */
-  #fingerprints = new Map<string, string>();
+  /** By real path. */
+  readonly #logs = new Map<string, KnownLog>();
+  /** Paths that the latest search has left out. */
+  #leftOut = new Set<string>();
   /** Where to begin in a log that has no position. */
   #start: 'start' | 'oldest' | 'end';
-  /** Time that the latest check of the folder has spent on Events, in milliseconds. */
-  #readingMs = 0;
+  /** Positions are named by their path from here. A root that is a link can lead elsewhere later. */
+  #base = '';
+  /** Duration of the latest search for changes, in milliseconds. */
+  #searchMs = 0;
 
   constructor(root: string, cursor: LogCursor, options: FollowLogsOptions) {
     this.#root = root;
@@ -100,6 +121,7 @@ class LogsFollower {
     }
 
     const isFolder = stats?.isDirectory() === true;
+    this.#base = isFolder ? await resolveParent(path) : path;
     // `takeLast` reads the logs to their ends, and so moves the cursor there. The second `yield*`
     // therefore repeats no Event.
     if (last !== undefined && stats !== undefined) {
@@ -112,52 +134,91 @@ class LogsFollower {
   async *#followFolder(): AsyncGenerator<WireEvent> {
     const { once = false, signal } = this.#options;
     for (;;) {
-      const began = performance.now();
       yield* this.#readChangedLogs();
       if (once) return;
 
-      // Otherwise a minute of old Events would delay the next new one by ten minutes.
-      const searchMs = performance.now() - began - this.#readingMs;
-      await delay(systemTimers, Math.max(MIN_INTERVAL_MS, searchMs * REST_FACTOR), signal);
+      await delay(systemTimers, Math.max(MIN_INTERVAL_MS, this.#searchMs * REST_FACTOR), signal);
       if (signal?.aborted === true) return;
     }
   }
 
   /** Reads one log after the other, so that only one file is open. */
   async *#readChangedLogs(): AsyncGenerator<WireEvent> {
-    const before = this.#fingerprints;
-    this.#fingerprints = new Map();
-    this.#readingMs = 0;
-    const onUnreadable = (error: JsonlLogsError): void =>
-      this.#options.onNote?.(error.path ?? this.#root, { type: 'unreadable', error });
-    for await (const { path, files } of walkLogs(this.#root, { onUnreadable })) {
+    const changed = await this.#findChangedLogs();
+    // The index is newer than `stats`. So it has all rotated files of a log that has not been
+    // replaced or cut since then.
+    const index = new FolderIndex();
+    for (const { path, stats } of changed) {
       if (this.#options.signal?.aborted === true) return;
-      const log = relative(this.#root, path);
-      const fingerprint = await readFingerprint(files);
-      this.#fingerprints.set(log, fingerprint);
-      if (fingerprint === before.get(log)) continue;
-      const began = performance.now();
+      const listSiblings: ListSiblings = async (file) =>
+        isContinued(stats, await statFile(path)) ? await index.findLonger(file) : undefined;
       try {
-        yield* this.#readLog(path, { once: true });
+        yield* this.#readLog(path, { once: true, listSiblings });
       } catch (error) {
         if (!(error instanceof JsonlFollowError)) throw error;
         this.#options.onNote?.(path, { type: 'unreadable', error });
       }
-      this.#readingMs += performance.now() - began;
     }
-
-    const { positions } = this.#cursor;
-    for (const log of positions.keys()) if (!this.#fingerprints.has(log)) positions.delete(log);
     // All Events in a log that appears later are new, even if it was rotated since.
     this.#start = 'oldest';
   }
 
+  /** Also forgets the logs that are gone. */
+  async #findChangedLogs(): Promise<{ path: string; stats: BigIntStats | undefined }[]> {
+    const began = performance.now();
+    await this.#search(began);
+    const changed = [];
+    for (const [path, log] of this.#logs) {
+      if (this.#options.signal?.aborted === true) return [];
+      const all = await Promise.all(log.files.map(statFile));
+      const fingerprint = all.map(toFingerprint).join('');
+      if (log.foundAt < began && (fingerprint === '' || began - log.foundAt > LINGER_MS)) {
+        this.#logs.delete(path);
+      } else if (fingerprint !== log.fingerprint) {
+        this.#logs.set(path, { ...log, fingerprint });
+        changed.push({ path, stats: all[log.files.indexOf(path)] });
+      }
+    }
+
+    const { positions } = this.#cursor;
+    for (const name of positions.keys()) {
+      if (!this.#logs.has(resolve(this.#base, name))) positions.delete(name);
+    }
+    this.#searchMs = performance.now() - began;
+    return changed;
+  }
+
+  async #search(foundAt: number): Promise<void> {
+    const reported = this.#leftOut;
+    this.#leftOut = new Set();
+    const report = (path: string, note: LogNote): void => {
+      this.#leftOut.add(path);
+      if (!reported.has(path)) this.#options.onNote?.(path, note);
+    };
+    const logs = walkLogs(this.#root, {
+      onLeftOut: (path) => report(path, { type: 'left-out' }),
+      onUnreadable: (error) => report(error.path ?? this.#root, { type: 'unreadable', error }),
+    });
+    for await (const log of logs) {
+      if (this.#options.signal?.aborted === true) return;
+      const { realPath } = log;
+      const files = log.files.map((file) => join(dirname(realPath), basename(file)));
+      const fingerprint = this.#logs.get(realPath)?.fingerprint;
+      this.#logs.set(realPath, { files, foundAt, fingerprint });
+    }
+  }
+
   /** Yields the Events of one log. With `once`, it stops at the end of the file. */
-  #readLog(path: string, { once }: { readonly once: boolean }): AsyncGenerator<WireEvent> {
+  #readLog(
+    path: string,
+    { once, listSiblings }: { readonly once: boolean; readonly listSiblings?: ListSiblings },
+  ): AsyncGenerator<WireEvent> {
     const { signal, maxLineBytes } = this.#options;
-    const log = relative(this.#root, path);
+    const log = relative(this.#base, path);
     const from = this.#cursor.positions.get(log) ?? this.#start;
-    const follower = followJsonl(path, defined({ from, once, watch: !once, signal, maxLineBytes }));
+    const options = defined({ from, once, watch: !once, signal, maxLineBytes });
+    const settings = { ...resolveFollowOptions(options), listSiblings };
+    const follower = new JsonlFollower(pathOption('path', path), settings);
     return this.#selectEvents(path, this.#cursor.track(log, follower));
   }
 
@@ -195,11 +256,22 @@ async function takeLast(
   return last();
 }
 
-/** Returns a string that changes when the log is written or rotated. */
-async function readFingerprint(files: readonly string[]): Promise<string> {
-  const parts = files.map(async (file) => {
-    const stats = await stat(file, { bigint: true }).catch(() => undefined);
-    return stats === undefined ? '' : `${stats.ino}:${stats.size}:${stats.mtimeNs}`;
-  });
-  return (await Promise.all(parts)).join(' ');
+/** Resolves the links in a path, except for its last part. */
+async function resolveParent(path: string): Promise<string> {
+  const absolute = resolve(path);
+  return join(await realpath(dirname(absolute)), basename(absolute));
+}
+
+function statFile(path: string): Promise<BigIntStats | undefined> {
+  return stat(path, { bigint: true }).catch(() => undefined);
+}
+
+/** Returns a string that changes when a file is written or replaced. Empty if it is missing. */
+function toFingerprint(stats: BigIntStats | undefined): string {
+  return stats === undefined ? '' : `${stats.ino}:${stats.size}:${stats.mtimeNs} `;
+}
+
+/** Returns whether a file has at most grown. */
+function isContinued(before: BigIntStats | undefined, now: BigIntStats | undefined): boolean {
+  return before?.ino === now?.ino && (before?.size ?? 0n) <= (now?.size ?? 0n);
 }
