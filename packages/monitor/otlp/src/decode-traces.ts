@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 import { STATUS_ERROR } from './encode.js';
@@ -24,6 +26,12 @@ export interface DecodedTraces {
  */
 export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTraces {
   const message = decodeMessage('Traces', bytes, encoding);
+  // OTLP lets a receiver skip unknown members, but a request with nothing else is a mistake.
+  const isEmpty = encoding === 'json' ? isDeepStrictEqual(message, {}) : bytes.length === 0;
+  const given = own(message, 'resourceSpans');
+  const hasList = encoding === 'json' ? given !== undefined : elementsOf(given).length > 0;
+  if (!isEmpty && !hasList) throw missingList('resourceSpans');
+
   const spans: Span[] = [];
   let rejected = 0;
   for (const ofResource of readList(message, 'resourceSpans')) {
@@ -40,11 +48,17 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
   return { spans, rejected };
 }
 
-/** If a list of the wrong shape counted as empty, its spans would be lost silently. */
+/** If a list with the wrong shape or name counted as empty, its spans would be lost silently. */
 function readList(message: unknown, name: string): readonly unknown[] {
-  const list = own(message, name) ?? [];
-  if (isObject(message) && Array.isArray(list)) return list;
-  throw new OtlpError('invalid-body', `expected an object with the list ${name}`);
+  if (!isObject(message)) throw missingList(name);
+  const hasAnyList = Object.values(message).some((member) => elementsOf(member).length > 0);
+  const list = own(message, name) ?? (hasAnyList ? undefined : []);
+  if (!Array.isArray(list)) throw missingList(name);
+  return list;
+}
+
+function missingList(name: string): OtlpError {
+  return new OtlpError('invalid-body', `expected an object with the list ${name}`);
 }
 
 function toSpan(value: unknown, origin: Pick<Span, 'resource' | 'scope'>): Span | undefined {
@@ -52,7 +66,7 @@ function toSpan(value: unknown, origin: Pick<Span, 'resource' | 'scope'>): Span 
   const spanId = readId(own(value, 'spanId'));
   if (!isValidId(traceId, 32) || !isValidId(spanId, 16)) return undefined;
   const parent = readId(own(value, 'parentSpanId'));
-  const isRoot = /^0*$/.test(parent);
+  const isRoot = /^0*$/.test(parent) || parent === spanId;
   if (!isRoot && !isValidId(parent, 16)) return undefined;
   const startMs = readTime(own(value, 'startTimeUnixNano'));
   const endMs = readTime(own(value, 'endTimeUnixNano'));

@@ -1,5 +1,5 @@
 // Both encodings of OTLP have the same messages. Only ids differ: hex in JSON, bytes in protobuf.
-import { decodeUtf8 } from '@aepkit/envelope';
+import { isObject } from '@aepkit/utils';
 
 import { checkJsonParts, checkProtobufParts } from './count-parts.js';
 import { OtlpError } from './errors.js';
@@ -32,13 +32,17 @@ export function encodeMessage(
   return findType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
 }
 
-/** Returns a message, whose members are not checked yet. Throws {@link OtlpError}. */
+/**
+ * Returns a message, whose members are not checked yet. Bytes that are not UTF-8 become U+FFFD.
+ * Throws {@link OtlpError}.
+ */
 export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: Encoding): unknown {
   try {
     if (encoding === 'json') {
-      const text = decodeUtf8(bytes);
+      const text = new TextDecoder().decode(bytes);
       checkJsonParts(text);
-      return JSON.parse(text);
+      const message: unknown = JSON.parse(text);
+      return /"(?:resource|scope)_spans"/.test(text) ? toCamelCase(message) : message;
     }
     const type = findType(name);
     checkProtobufParts(type, bytes);
@@ -50,6 +54,16 @@ export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: En
   }
 }
 
+/** Generic JSON writers of protobuf keep the names of the schema, such as `resource_spans`. */
+function toCamelCase(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toCamelCase);
+  if (!isObject(value)) return value;
+  const rename = (key: string) => key.replace(/_[a-z]/g, (match) => match.slice(1).toUpperCase());
+  return Object.fromEntries(
+    Object.entries(value).map(([key, member]) => [rename(key), toCamelCase(member)]),
+  );
+}
+
 /** Returns a hex id in the form of an encoding. */
 export function writeId(id: string | undefined, encoding: Encoding): string | Buffer | undefined {
   return id === undefined || encoding === 'json' ? id : Buffer.from(id, 'hex');
@@ -57,6 +71,8 @@ export function writeId(id: string | undefined, encoding: Encoding): string | Bu
 
 /** Returns an id of either encoding as lower-case hex. Empty if there is none. */
 export function readId(id: unknown): string {
-  if (typeof id === 'string') return id.toLowerCase();
+  // Generic JSON writers use base64. For 8 and 16 bytes it is padded, so it cannot be hex.
+  if (typeof id === 'string')
+    return id.endsWith('=') ? Buffer.from(id, 'base64').toString('hex') : id.toLowerCase();
   return id instanceof Uint8Array ? Buffer.from(id).toString('hex') : '';
 }

@@ -2,7 +2,10 @@ import protobuf from 'protobufjs';
 
 /** The fields of OTLP 1.x that aepkit uses, under their JSON names. A decoder skips all others. */
 const SCHEMA = `
-syntax = "proto3";
+edition = "2023";
+option features.field_presence = IMPLICIT;
+// Length limits of SDKs cut strings inside a character, and senders never repeat a rejected batch.
+option features.utf8_validation = NONE;
 
 message Traces { repeated ResourceSpans resourceSpans = 1; }
 message ResourceSpans { Resource resource = 1; repeated ScopeSpans scopeSpans = 2; }

@@ -41,7 +41,7 @@ export function readAttributes(list: unknown): JsonObject {
 
 function readValue(any: unknown): JsonValue {
   const string = own(any, 'stringValue');
-  if (typeof string === 'string') return string;
+  if (typeof string === 'string') return string.toWellFormed();
   const boolean = own(any, 'boolValue');
   if (typeof boolean === 'boolean') return boolean;
   const double = own(any, 'doubleValue');

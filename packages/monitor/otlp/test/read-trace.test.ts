@@ -1,7 +1,10 @@
+import { readFileSync } from 'node:fs';
+
+import type { JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { readSpan, readTrace, TraceBuffer } from '../src/genai.js';
-import type { Span } from '../src/index.js';
+import { decodeTraces, type Span } from '../src/index.js';
 import { AGENT, buildSpan, idOf, MODEL, TOOL, TRACE_ID } from './support.js';
 
 const SESSION = { ...AGENT, 'gen_ai.conversation.id': 'c1' };
@@ -27,16 +30,57 @@ describe('readTrace', () => {
     ]);
   });
 
-  it('counts tokens once: not on agent spans, and not on a model span inside another', () => {
-    const agent = { ...MODEL, ...SESSION };
-    const spans = [
-      buildSpan(1, 0, agent),
-      buildSpan(2, 1, MODEL),
-      buildSpan(3, 2, MODEL),
-      buildSpan(4, 1, agent),
-    ];
-    expect(toHooks(spans)).toEqual(['SessionStart UserPromptSubmit Usage Stop']);
+  const CHAT = { 'gen_ai.operation.name': 'chat' };
+  const tokens = (count: number | string) => ({ 'gen_ai.usage.input_tokens': count });
+
+  // Each span is below the one before it.
+  it.each<[string, JsonObject[]]>([
+    [
+      'the agent span repeats them',
+      [{ ...AGENT, ...tokens(300) }, {}, { ...CHAT, ...tokens(300) }],
+    ],
+    [
+      'two libraries report one request',
+      [AGENT, { ...CHAT, ...tokens(300) }, { ...CHAT, ...tokens(300) }],
+    ],
+    ['only the inner model span has them', [AGENT, CHAT, { ...CHAT, ...tokens(300) }]],
+    [
+      'only the outer model span has them',
+      [AGENT, { ...CHAT, ...tokens(300) }, { ...CHAT, ...tokens(0) }],
+    ],
+    ['only the agent span has them', [{ ...AGENT, ...tokens(300) }, CHAT]],
+    ['only a subagent has them', [AGENT, TOOL, { ...AGENT, ...tokens(300) }]],
+    ['an unknown span has them, as text', [AGENT, tokens('300')]],
+  ])('counts tokens once, for the model named above, if %s', (_what, [root, ...others]) => {
+    const chain = [{ ...root, 'gen_ai.request.model': 'gpt-4o' }, ...others];
+    const steps = toPayloads(chain.map((each, index) => buildSpan(index + 1, index, each))).flat();
+    const usages = steps.filter(({ input }) => input !== undefined);
+    expect(usages).toMatchObject([{ hook_event_name: 'Usage', input: 300, model: 'gpt-4o' }]);
   });
+
+  it('makes no turn of unknown spans, even if they have tokens', () => {
+    expect(toHooks([buildSpan(1, 0, tokens(300))])).toEqual([]);
+  });
+
+  it.each([
+    ['openllmetry/01-traces.pb', 'protobuf', 'minus two in Oslo'],
+    ['strands/01-traces.json', 'json', [{ text: 'minus two in Oslo' }]],
+    ['strands-latest/01-traces.json', 'json', [{ text: 'minus two in Oslo' }]],
+  ] as const)(
+    'knows every span of %s, and finds the arguments and result of its call',
+    (name, encoding, result) => {
+      const body = readFileSync(new URL(`./recordings/${name}`, import.meta.url));
+      const { spans } = decodeTraces(body, encoding);
+      expect(spans.filter((span) => readSpan(span).role === undefined)).toEqual([]);
+      expect(toPayloads([...spans]).flat()).toContainEqual(
+        expect.objectContaining({
+          tool_name: 'weather',
+          tool_input: { city: 'Oslo' },
+          tool_response: result,
+        }),
+      );
+    },
+  );
 
   it('makes one turn of the spans whose agent span never comes, but only when it stops waiting', () => {
     const spans = [buildSpan(2, 1, MODEL), buildSpan(3, 1, TOOL)];
@@ -108,6 +152,63 @@ describe('readTrace', () => {
       { hook_event_name: 'StopFailure', error_details: 'broke' },
     ]);
   });
+});
+
+it.each<[string, JsonObject, Record<string, JsonObject>]>([
+  [
+    'the numbered attributes of older OpenLLMetry',
+    {
+      'llm.request.type': 'chat',
+      'gen_ai.prompt.0.role': 'system',
+      'gen_ai.prompt.0.content': 'Be brief.',
+      'gen_ai.prompt.1.role': 'user',
+      'gen_ai.prompt.1.content': '[{"type":"text","text":"Cold?"}]',
+      'gen_ai.completion.0.content': 'Yes.',
+    },
+    {},
+  ],
+  [
+    'the argument and result of a function',
+    {
+      'traceloop.span.kind': 'workflow',
+      'traceloop.entity.input': '{"args":[],"kwargs":{"question":"Cold?"}}',
+      'traceloop.entity.output': '"Yes."',
+    },
+    {},
+  ],
+  [
+    'message events',
+    MODEL,
+    {
+      'gen_ai.user.message': { content: 'Cold?' },
+      'gen_ai.choice': { message: '{"role":"assistant","content":"Yes."}' },
+    },
+  ],
+  [
+    'content events',
+    MODEL,
+    {
+      'gen_ai.content.prompt': { 'gen_ai.prompt': '[{"role":"user","content":"Cold?"}]' },
+      'gen_ai.content.completion': {
+        'gen_ai.completion': '[{"role":"assistant","content":"Yes."}]',
+      },
+    },
+  ],
+])('readSpan finds the prompt and the answer in %s', (_where, attributes, named) => {
+  const events = Object.entries(named).map(([name, members]) => ({ name, attributes: members }));
+  expect(readSpan(buildSpan(1, 0, attributes, { events }))).toMatchObject({
+    input: 'Cold?',
+    output: 'Yes.',
+  });
+});
+
+it('readSpan does not take messages that were cut off for the prompt', () => {
+  const cut = { ...MODEL, 'gen_ai.input.messages': '[{"role":"system","content":"Our secr' };
+  expect(readSpan(buildSpan(1, 0, cut)).input).toBeUndefined();
+});
+
+it('readSpan sees that a call of Strands has failed, also without an error status', () => {
+  expect(readSpan(buildSpan(1, 0, { ...TOOL, 'gen_ai.tool.status': 'error' })).error).toBe('');
 });
 
 it.each([

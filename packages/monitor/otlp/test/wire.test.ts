@@ -52,6 +52,18 @@ describe.each(['protobuf', 'json'] as const)('in %s', (encoding) => {
     expect(JSON.stringify(spans[0]?.attributes)).toContain(String.raw`\"core\"`);
   });
 
+  it('a text that is cut inside a character costs only that character', () => {
+    const whole = Buffer.from(encodeTraces([buildSpan(1, 0, { text: 'price: @@' })], encoding));
+    const cut = Buffer.from(whole.toString('latin1').replace('@@', '\xe2\x82'), 'latin1');
+    for (const body of [cut, new Uint8Array(cut)]) {
+      expect(decodeTraces(body, encoding).spans[0]?.attributes).toEqual({ text: 'price: \ufffd' });
+    }
+  });
+
+  it('a request without anything is fine', () => {
+    expect(decodeTraces(encodeTraces([], encoding), encoding)).toEqual({ spans: [], rejected: 0 });
+  });
+
   it('responses are read as they were written', () => {
     const rejection = { rejected: 2, message: 'too old' };
     expect(decodeResponse(encodeResponse(encoding, rejection), encoding, 200)).toEqual(rejection);
@@ -86,7 +98,7 @@ describe('decodeTraces', () => {
   };
 
   it.each([
-    { traceId: 'CvdlGRbNQ92ESOshHIAxnA==' },
+    { traceId: 'CvdlGRbNQ92E' },
     { spanId: idOf(0) },
     { parentSpanId: 'abc' },
     { startTimeUnixNano: '0' },
@@ -95,6 +107,37 @@ describe('decodeTraces', () => {
   ])('counts a span with %j as rejected, and keeps the others', (fault) => {
     const { spans, rejected } = decodeTraces(toBody([{ ...valid, ...fault }, valid]), 'json');
     expect([spans.length, rejected]).toEqual([1, 1]);
+  });
+
+  it('reads JSON as generic writers of protobuf send it', () => {
+    const span = {
+      trace_id: Buffer.from(TRACE_ID, 'hex').toString('base64'),
+      span_id: 'A1B2C3D4E5F60718',
+      parent_span_id: 'obLD1OX2Bxg=',
+      start_time_unix_nano: { low: 1_000_000, high: 0 },
+      end_time_unix_nano: 2_000_000,
+      attributes: [{ key: 'user_prompt', value: { string_value: 'half \ud83d' } }],
+    };
+    const body = JSON.stringify({ resource_spans: [{ scope_spans: [{ spans: [span] }] }] });
+    expect(decodeTraces(Buffer.from(body), 'json').spans).toMatchObject([
+      {
+        traceId: TRACE_ID,
+        spanId: 'a1b2c3d4e5f60718',
+        // It names itself.
+        parentSpanId: undefined,
+        startMs: 1,
+        endMs: 2,
+        attributes: { user_prompt: 'half \ufffd' },
+      },
+    ]);
+  });
+
+  it.each([
+    [{ resourceLogs: [{}] }, 'resourceSpans'],
+    [{ hello: 'world' }, 'resourceSpans'],
+    [{ resourceSpans: [{ instrumentationLibrarySpans: [{}] }] }, 'scopeSpans'],
+  ])('does not take %j for an empty request', (body, name) => {
+    expect(() => decodeTraces(Buffer.from(JSON.stringify(body)), 'json')).toThrow(name);
   });
 
   it('does not let a key set the prototype', () => {
@@ -119,6 +162,7 @@ describe('decodeTraces', () => {
 
   it.each([
     ['cut protobuf', read('ai-sdk/01-traces.pb').subarray(0, 999), 'protobuf', 'invalid-body'],
+    ['only unknown fields', Buffer.from([0x78, 0]), 'protobuf', 'invalid-body'],
     ['JSON as protobuf', toBody([valid]), 'protobuf', 'invalid-body'],
     ['deep protobuf', inSpans(wrap(2, wrap(9, wrap(2, deep)))), 'protobuf', 'invalid-body'],
     ['many empty spans', inSpans(repeat([0x12, 0])), 'protobuf', 'too-many-parts'],

@@ -1,42 +1,76 @@
 // The GenAI conventions are not stable, so all names are in this file. In each list, the first name
 // is the current one of the conventions, which aepkit also writes. Then come older ones, and those
-// of OpenInference, the AI SDK and Claude Code.
+// of OpenInference, the AI SDK, OpenLLMetry, Strands and Claude Code.
 
 /** Attributes, by their meaning. */
 export const NAMES = {
   operation: ['gen_ai.operation.name', 'openinference.span.kind', 'ai.operationId'],
-  session: ['gen_ai.conversation.id', 'session.id', 'ai.telemetry.metadata.sessionId'],
-  agentName: ['gen_ai.agent.name', 'agent.name', 'ai.telemetry.functionId'],
+  kind: ['traceloop.span.kind', 'llm.request.type'],
+  session: [
+    'gen_ai.conversation.id',
+    'session.id',
+    'ai.telemetry.metadata.sessionId',
+    'traceloop.association.properties.session_id',
+    'traceloop.association.properties.thread_id',
+  ],
+  agentName: [
+    'gen_ai.agent.name',
+    'agent.name',
+    'ai.telemetry.functionId',
+    'traceloop.entity.name',
+  ],
   provider: ['gen_ai.provider.name'],
-  inputMessages: ['gen_ai.input.messages', 'ai.prompt.messages', 'ai.prompt'],
-  outputMessages: ['gen_ai.output.messages'],
+  inputMessages: [
+    'gen_ai.input.messages',
+    'gen_ai.prompt',
+    'ai.prompt.messages',
+    'ai.prompt',
+    'gen_ai.agent.input',
+  ],
+  outputMessages: ['gen_ai.output.messages', 'gen_ai.completion'],
   prompt: ['user_prompt'],
-  answer: ['ai.response.text', 'llm.output_messages.0.message.content'],
-  toolName: ['gen_ai.tool.name', 'tool.name', 'ai.toolCall.name'],
+  answer: [
+    'gen_ai.completion.0.content',
+    'ai.response.text',
+    'llm.output_messages.0.message.content',
+  ],
+  toolName: ['gen_ai.tool.name', 'tool.name', 'ai.toolCall.name', 'traceloop.entity.name'],
+  toolStatus: ['gen_ai.tool.status'],
   callId: ['gen_ai.tool.call.id'],
   arguments: ['gen_ai.tool.call.arguments', 'input.value', 'ai.toolCall.args'],
   command: ['full_command'],
   result: ['gen_ai.tool.call.result', 'output.value', 'ai.toolCall.result'],
+  functionInput: ['traceloop.entity.input'],
+  functionOutput: ['traceloop.entity.output'],
+  /** On a span event. */
+  eventContent: ['content', 'message', 'output'],
   responseModel: ['gen_ai.response.model'],
   model: ['gen_ai.request.model', 'llm.model_name', 'ai.model.id'],
   inputTokens: [
     'gen_ai.usage.input_tokens',
     'gen_ai.usage.prompt_tokens',
     'llm.token_count.prompt',
+    'ai.usage.inputTokens',
+    'ai.usage.promptTokens',
   ],
   outputTokens: [
     'gen_ai.usage.output_tokens',
     'gen_ai.usage.completion_tokens',
     'llm.token_count.completion',
+    'ai.usage.outputTokens',
+    'ai.usage.completionTokens',
   ],
   cacheReadTokens: [
     'gen_ai.usage.cache_read.input_tokens',
+    'gen_ai.usage.cache_read_input_tokens',
     'llm.token_count.prompt_details.cache_read',
     'ai.usage.inputTokenDetails.cacheReadTokens',
   ],
   cacheWriteTokens: [
     'gen_ai.usage.cache_write.input_tokens',
     'gen_ai.usage.cache_creation.input_tokens',
+    'gen_ai.usage.cache_creation_input_tokens',
+    'gen_ai.usage.cache_write_input_tokens',
     'llm.token_count.prompt_details.cache_write',
     'ai.usage.inputTokenDetails.cacheWriteTokens',
   ],
@@ -45,11 +79,24 @@ export const NAMES = {
 /** A key of {@link NAMES}. */
 export type Meaning = keyof typeof NAMES;
 
+/** Span events whose attributes stand for those of their span. */
+export const DETAIL_EVENTS: ReadonlySet<string> = new Set([
+  'gen_ai.client.inference.operation.details',
+  'gen_ai.content.prompt',
+  'gen_ai.content.completion',
+]);
+
+/** Prefixes of the attributes of an input message, where each of its members has its own. */
+export const FLAT_PROMPTS: readonly ((index: number) => string)[] = [
+  (index) => `gen_ai.prompt.${index}`,
+  (index) => `llm.input_messages.${index}.message`,
+];
+
 /**
- * The role of a span. A `chain` is an agent or only one of its steps. `execution` and
- * `permission` are parts of a tool call.
+ * The role of a span. A `step` only groups other spans, and a `chain` is an agent or a step.
+ * `execution` and `permission` are parts of a tool call.
  */
-export type Role = 'agent' | 'chain' | 'tool' | 'model' | 'execution' | 'permission';
+export type Role = 'agent' | 'chain' | 'step' | 'tool' | 'model' | 'execution' | 'permission';
 
 /** Roles, by the value of the attribute `operation`, or else by the name of the span. */
 export const ROLES: ReadonlyMap<string, Role> = new Map([
@@ -74,9 +121,26 @@ export const ROLES: ReadonlyMap<string, Role> = new Map([
   ['ai.streamText.doStream', 'model'],
   ['ai.generateObject.doGenerate', 'model'],
   ['ai.streamObject.doStream', 'model'],
+  ['agent_step', 'step'],
+
+  ['invoke_graph', 'agent'],
+  ['invoke_swarm', 'agent'],
+  ['execute_node', 'step'],
+  ['execute_agent_loop_cycle', 'step'],
+  ['execute_event_loop_cycle', 'step'],
 
   ['claude_code.tool.execution', 'execution'],
   ['claude_code.tool.blocked_on_user', 'permission'],
+]);
+
+/** Roles, by the value of the attribute `kind`. As names of spans, these words prove nothing. */
+export const KINDS: ReadonlyMap<string, Role> = new Map([
+  ['workflow', 'agent'],
+  ['agent', 'agent'],
+  ['task', 'step'],
+  ['tool', 'tool'],
+  ['chat', 'model'],
+  ['completion', 'model'],
 ]);
 
 /** Values of `gen_ai.provider.name`, for the models whose name tells it. */

@@ -3,8 +3,16 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, ownString } from '@aepkit/utils';
 
 import type { Span } from '../span.js';
-import { type Meaning, type Role, ROLES } from './names.js';
-import { findAnswer, findPrompt, findString, findValue } from './read-texts.js';
+import { KINDS, type Meaning, type Role, ROLES } from './names.js';
+import {
+  findAnswer,
+  findArguments,
+  findPrompt,
+  findResult,
+  findString,
+  findValue,
+  withEventDetails,
+} from './read-texts.js';
 
 const MAX_AGENT_CHARS = 64;
 
@@ -20,7 +28,7 @@ export interface AgentSpan extends Pick<
   readonly agent: string;
   /** Whether its sender has no span above it. */
   readonly isRoot: boolean;
-  /** Undefined if the span only connects others. */
+  /** Undefined if the span is not recognized. It still connects others, and can have tokens. */
   readonly role: Role | undefined;
   readonly session?: string | undefined;
   /** Name of the tool or of the agent. */
@@ -29,18 +37,27 @@ export interface AgentSpan extends Pick<
   readonly input?: JsonValue | undefined;
   /** The answer, or the result of a tool. */
   readonly output?: JsonValue | undefined;
-  readonly tokens?: ResponseTokens | undefined;
+  readonly model?: string | undefined;
+  /** Undefined if it reports none. */
+  readonly tokens?: Omit<ResponseTokens, 'model'> | undefined;
   /** For the role `permission`: who has denied the call. */
   readonly deniedBy?: 'person' | 'rule' | undefined;
 }
 
-type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'tokens' | 'deniedBy'>;
+type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'error' | 'deniedBy'>;
 
-/** Reads a span in the GenAI conventions, or those of OpenInference, the AI SDK or Claude Code. */
-export function readSpan(span: Span): AgentSpan {
+/**
+ * Reads a span in the GenAI conventions, or those of OpenInference, OpenLLMetry, Strands, the AI SDK
+ * or Claude Code.
+ */
+export function readSpan(given: Span): AgentSpan {
+  const span = withEventDetails(given);
   const { traceId, spanId, parentSpanId, startMs, endMs, attributes } = span;
-  const role = ROLES.get(findString(attributes, 'operation') ?? '') ?? ROLES.get(span.name);
-  const position = {
+  const role =
+    ROLES.get(findString(attributes, 'operation') ?? '') ??
+    KINDS.get(findString(attributes, 'kind') ?? '') ??
+    ROLES.get(span.name);
+  const common = {
     traceId,
     spanId,
     parentSpanId,
@@ -49,11 +66,13 @@ export function readSpan(span: Span): AgentSpan {
     agent: toAgentName(ownString(span.resource, 'service.name') ?? ''),
     isRoot: parentSpanId === undefined || span.hasRemoteParent === true,
     role,
+    model: toIdentifier(findString(attributes, 'responseModel') ?? findString(attributes, 'model')),
+    tokens: readTokens(attributes),
   };
-  if (role === undefined) return position;
+  if (role === undefined) return common;
 
   const session = toIdentifier(findString(attributes, 'session'));
-  return { ...position, session, error: span.error, ...readDetails(span, role) };
+  return { ...common, session, error: span.error, ...readDetails(span, role) };
 }
 
 function readDetails(span: Span, role: Role): Details {
@@ -64,47 +83,46 @@ function readDetails(span: Span, role: Role): Details {
     case 'permission':
       return { deniedBy: findDenier(attributes) };
     case 'execution':
+    case 'step':
       return {};
     default:
       return {
         name: toIdentifier(findString(attributes, 'agentName')),
-        input: findPrompt(attributes),
-        output: findAnswer(attributes),
-        // The tokens of an agent span repeat the sum of its model spans.
-        tokens: role === 'model' ? readTokens(attributes) : undefined,
+        input: findPrompt(span),
+        output: findAnswer(span),
       };
   }
 }
 
-function readTool({ name, attributes, events = [] }: Span): Details {
-  const command = findString(attributes, 'command');
-  const outputEvent = events.find((event) => event.name === 'tool.output');
+function readTool(span: Span): Details {
+  const { name, attributes, error } = span;
   // The name of a tool is metadata, and that of a span can be any text.
   const spanName = isToken(name) ? name : 'tool';
+  const output = findResult(span);
+  const reason = typeof output === 'string' ? output : '';
+  const isFailure = findString(attributes, 'toolStatus') === 'error';
   return {
     name: toIdentifier(findString(attributes, 'toolName')) ?? spanName,
-    input: findValue(attributes, 'arguments') ?? (command && { command }),
-    output: findValue(attributes, 'result') ?? ownString(outputEvent?.attributes, 'output'),
+    input: findArguments(span),
+    output,
+    error: error ?? (isFailure ? reason : undefined),
   };
 }
 
-function readTokens(attributes: JsonObject): ResponseTokens {
+function readTokens(attributes: JsonObject): AgentSpan['tokens'] {
   const count = (meaning: Meaning): number => {
     const value = findValue(attributes, meaning);
-    return isCount(value) ? value : 0;
+    const number = typeof value === 'string' ? Number(value) : value;
+    return isCount(number) ? number : 0;
   };
   const input = count('inputTokens');
+  const output = count('outputTokens');
   const cacheRead = count('cacheReadTokens');
   const cacheWrite = count('cacheWriteTokens');
   // By the conventions, the input includes the cache. If it is too small for that, it does not.
   const cached = cacheRead + cacheWrite;
-  return {
-    model: toIdentifier(findString(attributes, 'responseModel') ?? findString(attributes, 'model')),
-    input: input < cached ? input + cached : input,
-    output: count('outputTokens'),
-    cacheRead,
-    cacheWrite,
-  };
+  if (input + output + cached === 0) return undefined;
+  return { input: input < cached ? input + cached : input, output, cacheRead, cacheWrite };
 }
 
 function findDenier(attributes: JsonObject): Details['deniedBy'] {

@@ -1,12 +1,27 @@
-// Finds the prompt and the answer in the attributes of a span.
+// Finds prompts, answers, arguments and results, wherever a framework puts them.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { elementsOf, ignoreErrors, isNonEmptyString, own, ownString } from '@aepkit/utils';
+import {
+  elementsOf,
+  ignoreErrors,
+  isNonEmptyString,
+  isObject,
+  own,
+  ownString,
+} from '@aepkit/utils';
 
 import { checkJsonParts } from '../count-parts.js';
-import { type Meaning, NAMES } from './names.js';
+import type { Span } from '../span.js';
+import { DETAIL_EVENTS, FLAT_PROMPTS, type Meaning, NAMES } from './names.js';
 
 /** Claude Code sends this in place of a prompt that it may not send. */
 const NO_PROMPT = '<REDACTED>';
+
+/** Returns a span with the attributes that its framework has moved into events. */
+export function withEventDetails(span: Span): Span {
+  const details = (span.events ?? []).filter(({ name }) => DETAIL_EVENTS.has(name));
+  const moved = Object.fromEntries(details.flatMap(({ attributes }) => Object.entries(attributes)));
+  return { ...span, attributes: { ...moved, ...span.attributes } };
+}
 
 /** Returns the value of the first attribute with this meaning. */
 export function findValue(attributes: JsonObject, meaning: Meaning): JsonValue | undefined {
@@ -31,20 +46,87 @@ export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefin
 }
 
 /** Returns the last thing that the user has said before a span. */
-export function findPrompt(attributes: JsonObject): string | undefined {
+export function findPrompt(span: Span): string | undefined {
+  const { attributes } = span;
   const plain = findString(attributes, 'prompt');
   if (plain !== undefined) return plain === NO_PROMPT ? undefined : plain;
 
   const input = parseEmbedded(findValue(attributes, 'inputMessages'));
   const messages = own(input, 'messages') ?? own(input, 'prompt') ?? input;
-  if (typeof messages === 'string') return messages;
-  return findLastText(messages, 'user') ?? findFlatPrompt(attributes);
+  // JSON that a length limit has cut off starts with the system prompt, which is never stored.
+  if (typeof messages === 'string' && !/^\[?\s*\{\s*"/.test(messages)) return messages;
+  return (
+    findLastText(messages, 'user') ??
+    findFlatPrompt(attributes) ??
+    findEventValues(span, 'gen_ai.user.message').map(toText).findLast(isNonEmptyString) ??
+    findOnlyText(findFunctionInput(attributes))
+  );
 }
 
 /** Returns the last text that the model has written in a span. */
-export function findAnswer(attributes: JsonObject): string | undefined {
+export function findAnswer(span: Span): string | undefined {
+  const { attributes } = span;
   const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
-  return findLastText(messages, 'assistant') ?? findString(attributes, 'answer');
+  const returned = parseEmbedded(findValue(attributes, 'functionOutput'));
+  return (
+    findLastText(messages, 'assistant') ??
+    findString(attributes, 'answer') ??
+    findEventValues(span, 'gen_ai.choice').map(toText).findLast(isNonEmptyString) ??
+    (isNonEmptyString(returned) ? returned : undefined)
+  );
+}
+
+/** Returns the arguments of a tool span. */
+export function findArguments(span: Span): JsonValue | undefined {
+  const { attributes } = span;
+  const command = findString(attributes, 'command');
+  return (
+    findValue(attributes, 'arguments') ??
+    findFunctionInput(attributes) ??
+    findEventValues(span, 'gen_ai.tool.message')[0] ??
+    (command && { command })
+  );
+}
+
+/** Returns the result of a tool span. */
+export function findResult(span: Span): JsonValue | undefined {
+  return (
+    findValue(span.attributes, 'result') ??
+    findValue(span.attributes, 'functionOutput') ??
+    findEventValues(span, 'tool.output')[0] ??
+    findEventValues(span, 'gen_ai.choice').at(-1)
+  );
+}
+
+/** Returns the content of each span event with this name. */
+function findEventValues({ events = [] }: Span, name: string): JsonValue[] {
+  return events
+    .filter((event) => event.name === name)
+    .map(({ attributes }) => findValue(attributes, 'eventContent'))
+    .filter((value) => value !== undefined);
+}
+
+/** OpenLLMetry wraps what a function was called with, as in Python: `{ args, kwargs }`. */
+function findFunctionInput(attributes: JsonObject): JsonValue | undefined {
+  const input = parseEmbedded(findValue(attributes, 'functionInput'));
+  const args = own(input, 'args');
+  const named = own(input, 'kwargs');
+  if (!Array.isArray(args) || !isObject(named)) return input;
+  return args.length === 0 ? named : { args, ...named };
+}
+
+/** A function's argument is only known to be its prompt if there is no other. */
+function findOnlyText(input: JsonValue | undefined): string | undefined {
+  const [only, ...others] = isObject(input) ? Object.values(input).flat() : [input];
+  return others.length === 0 && isNonEmptyString(only) ? only : undefined;
+}
+
+/** The content of an event is plain text, or a message or its blocks in JSON. */
+function toText(content: JsonValue): string | undefined {
+  const parsed = parseEmbedded(content);
+  if (Array.isArray(parsed) && parsed.some(isObject)) return findText({ parts: parsed });
+  if (own(parsed, 'role') !== undefined) return findText(parsed);
+  return typeof content === 'string' ? content : findText(content);
 }
 
 function findLastText(messages: JsonValue | undefined, role: string): string | undefined {
@@ -55,18 +137,21 @@ function findLastText(messages: JsonValue | undefined, role: string): string | u
 function findText(message: unknown): string | undefined {
   const parts = own(message, 'parts') ?? own(message, 'content');
   if (typeof parts === 'string') return parts;
-  const part = elementsOf(parts).findLast((each) => own(each, 'type') === 'text');
-  return ownString(part, 'content') ?? ownString(part, 'text');
+  // The blocks of Strands and Bedrock have no type.
+  return elementsOf(parts)
+    .filter((part) => (own(part, 'type') ?? 'text') === 'text')
+    .map((part) => ownString(part, 'content') ?? ownString(part, 'text'))
+    .findLast(isNonEmptyString);
 }
 
-/** OpenInference has one attribute for each member of each message. */
 function findFlatPrompt(attributes: JsonObject): string | undefined {
-  let prompt: string | undefined;
-  for (let index = 0; ; index += 1) {
-    const read = (name: string): string | undefined =>
-      ownString(attributes, `llm.input_messages.${index}.message.${name}`);
-    const role = read('role');
-    if (role === undefined) return prompt;
-    if (role === 'user') prompt = read('content') ?? read('contents.0.message_content.text');
+  const prompts: (string | undefined)[] = [];
+  for (const prefixOf of FLAT_PROMPTS) {
+    for (let index = 0; own(attributes, `${prefixOf(index)}.role`) !== undefined; index += 1) {
+      const read = (name: string) => ownString(attributes, `${prefixOf(index)}.${name}`);
+      const content = read('content') ?? read('contents.0.message_content.text') ?? '';
+      if (read('role') === 'user') prompts.push(toText(content));
+    }
   }
+  return prompts.findLast(isNonEmptyString);
 }

@@ -7,7 +7,7 @@ import {
   withExit,
 } from '@aepkit/adapter-kit';
 
-import { findTurns, type Part, type TurnSpans } from './find-turns.js';
+import { findTurns, type Part, type TurnSpans, type Usage } from './find-turns.js';
 import type { AgentSpan } from './read-span.js';
 import { parseEmbedded } from './read-texts.js';
 
@@ -23,6 +23,11 @@ export interface TraceTurn {
   readonly steps: readonly TranscriptStep[];
   /** Ids of the steps that tool and model spans give. Only set if the turn has no agent span. */
   readonly looseSteps?: readonly string[];
+  /**
+   * For each step with tokens, the steps that show that those tokens were counted before, when
+   * other spans of the trace were read. Skip the step if one of these is stored.
+   */
+  readonly countedBy: ReadonlyMap<string, readonly string[]>;
 }
 
 /** A step, before it is known to which turn it belongs. */
@@ -56,7 +61,7 @@ export function readTrace(
   return turns.map((turn) => (turn === last ? { ...turn, steps: withExit(turn.steps) } : turn));
 }
 
-function readTurn({ span, parts }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
+function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
   const inner = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
   const all = [...(span === undefined ? [] : [span]), ...inner.map((part) => part.span)];
   const session = all.find((each) => each.session !== undefined)?.session ?? traceId;
@@ -66,13 +71,18 @@ function readTurn({ span, parts }: TurnSpans, { agent, traceId }: AgentSpan): Tr
     const common = { hook_event_name: hook, session_id: session, turn_id: run, agent_id: subagent };
     return transcriptStep(common, { id: `${hook} ${name}`, ...rest });
   };
-  const innerSteps = inner
-    .flatMap((part) =>
-      readPart(part).map((call) => toStep(`${traceId} ${part.span.spanId}`, call, part.subagent)),
-    )
-    .sort((a, b) => a.time - b.time);
-
   const { model, prompt, answer, error, startMs, endMs } = summarize(span, inner);
+  const partSteps = inner.flatMap((part) =>
+    readPart(part).map((call) => toStep(`${traceId} ${part.span.spanId}`, call, part.subagent)),
+  );
+  const countedBy = new Map<string, string[]>();
+  const usageSteps = usages.map((usage) => {
+    const step = toStep(`${traceId} ${usage.span.spanId}`, readUsage(usage, model), usage.subagent);
+    countedBy.set(step.id, findCountedBy(usage));
+    return step;
+  });
+  const innerSteps = [...usageSteps, ...partSteps].sort((a, b) => a.time - b.time);
+
   const end: Call =
     error === undefined
       ? { hook: 'Stop', time: endMs, members: { last_assistant_message: answer } }
@@ -83,25 +93,47 @@ function readTurn({ span, parts }: TurnSpans, { agent, traceId }: AgentSpan): Tr
     ...innerSteps,
     toStep(`${traceId} ${run}`, end),
   ];
-  if (span !== undefined) return { agent, session, steps };
-  return { agent, session, steps, looseSteps: innerSteps.map(({ id }) => id) };
+  if (span !== undefined) return { agent, session, steps, countedBy };
+  return { agent, session, steps, countedBy, looseSteps: innerSteps.map(({ id }) => id) };
+}
+
+function readUsage({ span, model }: Usage, modelOfTurn: string | undefined): Call {
+  // A sum does not say how many requests it took.
+  const requests = span.role === 'model' ? 1 : null;
+  const members = { ...span.tokens, model: model ?? modelOfTurn, requests };
+  return { hook: 'Usage', time: span.endMs, members };
+}
+
+/**
+ * A trace can be read in pieces: a span comes late, a turn is idle for long, or the collector
+ * restarts. Tokens were then counted by a span above. Or, for the sum on an agent span, by the spans
+ * below it: when it was first read, or in a turn without an agent span.
+ */
+function findCountedBy({ span: { role, traceId, spanId }, totals }: Usage): string[] {
+  const above = totals.map((id) => `Usage ${traceId} ${id}`);
+  if (role !== 'agent' && role !== 'chain') return above;
+  const starts = ['UserPromptSubmit', 'SubagentStart'].map(
+    (hook) => `${hook} ${traceId} ${spanId}`,
+  );
+  return [...above, ...starts, `UserPromptSubmit ${traceId} ${traceId}`];
 }
 
 /** What the agent span does not say about its turn comes from the first or last model span. */
 function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
   const own = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
   const models = own.filter(({ role }) => role === 'model');
-  const [first] = models;
-  const last = models.at(-1);
+  // If two libraries report the last request, either can have its text.
+  const lastEndMs = models.at(-1)?.endMs ?? 0;
+  const last = models.filter(({ endMs }) => endMs >= lastEndMs);
   const whole = span ?? {
     startMs: own[0]?.startMs ?? 0,
     endMs: own.reduce((latest, { endMs }) => Math.max(latest, endMs), 0),
-    error: last?.error,
+    error: last[0]?.error,
   };
   return {
-    model: first?.tokens?.model,
-    prompt: span?.input ?? first?.input,
-    answer: span?.output ?? last?.output,
+    model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
+    prompt: span?.input ?? models.find(({ input }) => input !== undefined)?.input,
+    answer: span?.output ?? last.findLast(({ output }) => output !== undefined)?.output,
     error: whole.error,
     startMs: whole.startMs,
     endMs: whole.endMs,
@@ -109,9 +141,9 @@ function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
 }
 
 function readPart({ span, children }: Part): Call[] {
-  const { role, startMs, endMs, tokens } = span;
+  const { role, startMs, endMs } = span;
   if (role === 'tool') return readToolCall(span, children);
-  if (role === 'model') return [{ hook: 'Usage', time: endMs, members: { ...tokens } }];
+  if (role === 'model') return [];
   const members = { agent_type: span.name };
   return [
     { hook: 'SubagentStart', time: startMs, members },

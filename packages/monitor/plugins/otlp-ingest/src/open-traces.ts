@@ -68,8 +68,9 @@ export class OpenTraces {
   /** Each trace is due once more when it is complete. So only a failure at that time is a loss. */
   async #store(turn: TraceTurn, { caller, isComplete }: DueTrace<Principal>): Promise<void> {
     try {
-      if (await this.#isRepeated(turn, caller)) return;
-      const errors = await this.#steps.store(turn, caller);
+      const steps = await this.#skipCounted(turn, caller);
+      if (await this.#isRepeated({ ...turn, steps }, caller)) return;
+      const errors = await this.#steps.store({ ...turn, steps }, caller);
       if (errors[0] !== undefined) this.#warn(turn, errors[0]);
       if (isComplete) this.lostSteps += errors.length;
     } catch (error) {
@@ -79,11 +80,25 @@ export class OpenTraces {
     }
   }
 
+  /** Returns the steps of a turn, without those whose tokens other spans have counted. */
+  async #skipCounted({ agent, steps, countedBy }: TraceTurn, caller: Principal) {
+    const counted = new Set<string>();
+    const isStored = new Map<string, boolean>();
+    for (const [step, others] of countedBy) {
+      for (const id of others) {
+        isStored.set(id, isStored.get(id) ?? (await this.#steps.has(agent, id, caller)));
+        if (isStored.get(id) === true) counted.add(step);
+      }
+    }
+    return steps.filter(({ id }) => !counted.has(id));
+  }
+
   /** Spans that are sent again after their trace has left the buffer look like a new turn. */
-  async #isRepeated({ agent, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
+  async #isRepeated({ agent, steps, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
     if (looseSteps === undefined) return false;
-    for (const step of looseSteps) {
-      if (!(await this.#steps.has(agent, step, caller))) return false;
+    const loose = new Set(looseSteps);
+    for (const { id } of steps) {
+      if (loose.has(id) && !(await this.#steps.has(agent, id, caller))) return false;
     }
     return true;
   }

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
@@ -28,11 +29,14 @@ const readStored = (collector: TestEndpoint) =>
 
 describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
   const extension = encoding === 'json' ? 'json' : 'pb';
-  const bodies = Object.keys(EXPECTED).flatMap((folder) =>
-    readdirSync(new URL(folder, RECORDINGS))
-      .filter((name) => name.endsWith(`traces.${extension}`))
-      .map((name) => read(`${folder}/${name}`)),
-  );
+  const files = readdirSync(RECORDINGS, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith(`traces.${extension}`))
+    .sort();
+  const bodies = files.map(read);
+  const folders = new Set(files.map((file) => dirname(file)));
+  const withSession = [...folders]
+    .map((name) => EXPECTED[name]!)
+    .filter(({ turns }) => turns !== 0);
   const split = bodies
     .flatMap((body) => decodeTraces(body, encoding).spans)
     .map((span) => encodeTraces([span], encoding));
@@ -56,7 +60,6 @@ describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
 
     await using collector = await startIngest({ data: dir.path });
     const data = await readStored(collector);
-    const withSession = Object.values(EXPECTED).filter(({ turns }) => turns !== 0);
     for (const { neverStored = 'user.id', ...expected } of withSession) {
       expect(await summarize(collector, expected.agent as string)).toContainEqual(
         expect.objectContaining(expected),
@@ -68,6 +71,31 @@ describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
       withSession.length,
     );
   });
+});
+
+it('counts tokens once, in whichever pieces their trace arrives', async () => {
+  const usage = { 'gen_ai.usage.input_tokens': 300 };
+  const spans = [
+    { ...AGENT, ...usage },
+    { 'gen_ai.operation.name': 'chat', ...usage },
+  ];
+  const build = (agent: string) =>
+    buildTrace(agent, ...spans.map((attributes) => ({ attributes })));
+  const [early, late, again] = [build('sum-first'), build('sum-last'), build('sum-again')];
+
+  await using dir = await tempDir();
+  // A stop stores what waits, and the next collector knows none of those spans.
+  for (const piece of [
+    [early[0]!, late[1]!, ...again],
+    [early[1]!, late[0]!, again[0]!],
+  ]) {
+    await using collector = await startIngest({ data: dir.path });
+    await send(collector, piece);
+  }
+  await using collector = await startIngest({ data: dir.path });
+  for (const agent of ['sum-first', 'sum-last', 'sum-again']) {
+    expect(await summarize(collector, agent)).toMatchObject([{ agent, input: 300 }]);
+  }
 });
 
 describe('a collector that gets traces', { concurrent: true }, () => {
