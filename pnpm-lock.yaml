@@ -1062,6 +1062,9 @@ importers:
 
   packages/monitor/adapter-kit:
     dependencies:
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope

@@ -19,6 +19,7 @@ const CHANGE_WORDS: Readonly<Record<ChangedFile['change'], string>> = {
 const WITHOUT_DIFF = {
   binary: 'This is a binary file.',
   'not-reported': 'The agent did not report the lines.',
+  'secret-file': "This kind of file holds secrets, so its lines aren't stored.",
 };
 const SHORT_HASH = 7;
 

@@ -4,7 +4,7 @@ import { numberAt, type Step, stringAt } from './activity.js';
 import { describeInput, findExitCode } from './call-details.js';
 import { setDuration } from './call-time.js';
 import { addCommits } from './commits.js';
-import { addEdits, endEdit } from './edits.js';
+import { addEdits, endEdits } from './edits.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
 import { findInput, findResult } from './payloads.js';
@@ -100,7 +100,7 @@ function readResult(step: Step, call: Call): void {
   call.resultDigest = stringAt(data, 'result_digest');
   call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
   if (call.outcome === 'failed') call.exitCode = findExitCode(result, call.error);
-  endEdit(step, call, result);
+  endEdits(step, call, result);
   addCommits(step, call, result);
   addDelegation(step, call, result);
 }

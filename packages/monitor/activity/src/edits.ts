@@ -3,14 +3,21 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
-import { countLines, findDiffDetails } from './file-diffs.js';
+import { countLines, findEditOutcomes } from './file-diffs.js';
 import type { FileDiff } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
 
+/** Keeps an activity from growing with the number of files in its open calls. */
+const MAX_OPEN_EDITS = 1000;
+
 /** Adds a row for each file of a new call, and gives the call their sums. */
 export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): void {
   const { activity, event } = step;
+  if (diffs.length === 0) return;
+  const isOpen = (edit: Edit): boolean =>
+    activity.openCalls.some(({ number }) => number === edit.call);
+  const openEdits = activity.openEdits.filter(isOpen);
   for (const [part, { path, change, hunks }] of diffs.entries()) {
     activity.edits += 1;
     const edit: Edit = {
@@ -26,27 +33,26 @@ export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): vo
     step.changed({ kind: 'edit', row: edit });
     call.linesAdded = (call.linesAdded ?? 0) + edit.linesAdded;
     call.linesRemoved = (call.linesRemoved ?? 0) + edit.linesRemoved;
-    if (diffs.length === 1) rememberEdit(step, edit);
+    openEdits.push(edit);
   }
+  activity.openEdits = openEdits.slice(-MAX_OPEN_EDITS);
 }
 
-/** Corrects the edit of a call that has ended, as far as its result says more than its input. */
-export function endEdit(step: Step, call: Call, result: JsonValue | undefined): void {
+/** Corrects the edits of a call that has ended, as far as its result says more than its input. */
+export function endEdits(step: Step, call: Call, result: JsonValue | undefined): void {
   const { activity } = step;
-  const edit = activity.openEdits.find((open) => open.call === call.number);
-  if (edit === undefined) return;
-  activity.openEdits = activity.openEdits.filter((open) => open !== edit);
+  const edits = activity.openEdits.filter((open) => open.call === call.number);
+  if (edits.length === 0) return;
+  activity.openEdits = activity.openEdits.filter((open) => open.call !== call.number);
 
-  const { change = edit.change, hunks } = findDiffDetails(result);
-  const lines = hunks === undefined ? {} : countLines(hunks);
-  Object.assign(call, lines);
-  Object.assign(edit, lines, { change });
-  step.changed({ kind: 'edit', row: edit });
-}
-
-/** Only the edits of open calls stay, so their limit applies here, too. */
-function rememberEdit({ activity }: Step, edit: Edit): void {
-  const isOpen = ({ call }: Edit): boolean =>
-    activity.openCalls.some(({ number }) => number === call);
-  activity.openEdits = [...activity.openEdits.filter(isOpen), edit];
+  const outcomes = findEditOutcomes(result, edits.length);
+  for (const edit of edits) {
+    const outcome = outcomes[edit.part];
+    if (outcome === undefined) continue;
+    const { linesAdded, linesRemoved } = edit;
+    Object.assign(edit, outcome);
+    call.linesAdded = (call.linesAdded ?? 0) + edit.linesAdded - linesAdded;
+    call.linesRemoved = (call.linesRemoved ?? 0) + edit.linesRemoved - linesRemoved;
+    step.changed({ kind: 'edit', row: edit });
+  }
 }

@@ -1,5 +1,5 @@
-// Reads what a call does to files. The input says what the agent wants. Some results say more: the
-// numbers of the lines, and whether the file is new. No copy of a whole file is needed.
+// Reads what a call does to files. At `redacted`, its result has the diffs (see stored-edits.ts).
+// At `full`, and in older histories, they come from the agent's own input and result.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, ownString } from '@aepkit/utils';
 
@@ -21,6 +21,10 @@ const MAX_PARTS = 1000;
 
 const BEFORE = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
 const AFTER = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
+const CONTENT = ['content', 'contents', 'file_text'];
+/** Members of an input with the text of an edit. */
+export const EDIT_MEMBERS: readonly string[] = [...BEFORE, ...AFTER, ...CONTENT, 'edits'];
+const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
  * A patch is the input of its own tool, or part of the command `apply_patch`. Without the
  * lookahead, a line that repeats that word would take quadratic time.
@@ -30,7 +34,7 @@ const PATCH = /^(?:(?=[^\n]*\bapply_?patch\b)[^\n]*\n)?\s*\*\*\* Begin Patch\r?\
 const CREATED = /^(?:File created|Created (?:new )?file|Successfully created)/;
 
 /** What the result of a call adds to the {@link FileDiff} from its input. */
-export type DiffDetails = Partial<Pick<FileDiff, 'change' | 'hunks'>>;
+type DiffDetails = Partial<Pick<FileDiff, 'change' | 'hunks'>>;
 
 /**
  * Returns what a call does to files: nothing, unless it is an edit whose input was stored.
@@ -44,13 +48,57 @@ export function findFileDiffs(
 ): readonly FileDiff[] {
   const action = findToolAction(tool);
   if (action !== 'edit' && action !== 'command') return [];
+  const stored = storedDiffs(result);
+  if (stored.length > 0) return stored.map(readStoredDiff);
   const patch = findPatch(input);
   if (patch !== undefined) return parseFilePatch(patch).slice(0, MAX_PARTS);
 
-  const path = findString(input, ...FILE_MEMBERS, 'path');
+  const path = findPath(input);
   if (action !== 'edit' || path === undefined || path === '') return [];
   const { change = 'modified', hunks = findHunks(input) } = findDiffDetails(result);
   return [{ path, change, hunks }];
+}
+
+/** Returns the file that an input names. */
+export function findPath(input: JsonValue | undefined): string | undefined {
+  return findString(input, ...FILE_MEMBERS, 'path');
+}
+
+function storedDiffs(result: JsonValue | undefined): readonly JsonValue[] {
+  const diffs = elementsOf(memberAt(result, 'diffs')).slice(0, MAX_PARTS);
+  return diffs.every((diff) => numberAt(diff, 'added') !== null) ? diffs : [];
+}
+
+function readStoredDiff(stored: JsonValue): FileDiff {
+  const diff = ownString(stored, 'diff');
+  return {
+    path: ownString(stored, 'path') ?? '',
+    change: readChange(stored),
+    hunks: parseUnifiedDiff(diff ?? ''),
+    ...(diff === undefined && { isSecret: true }),
+  };
+}
+
+function readChange(stored: JsonValue): FileDiff['change'] {
+  return CHANGES.find((change) => change === memberAt(stored, 'change')) ?? 'modified';
+}
+
+/** What a result says about one file of its call. */
+export type EditOutcome = Partial<Pick<FileDiff, 'change'> & ReturnType<typeof countLines>>;
+
+/**
+ * Returns what a result says about each file of its call. A stored diff has its own counts, because
+ * it may have been cut or left out.
+ */
+export function findEditOutcomes(result: JsonValue | undefined, files: number): EditOutcome[] {
+  const stored = storedDiffs(result).map((diff) => ({
+    change: readChange(diff),
+    linesAdded: numberAt(diff, 'added') ?? 0,
+    linesRemoved: numberAt(diff, 'removed') ?? 0,
+  }));
+  if (stored.length > 0 || files !== 1) return stored;
+  const { hunks, ...details } = findDiffDetails(result);
+  return [{ ...details, ...(hunks !== undefined && countLines(hunks)) }];
 }
 
 /** Returns the patch for several files in an input. */
@@ -61,7 +109,7 @@ export function findPatch(input: JsonValue | undefined): string | undefined {
 }
 
 /** Returns what the result of an edit of one file says about it. */
-export function findDiffDetails(result: JsonValue | undefined): DiffDetails {
+function findDiffDetails(result: JsonValue | undefined): DiffDetails {
   const isNew =
     memberAt(result, 'type') === 'create' ||
     memberAt(result, 'returnDisplay', 'isNewFile') === true ||
@@ -85,7 +133,7 @@ export function countLines(hunks: readonly Hunk[]): {
 }
 
 function findHunks(input: JsonValue | undefined): readonly Hunk[] {
-  const content = findString(input, 'content', 'contents', 'file_text');
+  const content = findString(input, ...CONTENT);
   if (content !== undefined) return [addText(content)];
 
   const edits = elementsOf(memberAt(input, 'edits')).slice(0, MAX_PARTS);

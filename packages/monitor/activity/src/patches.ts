@@ -17,6 +17,8 @@ export interface FileDiff {
   readonly change: 'added' | 'modified' | 'deleted';
   /** Empty if the agent does not report the lines. */
   readonly hunks: readonly Hunk[];
+  /** Whether the lines were left out, because the file is one such as `.env`. */
+  readonly isSecret?: boolean;
 }
 
 /** With more changed lines, the search takes too long. All lines then count as replaced. */
@@ -67,6 +69,16 @@ export function parseFilePatch(patch: string): FileDiff[] {
       { path: lines[0].slice(MOVE_HEADING.length).trim(), change: 'added', hunks },
     ];
   });
+}
+
+/** Writes hunks as a unified diff for {@link parseUnifiedDiff}. An unknown line number is 0. */
+export function formatHunks(hunks: readonly Hunk[]): string {
+  return hunks
+    .flatMap(({ oldStart, newStart, lines }) => [
+      `@@ -${oldStart ?? 0} +${newStart ?? 0} @@`,
+      ...lines,
+    ])
+    .join('\n');
 }
 
 /** Returns the hunks in the unified diff of one file. */

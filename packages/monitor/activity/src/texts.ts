@@ -23,7 +23,7 @@ export interface EventText {
 const MAX_CHARS = 4000;
 
 /** Adapters store this in place of the copy of a file. A search for "file" must not find it. */
-const OMITTED_FILE = '[OMITTED:file]';
+export const OMITTED_FILE = '[OMITTED:file]';
 
 /**
  * Vendor types with text: the error of a turn that only a transcript reports, and further messages

@@ -1,5 +1,4 @@
 // The table of hooks that an adapter passes to `defineAdapter`.
-import type { FileCopies } from './file-copies.js';
 import type { Decision, TerminalPrompt } from './hook-adapter.js';
 import type { HookCall, PayloadNames } from './hook-call.js';
 import type { EndedCalls, HookEvent } from './hook-event.js';
@@ -55,10 +54,6 @@ export interface AdapterSpec extends PayloadNames {
   readonly unmarkedSubagents?: boolean;
   /** When the hook was called, in milliseconds since 1970. Default, and if it is NaN: now. */
   readonly time?: (call: HookCall) => number | undefined;
-  /**
-   * Copies of files in the results of tools. The level `redacted` leaves them out. Default: none.
-   */
-  readonly fileCopies?: FileCopies;
   /** Hooks whose output answers a question of the agent. Default: none. */
   readonly questions?: Readonly<Record<string, QuestionHook>>;
 }

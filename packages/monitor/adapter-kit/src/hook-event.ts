@@ -24,7 +24,7 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { defined, own, ownString } from '@aepkit/utils';
 
-import { type FileCopies, withoutFileCopies } from './file-copies.js';
+import { withoutFiles, writesSecretFile } from './file-contents.js';
 import { answerMarks } from './forms.js';
 import type { Proposal } from './preview/proposal.js';
 
@@ -165,7 +165,6 @@ export interface CallContext {
   readonly request: JsonObject;
   /** Id of the subagent that called the hook. */
   readonly subagent: string | undefined;
-  readonly fileCopies?: FileCopies | undefined;
 }
 
 /** Lowers an Event of a mapping to its capture level. */
@@ -180,11 +179,7 @@ export function recordEvent(
   const data = buildData(event, type, context);
   const fields = event.fields === undefined ? undefined : withoutContent(event.fields);
   const input = { type, data, subject, prompt, fields };
-  const copies = own(context.fileCopies, tool?.name ?? '') as FileCopies[string] | undefined;
-  const payload =
-    type === 'tool.completed' && level === 'redacted'
-      ? lowerResult(input, copies, options)
-      : lowerEvent(event, input, options);
+  const payload = lowerCall(event, input, options);
   const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
 
   return defined({
@@ -242,22 +237,21 @@ function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerO
     : lowerPayload(input, level, options);
 }
 
-/** Lowers the end of a call to `redacted`, without its copies of files. */
-function lowerResult(
-  input: LowerInput,
-  copies: FileCopies[string] | undefined,
-  options: LowerOptions,
-): Payload {
-  const whole = input.data.result;
-  const result = whole === undefined ? undefined : withoutFileCopies(whole, copies);
-  if (result === undefined || result === whole) return lowerPayload(input, 'redacted', options);
+/** Lowers an Event, and leaves out what its level does not store of the files of its call. */
+function lowerCall(event: HookEvent, input: LowerInput, options: LowerOptions): Payload {
+  const { tool } = event;
+  const { type } = input;
+  if (tool === undefined) return lowerEvent(event, input, options);
 
-  // A digest has to be that of the original. But nothing has searched the original for secrets,
-  // which its digest could give away.
-  const shorter = { ...input, data: { ...input.data, result } };
-  const { capture, data = {} } = lowerPayload(shorter, 'redacted', options);
-  const { result_digest: _digest, ...others } = data;
-  return { capture, data: others };
+  const isRedacted = ceilingOf(options.ceilings, type) === 'redacted';
+  const data = isRedacted ? withoutFiles(type, input.data, tool) : input.data;
+  const payload = lowerEvent(event, { ...input, data }, options);
+  // A digest has to be that of the original. But nothing has searched the original result for
+  // secrets, which its digest could give away.
+  const hasDigests = data.result === input.data.result && !writesSecretFile(tool);
+  if (hasDigests || payload.data === undefined) return payload;
+  const { args_digest: _args, result_digest: _result, ...others } = payload.data;
+  return { ...payload, data: others };
 }
 
 /** Returns a flag in the form of a record, which leaves out false. */
@@ -280,7 +274,7 @@ function recordTool(
   if (tool === undefined) return undefined;
   const { name, call, input } = tool;
   if (level === 'none') return { name };
-  if (mayHaveSecret(input, redactor)) return defined({ name, call });
+  if (writesSecretFile(tool) || mayHaveSecret(input, redactor)) return defined({ name, call });
   const command = own(input, 'description') === undefined ? undefined : ownString(input, 'command');
   return defined({ name, call, input: digest(input), command: command && digest(command) });
 }

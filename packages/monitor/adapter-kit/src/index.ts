@@ -1,6 +1,5 @@
 // For adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
 export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
-export type { FileCopies } from './file-copies.js';
 export { AdapterError } from './errors.js';
 export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';

@@ -58,7 +58,6 @@ export function readCall(
     defaultType: toVendorType(spec.agent, call.hook),
     request: describeResponding(terminal, options.expiresAt),
     subagent: spec.subagent?.(call),
-    fileCopies: spec.fileCopies,
   };
   const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
   const limited = { ...lowering, ceilings };

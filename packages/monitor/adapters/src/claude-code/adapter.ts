@@ -218,14 +218,6 @@ export const adapter: AdapterDefinition = defineAdapter({
   // After a queued prompt, and after a shell command of the person.
   unannouncedRuns: true,
   subagent: (call) => call.identifier('agent_id'),
-  // The input of Edit and Write has the change, and `structuredPatch` has its place in the file.
-  fileCopies: {
-    Read: true,
-    Edit: ['originalFile', 'oldString', 'newString'],
-    MultiEdit: ['originalFileContents', 'edits'],
-    Write: ['originalFile', 'content'],
-    NotebookEdit: ['original_file', 'updated_file'],
-  },
   // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
   // aepkit, or after that.
   questions: {

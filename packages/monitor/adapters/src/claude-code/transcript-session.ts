@@ -13,6 +13,7 @@ import {
   ownString,
   permissionAnswer,
   type StepParts,
+  type ToolCall,
   type TranscriptStep,
   transcriptStep,
   unannouncedPromptEvent,
@@ -121,7 +122,7 @@ export class TranscriptSession {
   /** The latest text of the agent, while it may still become the answer of the turn. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** Names of the tools, by id of the call. */
-  readonly #calls = new BoundedMap<string>(MAX_OPEN);
+  readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN);
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Time of the latest line. */
   #time = 0;
@@ -425,7 +426,9 @@ export class TranscriptSession {
   ): readonly TranscriptStep[] {
     return blocks.flatMap(({ type, id, name, input }) => {
       if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
-      this.#calls.set(id, name);
+      // Only the result of a call on a file needs its input, which costs a search for secrets.
+      const isOnFile = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
+      this.#calls.set(id, { name, call: id, input: isOnFile ? (input ?? null) : null });
       return [
         this.#step('PreToolUse', {
           id: `call ${id}`,
@@ -445,8 +448,8 @@ export class TranscriptSession {
     { tool_use_id: id, content, is_error }: JsonObject,
     { line, response, time }: ResultContext,
   ): readonly TranscriptStep[] {
-    const name = typeof id === 'string' ? this.#calls.get(id) : undefined;
-    if (typeof id !== 'string' || name === undefined) return [];
+    const tool = typeof id === 'string' ? this.#calls.get(id) : undefined;
+    if (typeof id !== 'string' || tool === undefined) return [];
     this.#calls.delete(id);
     const step = (hook: string, members: object, event?: HookEvent): TranscriptStep[] => [
       this.#step(hook, {
@@ -457,20 +460,19 @@ export class TranscriptSession {
       }),
     ];
     if (isRefusal(line)) {
-      return step('PermissionReply', {}, permissionAnswer({ name, call: id, input: null }, 'deny'));
+      return step('PermissionReply', {}, permissionAnswer(tool, 'deny'));
     }
     // Esc during a call gives the same result as a denial. Hooks only report that it has ended.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
       return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     }
-    const call = { tool_name: name, tool_use_id: id };
+    const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
       return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
     }
     const error = messageText(content);
     const message = findInputError(error);
     if (message === undefined) return step('PostToolUseFailure', { ...call, error });
-    const tool = { name, call: id, input: null };
     return step('InvalidCall', call, { type: 'tool.failed', tool, data: { error: { message } } });
   }
 

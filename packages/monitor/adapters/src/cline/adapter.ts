@@ -51,7 +51,6 @@ const common = commonSpec(AGENT);
 /** Turns the hook calls of our Cline plugin into Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
-  fileCopies: { read_files: true },
   // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
   hooks: {

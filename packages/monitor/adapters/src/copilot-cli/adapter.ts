@@ -73,7 +73,6 @@ const common = commonSpec(AGENT);
  */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
-  fileCopies: { Read: true },
   hooks: {
     ...commonHooks(
       AGENT,

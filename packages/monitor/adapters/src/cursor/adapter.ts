@@ -93,7 +93,6 @@ export const adapter: AdapterDefinition = defineAdapter({
     payload.parent_conversation_id ?? payload.conversation_id ?? payload.session_id,
   folder: (payload) => findFolder(own(payload, 'workspace_roots')),
   run: findTurn,
-  fileCopies: { Read: true },
 });
 
 /** Outside of a turn, `generation_id` is the id of the session. */

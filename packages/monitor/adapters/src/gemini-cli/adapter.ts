@@ -81,9 +81,6 @@ export const hookSettings: HookSettings = {
     }),
 };
 
-/** The result of a change shows the file before and after it, besides the diff. */
-const SHOWN_FILES = ['returnDisplay.originalContent', 'returnDisplay.newContent'];
-
 /**
  * The hooks of Gemini CLI as Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to
  * `AfterAgent`.
@@ -94,12 +91,6 @@ const SHOWN_FILES = ['returnDisplay.originalContent', 'returnDisplay.newContent'
  */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
-  fileCopies: {
-    read_file: true,
-    read_many_files: true,
-    write_file: SHOWN_FILES,
-    replace: SHOWN_FILES,
-  },
   hooks: {
     SessionStart: (call) => ({
       type: 'session.started',

@@ -55,7 +55,6 @@ const SKILL_TAG = /^<skill-loaded name="([^"\n]*)"(?:[^>\n]* args="([^"\n]*)")?/
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   unmarkedSubagents: true,
-  fileCopies: { Read: true },
   hooks: {
     ...commonHooks(AGENT, 'SessionEnd', 'Stop'),
     SessionStart: startSession,

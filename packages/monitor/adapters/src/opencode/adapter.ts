@@ -87,7 +87,6 @@ export function createAdapter(agent: string): AdapterDefinition {
   const common = commonSpec(agent);
   return defineAdapter({
     ...common,
-    fileCopies: { read: true },
     // Each hook call names its turn, so it is never assigned to another turn that is open.
     namedRuns: true,
     hooks: {

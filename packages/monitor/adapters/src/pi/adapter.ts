@@ -51,5 +51,4 @@ export const hookSettings: HookSettings = {
 export const adapter: AdapterDefinition = defineAdapter({
   ...commonSpec(AGENT),
   namedRuns: true,
-  fileCopies: { read: true },
 });

@@ -79,18 +79,9 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
 
 const common = commonSpec(AGENT);
 
-/** The result of a change shows the file before and after it, besides the diff. */
-const SHOWN_FILES = ['returnDisplay.originalContent', 'returnDisplay.newContent'];
-
 /** The hooks of Qwen Code as Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
-  fileCopies: {
-    read_file: true,
-    read_many_files: true,
-    write_file: SHOWN_FILES,
-    edit: SHOWN_FILES,
-  },
   hooks: {
     ...commonHooks(
       AGENT,

@@ -95,7 +95,6 @@ export const adapter: AdapterDefinition = defineAdapter({
     // No hook comes after a compaction.
     PreCompact: commonSpec(AGENT).hooks.PostCompact,
   },
-  fileCopies: { read_file: true },
   session: (payload) => payload.session_id ?? 'unknown',
   // Hooks do not name their turn. Only the calls that `transcript.ts` creates have `turn_id`.
   run: (call) => call.token('turn_id'),

@@ -55,7 +55,7 @@ export const EDIT = Type.Object(
       }),
     ),
     lines: NUMBER,
-    noDiff: nullable(Type.Enum(['binary', 'not-reported'])),
+    noDiff: nullable(Type.Enum(['binary', 'not-reported', 'secret-file'])),
   },
   { title: 'Edit' },
 );

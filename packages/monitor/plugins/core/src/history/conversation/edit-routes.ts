@@ -129,6 +129,7 @@ function viewDiff(
   diff: FileDiff | undefined,
   maxLines: number,
 ): Pick<Edit, 'hunks' | 'lines' | 'noDiff'> {
+  if (diff?.isSecret === true) return { hunks: [], lines: 0, noDiff: 'secret-file' };
   if (diff === undefined || diff.hunks.length === 0) {
     return { hunks: [], lines: 0, noDiff: 'not-reported' };
   }

@@ -1,0 +1,108 @@
+// Entry `@aepkit/activity/stored-edits`: what the level `redacted` keeps of calls that work on
+// files. Agents repeat an edit in several fields, and nothing says that a bare `old_string` is a
+// password. So the edit is stored once, as a diff in the result, with the lines around it.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { cutText, isObject } from '@aepkit/utils';
+
+import { countLines, EDIT_MEMBERS, findFileDiffs, findPatch, findPath } from './file-diffs.js';
+import { type FileDiff, formatHunks } from './patches.js';
+import { findResultText } from './payloads.js';
+import { FILE_MEMBERS, OMITTED_FILE } from './texts.js';
+import { findToolAction } from './tools.js';
+
+export { OMITTED_FILE };
+
+/** Files that exist to hold secrets. Patterns can't be trusted to find all of those. */
+const SECRET_FILES = [
+  /(?:^|[\\/])\.env(?:rc|[._-][\w.-]*)?$|\.env$/i,
+  /(?:^|[\\/])[._](?:npmrc|pypirc|netrc|pgpass|htpasswd|git-credentials|vault-token|dev\.vars)$/i,
+  /(?:^|[\\/])\.?(?:credentials|secrets?(?=\.))(?:\.(?:json|ya?ml|toml|ini|properties))?$/i,
+  /(?:^|[\\/])(?:id_(?:rsa|dsa|ecdsa|ed25519)|\.kube[\\/]config|\.docker[\\/]config\.json)$/,
+  /\.(?:pem|key|p12|pfx|jks|keystore|tfvars|tfstate)$/i,
+];
+const TEMPLATE = /[._-](?:example|sample|template|dist)(?:\.env)?$/i;
+/** No file name is longer, and the patterns only need the end of a path. */
+const MAX_NAME_CHARS = 300;
+
+const PATCH_HEADING = /^\s*\*\*\* (?:(?:Begin|End) Patch|\w+ File: |Move to: )/;
+const MAX_MESSAGE_CHARS = 300;
+
+/** Whether a path names a file such as `.env`, whose content is stored only at the level `full`. */
+function isSecretFile(path: string): boolean {
+  const end = path.trim().slice(-MAX_NAME_CHARS);
+  return !TEMPLATE.test(end) && SECRET_FILES.some((pattern) => pattern.test(end));
+}
+
+/** Whether a call reads or changes a file that exists to hold secrets, such as `.env`. */
+export function touchesSecretFile(input: JsonValue | undefined): boolean {
+  const patch = findPatch(input);
+  if (patch === undefined) return isSecretFile(findPath(input) ?? '');
+  return patchHeadings(patch).some((line) => isSecretFile(line.slice(line.indexOf(': ') + 1)));
+}
+
+/** Returns the input of a call without the text of its edit. Any other input is returned as is. */
+export function withoutEditText(tool: string, input: JsonValue): JsonValue {
+  const action = findToolAction(tool);
+  if (action === 'read' || action === 'search') return input;
+  const isSecret = touchesSecretFile(input);
+  if (!isSecret && action !== 'edit') return input;
+
+  const patch = findPatch(input);
+  if (patch !== undefined) {
+    const headings = patchHeadings(patch).join('\n');
+    const replace = (value: JsonValue): JsonValue => (value === patch ? headings : value);
+    if (!isObject(input)) return replace(input);
+    return Object.fromEntries(Object.entries(input).map(([name, item]) => [name, replace(item)]));
+  }
+  if (!isObject(input) || findPath(input) === undefined) return input;
+  const isKept = (name: string): boolean =>
+    isSecret ? name === 'path' || FILE_MEMBERS.includes(name) : !EDIT_MEMBERS.includes(name);
+  return Object.fromEntries(Object.entries(input).filter(([name]) => isKept(name)));
+}
+
+/** A call that has ended. */
+export interface EndedCall {
+  readonly input: JsonValue;
+  readonly result: JsonValue | undefined;
+  readonly hasFailed: boolean;
+}
+
+/**
+ * Returns the result to store for a call. That of a read is {@link OMITTED_FILE}. That of an edit
+ * has `message`, the first line of what the agent said, and `diffs`, each with `path`, `change`,
+ * `added`, `removed` and, unless the file is secret, `diff`. Any other result is returned as is.
+ */
+export function toStoredResult(
+  tool: string,
+  { input, result, hasFailed }: EndedCall,
+): JsonValue | undefined {
+  const action = findToolAction(tool);
+  const isSecret = touchesSecretFile(input);
+  // The patch in a shell command stays in the command, unless it has to go.
+  const isEdit = action === 'edit' || (isSecret && findPatch(input) !== undefined);
+  if (!isEdit)
+    return result !== undefined && (isSecret || action === 'read') ? OMITTED_FILE : result;
+
+  // In a result that names its file, `content` is that file.
+  const text = isSecret || findPath(result) !== undefined ? '' : findResultText(result);
+  if (hasFailed) return isSecret ? OMITTED_FILE : text;
+  const [line = ''] = text.split('\n', 1);
+  const diffs = findFileDiffs(tool, input, result);
+  return {
+    ...(line !== '' && { message: cutText(line, MAX_MESSAGE_CHARS) }),
+    diffs: diffs.map((diff, index) => toStoredDiff(diff, diffs[index - 1])),
+  };
+}
+
+function toStoredDiff({ path, change, hunks }: FileDiff, previous?: FileDiff): JsonObject {
+  const { linesAdded: added, linesRemoved: removed } = countLines(hunks);
+  // A file that moves is deleted under its old name, and its lines follow under the new one.
+  const wasSecret = previous?.change === 'deleted' && isSecretFile(previous.path);
+  const isSecret = isSecretFile(path) || (change === 'added' && wasSecret);
+  return { path, change, added, removed, ...(!isSecret && { diff: formatHunks(hunks) }) };
+}
+
+/** Returns the lines of a patch that name its files. They are a valid patch themselves. */
+function patchHeadings(patch: string): string[] {
+  return patch.split(/\r?\n/).filter((line) => PATCH_HEADING.test(line));
+}
