@@ -1,4 +1,5 @@
 import {
+  describeNetworkError,
   type OpenedStream,
   type ResumeRequest,
   type StreamLimits,
@@ -13,7 +14,6 @@ import {
   isCount,
   isObject,
   LineBuffer,
-  ownString,
   utf8Length,
 } from '@aepkit/utils';
 
@@ -66,7 +66,7 @@ export class WeidaSubscription extends StreamSubscription {
       return {
         type: 'closed',
         reason: 'no-response',
-        detail: ownString(error, 'code') ?? 'failed',
+        detail: describeNetworkError(error),
       };
     }
   }

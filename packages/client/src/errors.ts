@@ -134,7 +134,7 @@ export function rejectionError(
   { code: reason, detail, status }: Omit<Rejected, 'type'>,
   index?: number,
 ): ClientError {
-  const sameCodes = ['unauthorized', 'invalid-event', 'too-large'] as const;
+  const sameCodes = ['unauthorized', 'not-found', 'invalid-event', 'too-large'] as const;
   const isWrongPath = status !== undefined && toErrorCode(status) === 'not-found';
   const code = isWrongPath ? 'not-found' : sameCodes.find((each) => each === reason);
   const message = detail === '' ? `the endpoint answered ${reason}` : detail;

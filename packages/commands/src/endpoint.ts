@@ -178,7 +178,9 @@ export function tlsHint(cause: string): string | undefined {
 /** Returns the message for a URL that does not answer. */
 export function notReached(context: Context, url: string, cause = 'no answer'): string {
   const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
-  const reason = tlsHint(cause) ?? `${cause.replace(/\.+$/, '')}. ${advice}`;
+  // The client's own advice ends with the system's code, but ours knows how to start the endpoint.
+  const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
+  const reason = tlsHint(cause) ?? `${problem}. ${advice}`;
   return `cannot reach ${url}: ${reason}`;
 }
 

@@ -97,7 +97,10 @@ export function describeFailure(error: unknown): TransportIssue {
   const reason = inner.at(-1) ?? code;
   return {
     code: oneLine(code, 100),
-    detail: oneLine(reason === code ? detail : `${detail} (${reason})`, MAX_DETAIL_LENGTH),
+    detail: oneLine(
+      reason === code || detail.includes(reason) ? detail : `${detail} (${reason})`,
+      MAX_DETAIL_LENGTH,
+    ),
   };
 }
 

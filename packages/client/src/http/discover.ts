@@ -11,6 +11,7 @@ import {
 import { endpointUrl, type FetchLike, isTemporaryStatus, responseText } from '@aepkit/utils/http';
 
 import type { ClientOptions, Endpoints } from '../client.js';
+import { Diagnosis } from '../diagnosis.js';
 import { abortedError, ClientError, type ClientErrorCode, describeStatus } from '../errors.js';
 import { routeUrl } from '../route-url.js';
 import { requestHeaders } from './request-headers.js';
@@ -93,15 +94,11 @@ export async function discover(
   try {
     return await withDeadline(systemTimers, requestTimeoutMs, signal, request);
   } catch (error) {
-    throw toClientError(error, signal);
+    if (error instanceof ClientError) throw error;
+    if (signal?.aborted === true) throw abortedError(signal);
+    const { detail } = await new Diagnosis(fetch).explain(error, target.replace(WELL_KNOWN, ''));
+    throw new ClientError('network', detail, { cause: error });
   }
-}
-
-function toClientError(cause: unknown, signal: AbortSignal | undefined): ClientError {
-  if (cause instanceof ClientError) return cause;
-  if (signal?.aborted === true) return abortedError(signal);
-  const message = 'the endpoint did not answer. Check its URL, and that it runs';
-  return new ClientError('network', message, { cause });
 }
 
 function toErrorCode(status: number): ClientErrorCode {

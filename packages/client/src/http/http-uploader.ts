@@ -2,6 +2,7 @@ import { AEP_VERSION } from '@aepkit/envelope';
 import { type FetchLike, isWebPage, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import type { ClientOptions } from '../client.js';
+import { Diagnosis } from '../diagnosis.js';
 import { ClientError } from '../errors.js';
 import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
 import { routeUrl } from '../route-url.js';
@@ -29,7 +30,8 @@ export class HttpUploader extends BatchUploader {
 function createPost(options: HttpUploaderOptions): PostBatch {
   const url = routeUrl(options.url, 'events', options.endpoints).href;
   const headers = requestHeaders(options);
-  return async (lines, signal) => {
+  const diagnosis = new Diagnosis(options.fetch);
+  const post: PostBatch = async (lines, signal) => {
     const { fetch = globalThis.fetch } = options;
     const isSingle = lines.length === 1;
     // A redirected POST becomes a GET, and its 200 would look like success.
@@ -57,5 +59,19 @@ function createPost(options: HttpUploaderOptions): PostBatch {
       body: await responseObject(response),
       retryAfterMs: parseRetryAfter(response.headers.get('retry-after')),
     };
+  };
+  return async (lines, signal) => {
+    try {
+      const response = await post(lines, signal);
+      diagnosis.connected();
+      return response;
+    } catch (cause) {
+      if (signal.aborted || cause instanceof ClientError) throw cause;
+      const { detail, rejection: reason } = await diagnosis.explain(cause, url);
+      throw new ClientError(reason === undefined ? 'network' : 'rejected', detail, {
+        cause,
+        reason,
+      });
+    }
   };
 }

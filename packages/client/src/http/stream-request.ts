@@ -3,12 +3,12 @@ import { defined, resolveLimits } from '@aepkit/utils';
 import { type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import type { ClientOptions } from '../client.js';
+import { Diagnosis } from '../diagnosis.js';
 import type { ResumeItem } from '../resume/items.js';
 import type { ResumeRequest } from '../resume/resume-plan.js';
 import {
   type ClosedReason,
   type OpenedStream,
-  shorten,
   type StreamLimits,
   type StreamOptions,
   toStreamFailure,
@@ -49,6 +49,7 @@ export function resolveStreamOptions(options: SseSubscriptionOptions): StreamSet
     ...resolveLimits(options, LIMITS),
     url: url.href,
     headers,
+    diagnosis: new Diagnosis(options.fetch),
     live: options.live ?? true,
   };
 }
@@ -56,7 +57,10 @@ export function resolveStreamOptions(options: SseSubscriptionOptions): StreamSet
 /** {@link SseSubscriptionOptions} with defaults. */
 export type StreamSettings = SseSubscriptionOptions &
   typeof LIMITS &
-  Required<Pick<SseSubscriptionOptions, 'headers' | 'live'>> & { readonly url: string };
+  Required<Pick<SseSubscriptionOptions, 'headers' | 'live'>> & {
+    readonly url: string;
+    readonly diagnosis: Diagnosis;
+  };
 
 /** Returns the URL that requests a stream from these positions. `filter` is JSON text. */
 export function streamUrl(
@@ -75,17 +79,20 @@ export function streamUrl(
 
 /** Sends one request. Never rejects. The signal ends it, and the stream that it opened. */
 export async function openStream(
-  { fetch = globalThis.fetch, headers }: StreamSettings,
+  { fetch = globalThis.fetch, headers, diagnosis }: StreamSettings,
   url: string,
   signal: AbortSignal,
 ): Promise<OpenedStream> {
   try {
-    return await readResponse(await fetch(url, { headers, cache: 'no-store', signal }));
+    const response = await fetch(url, { headers, cache: 'no-store', signal });
+    diagnosis.connected();
+    return await readResponse(response);
   } catch (thrown) {
-    // Do not pass on the message, because it can contain the URL, and the caller may have put a
-    // secret into its query.
-    const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
-    return { type: 'closed', reason: 'no-response', detail: shorten(code) ?? 'no connection' };
+    if (signal.aborted) return { type: 'closed', reason: 'no-response' };
+    const { detail, rejection } = await diagnosis.explain(thrown, url);
+    return rejection === undefined
+      ? { type: 'closed', reason: 'no-response', detail }
+      : { type: 'rejected', code: rejection, detail };
   }
 }
 

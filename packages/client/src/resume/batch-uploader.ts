@@ -13,6 +13,7 @@ import {
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { ClientOptions, Sendable, SendOptions } from '../client.js';
+import { describeNetworkError } from '../diagnosis.js';
 import {
   abortedError,
   ClientError,
@@ -46,8 +47,6 @@ const LIMITS = {
   maxBackoffMs: 10_000,
 };
 
-const NO_ANSWER = 'the endpoint did not answer. Check its URL, and that it runs';
-
 /** A failed attempt that will be repeated. */
 export interface Retry {
   /** Number of attempts so far. */
@@ -68,12 +67,12 @@ export interface BatchOptions extends Partial<Readonly<typeof LIMITS>> {
 export interface EndpointResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
-  readonly retryAfterMs: number | undefined;
+  readonly retryAfterMs?: number | undefined;
 }
 
 /**
- * Sends one request with the JSON texts of Events. If it rejects with a {@link ClientError}, that
- * is final. Any other error means that there was no response.
+ * Sends one request with the JSON texts of Events. If it rejects with a {@link ClientError}, its
+ * code decides about another attempt. Any other error means that there was no response.
  */
 export type PostBatch = (
   lines: readonly string[],
@@ -195,8 +194,12 @@ export class BatchUploader {
     } catch (cause) {
       const details = { accepted: batch.offset, attempts, cause };
       return cause instanceof ClientError
-        ? new ClientError(cause.code, cause.message, { ...details, reason: cause.reason })
-        : new ClientError('network', NO_ANSWER, details);
+        ? new ClientError(cause.code, cause.message, {
+            ...details,
+            reason: cause.reason,
+            cause: cause.cause,
+          })
+        : new ClientError('network', describeNetworkError(cause), details);
     }
   }
 

@@ -1,4 +1,5 @@
 // Entry `@aepkit/client/resume`: the parts for a client of another transport.
+export { describeNetworkError } from '../diagnosis.js';
 export { ClientError, closedError, rejectionError } from '../errors.js';
 export { BatchUploader } from './batch-uploader.js';
 export { Memory } from './memory.js';
@@ -26,5 +27,5 @@ export type { MemoryOptions, Missing, SavedPosition, Verdict } from './memory.js
 export type { PositionStore } from './positions.js';
 export type { ReconnectOptions } from './reconnector.js';
 export type { ResumeMode, ResumeOptions, ResumeRequest } from './resume-plan.js';
-export type { ByteStream, OpenedStream, StreamLimits, StreamOptions } from './stream-parts.js';
+export type { ChunkStream, OpenedStream, StreamLimits, StreamOptions } from './stream-parts.js';
 export type { SubscribeOptions, SubscriptionStats } from './subscription.js';

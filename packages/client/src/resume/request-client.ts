@@ -2,10 +2,10 @@ import type { Client, Sendable, SendOptions } from '../client.js';
 import { ClientError, closedError } from '../errors.js';
 import type { BatchUploader, Receipt } from './batch-uploader.js';
 import type { StreamOptions } from './stream-parts.js';
-import type { StreamSubscription } from './stream-subscription.js';
+import type { Subscription } from './subscription.js';
 
 /** A client of a transport with requests: one for each batch, and one for each stream. */
-export abstract class RequestClient<Stream extends StreamSubscription> implements Client {
+export abstract class RequestClient<Stream extends Subscription> implements Client {
   protected abstract readonly uploader: BatchUploader;
   /** Aborts when the client is closed, by `close` or by the signal in its options. */
   protected readonly closed: AbortSignal;

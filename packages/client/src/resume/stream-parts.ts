@@ -57,17 +57,17 @@ export interface StreamOptions extends SubscribeOptions {
 /** The end of an attempt, with the delay that the endpoint asks for in milliseconds. */
 export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
-/** The bytes of a response. */
-export interface ByteStream {
+/** A response, in chunks: bytes by default, or whole messages if the transport has those. */
+export interface ChunkStream<Chunk = Uint8Array> {
   readonly type: 'stream';
   /** Rejects if the stream breaks off. */
-  read(): Promise<{ done: true } | { done?: false; value: Uint8Array }>;
+  read(): Promise<{ done: true } | { done?: false; value: Chunk }>;
   /** Called at the end, if the signal of the request does not free everything. */
   cancel?(): Promise<void>;
 }
 
 /** Result of one request for a stream. */
-export type OpenedStream = ByteStream | Rejected | Ending;
+export type OpenedStream<Chunk = Uint8Array> = ChunkStream<Chunk> | Rejected | Ending;
 
 /** Returns what follows from an error response to a request for a stream. */
 export function toStreamFailure({

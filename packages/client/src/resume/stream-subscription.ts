@@ -6,7 +6,7 @@ import type { MemoryOptions } from './memory.js';
 import { type ReconnectOptions, Reconnector } from './reconnector.js';
 import type { ResumeRequest } from './resume-plan.js';
 import {
-  type ByteStream,
+  type ChunkStream,
   type ClosedReason,
   type Ending,
   type OpenedStream,
@@ -24,7 +24,7 @@ const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 41
  * reads only as fast as its loop does. A subclass adds the transport, and calls `start` at the end
  * of its constructor.
  */
-export abstract class StreamSubscription extends Subscription<ClosedReason> {
+export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscription<ClosedReason> {
   protected readonly reconnector: Reconnector;
   readonly #limits: typeof STREAM_LIMITS;
   readonly #isLive: boolean;
@@ -52,12 +52,15 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
   }
 
   /** Sends one request. Never rejects. The signal ends it, and the stream that it opened. */
-  protected abstract open(request: ResumeRequest, signal: AbortSignal): Promise<OpenedStream>;
+  protected abstract open(
+    request: ResumeRequest,
+    signal: AbortSignal,
+  ): Promise<OpenedStream<Chunk>>;
   /**
    * Returns a function that gets the chunks of one stream, and calls the methods that begin with
    * `receive`. It throws `RangeError` if the stream cannot be read any further.
    */
-  protected abstract createParser(maxMessageBytes: number): (chunk: Uint8Array) => void;
+  protected abstract createParser(maxMessageBytes: number): (chunk: Chunk) => void;
 
   protected override onIdle(): void {
     this.#idle.wake();
@@ -96,7 +99,7 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
     );
   }
 
-  async #openInTime(request: ResumeRequest): Promise<OpenedStream> {
+  async #openInTime(request: ResumeRequest): Promise<OpenedStream<Chunk>> {
     const abort = this.#request;
     const cancelTimer = after(systemTimers, this.#limits.connectTimeoutMs, () => abort.abort());
     const result = await this.open(request, abort.signal).finally(cancelTimer);
@@ -122,7 +125,7 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
     this.push({ ...closed, retryInMs: this.reconnector.schedule(retryAfterMs) });
   }
 
-  async #readStream(request: ResumeRequest, source: ByteStream): Promise<Ending> {
+  async #readStream(request: ResumeRequest, source: ChunkStream<Chunk>): Promise<Ending> {
     this.counts.opened += 1;
     this.accept(request);
     const reason = await this.#readChunks(source);
@@ -139,7 +142,7 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
       : defined({ type: 'closed', reason, detail });
   }
 
-  async #readChunks(source: ByteStream): Promise<ClosedReason> {
+  async #readChunks(source: ChunkStream<Chunk>): Promise<ClosedReason> {
     const { idleTimeoutMs, maxMessageBytes } = this.#limits;
     const parse = this.createParser(maxMessageBytes);
     try {
@@ -167,7 +170,7 @@ export abstract class StreamSubscription extends Subscription<ClosedReason> {
   }
 
   /** Queues the Event in a message. */
-  protected receiveText(data: string): void {
+  protected receiveText(data: string | Uint8Array): void {
     try {
       // The parser has already limited the size.
       const wire = parseEvent(data, { maxBytes: Infinity });

@@ -11,6 +11,7 @@ import {
 import { after, defined, ignoreErrors, isNonEmptyString, systemTimers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
+import { type Cause, Diagnosis } from '../diagnosis.js';
 import { describeStatus } from '../errors.js';
 import type { Closed, Rejected } from '../resume/items.js';
 import { Reconnector } from '../resume/reconnector.js';
@@ -76,8 +77,9 @@ export class ClientConnection {
   readonly #hello: Omit<HelloFrame, 'type' | 'versions'>;
   readonly #events: ConnectionEvents;
   #socket: WebSocketLike | undefined;
-  /** The look-up of the address for the current attempt. */
-  #lookup: Promise<SocketTarget> | undefined;
+  /** What the current attempt waits for: its address, or the cause of its failure. */
+  #lookup: Promise<SocketTarget | Cause> | undefined;
+  readonly #diagnosis = new Diagnosis();
   /**
    * `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it.
    * `over`: closed permanently.
@@ -211,7 +213,7 @@ export class ClientConnection {
       socket.onclose = null;
       this.#socket = undefined;
       if (this.#state === 'open') this.#handleEnd(end);
-      else this.#handleFailedOpening(end);
+      else this.#handleFailedOpening(end, url);
     });
     this.#setTimer(connectTimeoutMs, () =>
       this.#fail({ reason: 'no-response', detail: 'no hello in time' }),
@@ -274,6 +276,7 @@ export class ClientConnection {
       return;
     }
     this.#state = 'open';
+    this.#diagnosis.connected();
     this.endpoint = { ...hello, version };
     this.#watch(0);
     this.#events.opened(this.endpoint);
@@ -340,7 +343,7 @@ export class ClientConnection {
   }
 
   /** Handles the end of a socket before the endpoint has sent `hello`. */
-  #handleFailedOpening({ code, status, errno }: SocketEnd): void {
+  #handleFailedOpening({ code, status, error }: SocketEnd, url: string): void {
     const isErrorStatus = status !== undefined && status >= 400;
     if (isErrorStatus && !isTemporaryStatus(status)) {
       this.#handleRejection({
@@ -351,8 +354,24 @@ export class ClientConnection {
       });
     } else if (code === CLOSE_CODES.overload || isErrorStatus) {
       this.#fail({ reason: 'unavailable', status, code });
+    } else if (status !== undefined) {
+      const detail = `the server answered ${status} instead of opening a WebSocket. Check the URL's path, and that any proxy forwards upgrades`;
+      this.#fail({ reason: 'no-response', status, code, detail });
     } else {
-      this.#fail({ reason: 'no-response', status, code, detail: errno ?? 'no connection' });
+      this.#explainFailure(this.#diagnosis.explain(error, url), code);
+    }
+  }
+
+  #explainFailure(cause: Cause | Promise<Cause>, code: number | undefined): void {
+    if (cause instanceof Promise) {
+      this.#lookup = cause;
+      void cause.then((found) => {
+        if (this.#lookup === cause) this.#explainFailure(found, code);
+      });
+    } else if (cause.rejection === undefined) {
+      this.#fail({ reason: 'no-response', code, detail: cause.detail });
+    } else {
+      this.#handleRejection({ type: 'rejected', code: cause.rejection, detail: cause.detail });
     }
   }
 

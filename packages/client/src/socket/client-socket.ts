@@ -10,27 +10,24 @@ export interface SocketEnd {
   readonly reason?: unknown;
   /** HTTP status of a rejected upgrade. */
   readonly status?: number | undefined;
-  /** Error code of the system, for example `ECONNREFUSED`. */
-  readonly errno?: string | undefined;
+  /** The last error, if the platform reveals it. Its message can contain the URL with the token. */
+  readonly error?: unknown;
 }
 
-/**
- * Calls back at the end of a socket. Messages of errors are not passed on, because they can contain
- * the URL with the token.
- */
+/** Calls back at the end of a socket. */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let status: number | undefined;
-  let errno: string | undefined;
+  let error: unknown;
   // Browsers do not reveal the status of a rejected upgrade.
   socket.on?.('unexpected-response', (_request, response) => {
     status = response.statusCode;
     // With this listener, `ws` no longer ends the handshake itself.
     socket.terminate?.();
   });
-  socket.onerror = (event?: { readonly error?: { readonly code?: unknown } }) => {
-    errno = /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0];
+  socket.onerror = (event?: { readonly error?: unknown }) => {
+    error = event?.error;
   };
-  socket.onclose = ({ code, reason }: SocketEnd) => callback({ status, errno, code, reason });
+  socket.onclose = ({ code, reason }: SocketEnd) => callback({ status, error, code, reason });
 }
 
 /** The WebSocket functions that the client needs. Browsers, Node and `ws` have them. */

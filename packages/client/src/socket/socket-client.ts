@@ -57,6 +57,8 @@ export class SocketClient implements Client {
   #lastRoster = 0;
   /** Set if the client was closed, or the endpoint has rejected it. */
   #failure: ClientError | undefined;
+  /** The message for a call between two attempts to connect. */
+  #noConnection = 'there is no connection. Try again later';
   readonly #abort = (): void => void this.close();
 
   constructor(settings: SocketClientSettings) {
@@ -114,8 +116,7 @@ export class SocketClient implements Client {
    * After a reconnect, unconfirmed Events are sent again with the same text.
    *
    * Rejects with {@link ClientError}: it has `index` and `reason` of the first rejected
-   * Event. All earlier ones were accepted, and later ones may have been. If the token may
-   * not emit one Event, our endpoint also rejects those that arrived together with it. Rejects with
+   * Event. All earlier ones were accepted, and later ones may have been. Rejects with
    * `EnvelopeError` for an invalid Event.
    */
   async send(events: Sendable, options: SocketSendOptions = {}): Promise<void> {
@@ -124,7 +125,7 @@ export class SocketClient implements Client {
     if (signal?.aborted === true) throw abortedError(signal);
     const isConnected = this.#connection.connect({ skipDelay: !resend });
     if (!isConnected && !resend) {
-      throw new ClientError('disconnected', 'there is no connection. Try again later', {
+      throw new ClientError('disconnected', this.#noConnection, {
         reason: 'not-written',
       });
     }
@@ -140,7 +141,7 @@ export class SocketClient implements Client {
     if (!this.#connection.connect()) {
       return {
         type: 'not-sent',
-        detail: this.#failure?.message ?? 'there is no connection. Try again later',
+        detail: this.#failure?.message ?? this.#noConnection,
       };
     }
     try {
@@ -161,9 +162,7 @@ export class SocketClient implements Client {
    */
   async roster(): Promise<readonly RosterEntry[]> {
     if (!this.#connection.connect()) {
-      throw (
-        this.#failure ?? new ClientError('disconnected', 'there is no connection. Try again later')
-      );
+      throw this.#failure ?? new ClientError('disconnected', this.#noConnection);
     }
 
     this.#lastRoster += 1;
@@ -225,6 +224,7 @@ export class SocketClient implements Client {
       this.#queue.flush();
       for (const id of this.#rosters.keys()) this.#requestRoster(id);
     } else if (status.type === 'closed') {
+      this.#noConnection = `there is no connection: ${status.detail ?? status.reason}`;
       this.#queue.closed(status.code);
       for (const { reject } of this.#rosters.values()) {
         reject(new ClientError('disconnected', 'the connection ended. Try again later'));

@@ -256,7 +256,7 @@ describe('SseSubscription', () => {
         ...[750, 1500, 3000, 6000].map((retryInMs) => ({
           type: 'closed',
           reason: 'no-response',
-          detail: 'ECONNREFUSED',
+          detail: expect.stringContaining('(ECONNREFUSED)'),
           retryInMs,
         })),
       ]);

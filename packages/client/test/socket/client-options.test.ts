@@ -92,8 +92,8 @@ describe('a token', () => {
     await failing;
     const items: SocketItem[] = read.items;
     expect(items).toMatchObject([
-      { type: 'closed', reason: 'no-response', detail: 'ECONNREFUSED' },
-      { type: 'closed', reason: 'no-response', detail: 'no connection' },
+      { type: 'closed', reason: 'no-response', detail: expect.stringContaining('(ECONNREFUSED)') },
+      { type: 'closed', reason: 'no-response', detail: expect.stringContaining("didn't answer") },
     ]);
     expect(JSON.stringify([told, items, open.stats(), open.endpoint])).not.toContain(TOKEN);
     await open.close();

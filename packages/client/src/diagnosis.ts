@@ -1,0 +1,139 @@
+// Names the likely cause of a failed connection. An error's message is never passed on, because it
+// can contain the URL with a token.
+import { isObject, systemTimers, withDeadline } from '@aepkit/utils';
+import type { FetchLike } from '@aepkit/utils/http';
+
+import { describeStatus } from './errors.js';
+import { routeUrl } from './route-url.js';
+
+/** Advice by the error code of Node, Bun or OpenSSL. The first match wins. */
+const CAUSES: readonly (readonly [code: RegExp, advice: string])[] = [
+  [
+    /^(?:ECONNREFUSED|ConnectionRefused|ENOENT)$/,
+    'nothing is listening there. Check the address, and that the endpoint is running',
+  ],
+  [/^(?:ENOTFOUND|EAI_)/, "the host name doesn't resolve. Check its spelling"],
+  [
+    /TIMEDOUT$|CONNECT_TIMEOUT$|UNREACH$/,
+    "the host can't be reached. Check the address, and any firewall or VPN",
+  ],
+  [
+    /^EPROTO$|WRONG_VERSION_NUMBER$|PACKET_LENGTH_TOO_LONG$/,
+    "this port doesn't speak TLS. Check the URL's scheme",
+  ],
+  [/^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/, 'the TLS certificate has expired, or a clock is wrong'],
+  [/ALTNAME_INVALID$/, 'the TLS certificate is for another host name'],
+  [
+    /CERT|^UNABLE_TO_/,
+    "the TLS certificate isn't trusted. For a private CA, set NODE_EXTRA_CA_CERTS",
+  ],
+  [/^ERR_(?:SSL|TLS)_/, 'the TLS handshake failed'],
+  [
+    /^(?:ECONNRESET|EPIPE|UND_ERR_SOCKET)$/,
+    "the server hung up without answering. It may be restarting, or expect TLS: check the URL's scheme",
+  ],
+  [/^HPE_|^HTTPParserError$/, "this port doesn't speak HTTP. Check the port"],
+];
+const NO_ANSWER = "the endpoint didn't answer. Check its URL, and that it's running";
+const MAX_CAUSE_DEPTH = 4;
+const PROBE_TIMEOUT_MS = 3000;
+/** A page gives up after this many refusals in a row, unless it was connected before. */
+const MAX_REFUSALS = 3;
+
+/**
+ * Returns the likely cause of a network error and what to do about it, such as "nothing is
+ * listening there. Check the address, and that the endpoint is running (ECONNREFUSED)".
+ */
+export function describeNetworkError(error: unknown): string {
+  const code = findCode(error, MAX_CAUSE_DEPTH);
+  if (code === undefined) return NO_ANSWER;
+  return `${CAUSES.find(([pattern]) => pattern.test(code))?.[1] ?? NO_ANSWER} (${code})`;
+}
+
+/** `fetch` wraps the system's error, so the innermost code is the most exact. */
+function findCode(error: unknown, depth: number): string | undefined {
+  if (!isObject(error) || depth === 0) return undefined;
+  // For a response that it can't parse, `fetch` sets only a name.
+  const { name, cause, code = name === 'HTTPParserError' ? name : undefined } = error;
+  const isCode = typeof code === 'string' && /^\w{1,60}$/.test(code);
+  return findCode(cause, depth - 1) ?? (isCode ? code : undefined);
+}
+
+/** Why an attempt to connect failed. */
+export interface Cause {
+  readonly detail: string;
+  /** The code of a rejection, if further attempts are pointless. */
+  readonly rejection?: string;
+}
+
+/**
+ * Explains the failed attempts of one connection. A browser hides why a request or WebSocket
+ * failed, so there it probes the discovery document.
+ */
+export class Diagnosis {
+  readonly #fetch: FetchLike | undefined;
+  #refusals = 0;
+  #hasConnected = false;
+
+  constructor(fetch?: FetchLike) {
+    this.#fetch = fetch;
+  }
+
+  /** The setup has worked, so from now on a refusal is taken for a proxy's error page. */
+  connected(): void {
+    this.#hasConnected = true;
+  }
+
+  /** Only returns a promise in a browser. It never rejects. */
+  explain(error: unknown, url: string): Cause | Promise<Cause> {
+    const { location } = globalThis as { readonly location?: { readonly origin: string } };
+    if (location === undefined) return { detail: describeNetworkError(error) };
+
+    const target = new URL(url);
+    target.search = '';
+    const probe = (signal: AbortSignal) => this.#probe(target, location.origin, signal);
+    return withDeadline(systemTimers, PROBE_TIMEOUT_MS, undefined, probe).then((cause) => {
+      this.#refusals = cause.rejection === undefined ? 0 : this.#refusals + 1;
+      const isFinal = !this.#hasConnected && this.#refusals >= MAX_REFUSALS;
+      return isFinal ? cause : { detail: cause.detail };
+    });
+  }
+
+  async #probe(target: URL, page: string, signal: AbortSignal): Promise<Cause> {
+    const fetch = this.#fetch ?? globalThis.fetch;
+    const discovery = routeUrl(target, 'events');
+    async function request(mode: 'cors' | 'no-cors'): Promise<number | undefined> {
+      const init = { mode, signal, cache: 'no-store', credentials: 'omit' } as const;
+      const response = await fetch(discovery.href, init).catch(() => undefined);
+      response?.body?.cancel().catch(() => undefined);
+      return response?.status;
+    }
+
+    // In this order, a server that starts in between isn't blamed for CORS.
+    if ((await request('no-cors')) === undefined) return { detail: unreachable(discovery, page) };
+    const status = await request('cors');
+    if (signal.aborted || status === 429 || (status ?? 0) >= 500) return { detail: NO_ANSWER };
+    if (status === undefined) {
+      const detail = `the server is up, but CORS blocks this page. Check the URL's path, and add ${page} to the server's allowedOrigins or --allowed-origin`;
+      return { rejection: 'origin-not-allowed', detail };
+    }
+    if (status === 404) return { rejection: 'not-found', detail: describeStatus(status) };
+    return target.protocol.startsWith('ws') ? SOCKET_REFUSED : REQUEST_BLOCKED;
+  }
+}
+
+const SOCKET_REFUSED: Cause = {
+  rejection: 'unauthorized',
+  detail:
+    'the server is up, but refuses the WebSocket. Check the token, and that any proxy forwards upgrades',
+};
+const REQUEST_BLOCKED: Cause = {
+  detail: 'the server is up, but the request failed. CORS may not allow one of your headers',
+};
+
+function unreachable({ protocol }: URL, page: string): string {
+  if (protocol === 'https:') return `${NO_ANSWER} with a certificate that this browser trusts`;
+  return page.startsWith('https:')
+    ? `${NO_ANSWER}. Browsers can block http:// requests from an https:// page`
+    : NO_ANSWER;
+}
