@@ -12,7 +12,8 @@ const QUESTION_MARK = 0x3f;
 const encode = ({ json }) => Buffer.from(`${json}\n`);
 
 /** Serves one connection until it ends. Never rejects. */
-export async function serve(socket, { hub, access }, maxBytes) {
+export async function serve(socket, host, maxBytes) {
+  const { hub, access } = host;
   let principal;
   let connection;
   socket.on('close', () => connection?.close());
@@ -28,6 +29,12 @@ export async function serve(socket, { hub, access }, maxBytes) {
     }
   }
 
+  /** Logs a rejection, and returns the line that tells the client. */
+  function reject({ status = 400, code = 'rejected', message }) {
+    host.reportRejection('line', { status, error: code });
+    return `# ${code} ${JSON.stringify(message)}\n`;
+  }
+
   try {
     for await (const line of readLines(socket, maxBytes)) {
       if (principal === undefined) {
@@ -35,12 +42,12 @@ export async function serve(socket, { hub, access }, maxBytes) {
         socket.setTimeout(0);
         continue;
       }
-      await handle(line).catch((error) => socket.write(describe(error)));
+      await handle(line).catch((error) => socket.write(reject(error)));
       // A peer that does not read its errors must not fill our memory.
       await drained(socket);
     }
   } catch (error) {
-    hangUp(socket, describe(error));
+    hangUp(socket, reject(error));
   }
 }
 
@@ -93,8 +100,4 @@ async function* readLines(socket, maxBytes) {
     }
     if (rest.length > maxBytes) throw new RangeError(`a line has at most ${maxBytes} bytes`);
   }
-}
-
-function describe({ code = 'rejected', message }) {
-  return `# ${code} ${JSON.stringify(message)}\n`;
 }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 
 import { connectionInfo, type RequestInfo } from '@aepkit/access';
@@ -9,9 +10,11 @@ import { type Connection, HubError } from '@aepkit/hub';
 import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
 import { type Host, RouteError, toBatchLimits } from '@aepkit/plugin';
 import { defined, serial } from '@aepkit/utils';
+import { isTemporaryStatus } from '@aepkit/utils/http';
 import { Aedes, type PublishPacket } from 'aedes';
 
 import { Outbox } from './outbox.js';
+import { OVERSIZED_TOPIC, skipOversized } from './oversized.js';
 import {
   EVENTS_TOPIC,
   MESSAGE_BYTES,
@@ -22,6 +25,8 @@ import {
 
 /** Time for the CONNECT of a new connection, in milliseconds. */
 const CONNECT_MS = 10_000;
+/** Room for the topic and id of a message, in bytes. */
+const HEADER_BYTES = 1024;
 /** Room for the headers of a packet, and for the rest of the read in which it ends, in bytes. */
 const SLACK_BYTES = 196_608;
 /** Memory that a waiting message needs besides its topic and payload, in bytes. An estimate. */
@@ -51,9 +56,16 @@ export async function serve(socket: Socket, shared: Shared): Promise<void> {
     broker.close();
     return;
   }
-  const connection = new MqttConnection(socket, new Outbox(broker.handle(socket)), shared);
+  const readable = socket.pipe(skipOversized(maxMessageBytes(shared.values) + HEADER_BYTES));
+  const packets = Duplex.from({ readable, writable: socket });
+  const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), shared);
+  packets.on('data', ({ length }: Buffer) => connection.countBytes(length));
+  packets.on('close', () => socket.destroy());
   broker.on('ping', () => connection.packetEnded());
-  socket.on('close', () => broker.close());
+  socket.on('close', () => {
+    packets.destroy();
+    broker.close();
+  });
 
   broker.authenticate = (_client, _user, password, done) => {
     const returnCode = connection.authenticate(password?.toString());
@@ -70,6 +82,10 @@ export async function serve(socket: Socket, shared: Shared): Promise<void> {
     });
   };
   broker.on('unsubscribe', (topics) => connection.unsubscribe(topics));
+}
+
+function maxMessageBytes(values: EndpointValues): number {
+  return Math.max(MESSAGE_BYTES, values['max-event-bytes']);
 }
 
 /** Turns the packets of one client into calls of the hub. */
@@ -98,12 +114,18 @@ class MqttConnection {
       this.#stream?.connection.close();
       this.packetEnded();
     });
-    // The parser of the broker would buffer a packet of up to 256 MiB, even before CONNECT.
-    socket.on('data', ({ length }: Buffer) => {
-      this.#packetBytes += length;
-      if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) socket.destroy();
-      if (!socket.destroyed && this.#take(length)) this.#takenBytes += length;
-    });
+  }
+
+  /** The parser of the broker would buffer a packet of up to 256 MiB, even before CONNECT. */
+  countBytes(length: number): void {
+    this.#packetBytes += length;
+    if (this.#socket.destroyed) return;
+    if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
+      this.#shared.host.reportRejection('mqtt', { status: 413, error: 'too-large' });
+      this.#socket.destroy();
+    } else if (this.#take(length)) {
+      this.#takenBytes += length;
+    }
   }
 
   packetEnded(): void {
@@ -127,26 +149,32 @@ class MqttConnection {
       return this.#reject(error).status === 429 ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
     }
     this.#caller = caller;
-    this.#maxBytes = Math.max(MESSAGE_BYTES, values['max-event-bytes']);
+    this.#maxBytes = maxMessageBytes(values);
     return undefined;
   }
 
-  /** Resolves when the Events of a message are stored. After one rejection, it rejects all. */
+  /**
+   * Resolves when a message may be acknowledged: its Events are stored, or never will be. Clients
+   * resend whatever isn't acknowledged, so hanging up on a bad message would wedge them.
+   */
   async publish(packet: PublishPacket): Promise<void> {
     this.packetEnded();
     // The broker continues to read while earlier messages wait for the hub.
     const bytes = packet.topic.length + packet.payload.length + OVERHEAD_BYTES;
     if (!this.#take(bytes)) throw new Error('too many messages wait');
+    const { topic } = packet;
     const message = Buffer.from(packet.payload);
     // The broker would keep the message, or pass it on.
-    Object.assign(packet, { payload: '', retain: false });
+    Object.assign(packet, { topic: EVENTS_TOPIC, payload: '', retain: false });
     await this.#inOrder(async () => {
       // The client sends the rejected message again. Later ones must not overtake it.
       if (this.#hasFailed) throw new Error('an earlier message was rejected');
-      await this.#ingest(packet.topic, message).catch(async (error: unknown) => {
-        this.#hasFailed = true;
-        await this.#outbox.sendError(this.#reject(error));
-        throw error;
+      await this.#ingest(topic, message).catch(async (error: unknown) => {
+        const rejection = this.#reject(error);
+        const isWorthResending = rejection.status === 401 || isTemporaryStatus(rejection.status);
+        this.#hasFailed ||= isWorthResending;
+        await this.#outbox.sendError(rejection);
+        if (isWorthResending) throw error;
       });
     }).finally(() => this.#release(bytes));
   }
@@ -192,12 +220,12 @@ class MqttConnection {
   async #ingest(topic: string, message: Buffer): Promise<void> {
     const { host, values } = this.#shared;
     const principal = host.access.admit(this.#caller, 'emit');
-    if (topic !== EVENTS_TOPIC) {
-      throw new RouteError(404, 'not-found', `publish Events to ${EVENTS_TOPIC}`);
-    }
-    if (message.length > this.#maxBytes) {
+    if (topic === OVERSIZED_TOPIC || message.length > this.#maxBytes) {
       const detail = `the message has more than ${this.#maxBytes} bytes. Send it in parts`;
       throw new RouteError(413, 'too-large', detail);
+    }
+    if (topic !== EVENTS_TOPIC) {
+      throw new RouteError(404, 'not-found', `publish Events to ${EVENTS_TOPIC}`);
     }
     const limits = { ...EVENT_LIMITS, ...toBatchLimits(values) };
     const { events } = await readEvents(message, 'batch', limits);
@@ -209,7 +237,7 @@ class MqttConnection {
     const principal = access.admit(this.#caller, 'observe');
     const query = parseStreamTopic(topic);
     if (query === undefined) {
-      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from and capture`;
+      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture and live`;
       throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {
@@ -217,12 +245,18 @@ class MqttConnection {
     }
     if (this.#socket.destroyed) return;
 
-    const { filter, from, capture } = query;
+    const { filter, from, capture, live } = query;
     const asText = (text?: string) => (text === undefined ? undefined : { text });
     const connection = hub.connect({ sink: this.#outbox.sink(topic), principal, positions: false });
     try {
       connection.subscribe(
-        defined({ id: 'mqtt', filter: asText(filter), from: asText(from), capture }),
+        defined({
+          id: 'mqtt',
+          filter: asText(filter),
+          from: asText(from),
+          capture,
+          live: live !== '0',
+        }),
       );
     } catch (error) {
       connection.close();
@@ -232,7 +266,7 @@ class MqttConnection {
     if (isTextWithheld(principal, capture)) this.#outbox.sendWithheld();
   }
 
-  /** Returns the error for the client, and counts it. */
+  /** Returns the error for the client, and logs it. */
   #reject(error: unknown): RouteError {
     const { host } = this.#shared;
     const index = error instanceof HubError ? error.index : undefined;

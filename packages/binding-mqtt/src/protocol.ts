@@ -34,7 +34,7 @@ export type Status =
   | { readonly type: 'closing'; readonly reason: string };
 
 /** The parameters of a subscription, as `GET /stream` has them (AEP-0003 §3.3). */
-export type StreamQuery = Readonly<Partial<Record<'filter' | 'from' | 'capture', string>>>;
+export type StreamQuery = Readonly<Partial<Record<'filter' | 'from' | 'capture' | 'live', string>>>;
 
 /** Returns the topic of a subscription. Percent-encoding leaves no `/`, `+` or `#` in its query. */
 export function toStreamTopic(query: StreamQuery): string {
@@ -52,6 +52,6 @@ export function parseStreamTopic(topic: string): StreamQuery | undefined {
   if (text === undefined) return undefined;
   const parameters = new URLSearchParams(text);
   const query = Object.fromEntries(parameters);
-  const known = ['filter', 'from', 'capture'].filter((name) => parameters.has(name));
+  const known = ['filter', 'from', 'capture', 'live'].filter((name) => parameters.has(name));
   return known.length === parameters.size ? query : undefined;
 }

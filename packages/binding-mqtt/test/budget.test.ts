@@ -89,6 +89,19 @@ it('messages that wait for a slow hub end their connection when the budget is fu
   expect(ingest).toHaveBeenCalledOnce();
 });
 
+it('a message that may succeed later gets no PUBACK, and later ones do not overtake it', async () => {
+  const ingest = vi.spyOn(parts.host.hub, 'ingest');
+  ingest.mockRejectedValueOnce(new HubError('unavailable', 'the disk is full'));
+  onTestFinished(() => ingest.mockRestore());
+  const client = await (await listen()).open();
+  const acknowledged = vi.fn();
+  client.on('packetreceive', acknowledged);
+  for (const id of ['first', 'later']) client.publish('aep/events', event(id, 0), { qos: 1 });
+  await closed(client);
+  expect(acknowledged).not.toHaveBeenCalled();
+  expect(ingest).toHaveBeenCalledOnce();
+});
+
 it('stored messages no longer count towards the budget', async () => {
   const client = await (await listen()).open();
   const before = collector.stats().ingested;

@@ -4,15 +4,27 @@ import { writeFile } from 'node:fs/promises';
 import { connect as connectTcp } from 'node:net';
 
 import { type CollectorSettings, startCollector } from '@aepkit/collector';
-import { buildWire, selfSigned, tempDir } from '@aepkit/testkit';
+import {
+  buildSession,
+  buildWire,
+  reservePort,
+  selfSigned,
+  tempDir,
+  watchLog,
+} from '@aepkit/testkit';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
+import { connect } from '../src/client/index.js';
 import plugin from '../src/index.js';
 
 const dir = await tempDir();
+const { log, messages: logged } = watchLog();
 const start = (name: string, settings: CollectorSettings = {}) =>
-  startCollector({ port: 0, data: dir.file(name), plugins: [plugin], 'mqtt-port': 0, ...settings });
+  startCollector(
+    { port: 0, data: dir.file(name), plugins: [plugin], 'mqtt-port': 0, ...settings },
+    { log },
+  );
 const collector = await start('data', { 'max-connections': 40 });
 const ofPlugins = collector.stats().connections;
 const discovery = await (await fetch(`${collector.url}/events`)).json();
@@ -59,15 +71,44 @@ it('a client without a token is told that its Events have no text', async () => 
   await expect.poll(() => messages).toEqual([{ type: 'withheld' }]);
 });
 
-it('a rejected message gets its reason and no PUBACK, and later messages do not overtake it', async () => {
-  const { client, messages } = await open();
-  await client.subscribeAsync('aep/status');
-  const before = collector.stats().ingested;
-  client.publish('aep/events', `${event('first').json}\n{"torn`, { qos: 1 });
-  client.publish('aep/events', event('later').json, { qos: 1 });
-  await new Promise<void>((resolve) => client.once('close', resolve));
-  expect(messages).toMatchObject([{ type: 'error', code: 'invalid-event', index: 1 }]);
-  expect(collector.stats().ingested).toBe(before);
+it.each([
+  ['invalid-event', 'aep/events', `${event('first').json}\n{"torn`],
+  ['not-found', 'aep/status', event('astray').json],
+  ['too-large', 'aep/events', 'x'.repeat(1_048_577)],
+  ['too-large', 'aep/events', 'x'.repeat(5_000_000)],
+])(
+  'a message that is %s is acknowledged and dropped, so it blocks nothing',
+  async (code, topic, bad) => {
+    const { client, messages } = await open();
+    await client.subscribeAsync('aep/status');
+    const before = collector.stats().ingested;
+    for (const qos of [0, 1, 2] as const) {
+      await Promise.all([
+        client.publishAsync(topic, bad, { qos }),
+        client.publishAsync('aep/events', event('later').json, { qos: 1 }),
+      ]);
+    }
+    expect(messages).toMatchObject(Array.from({ length: 3 }, () => ({ type: 'error', code })));
+    expect(collector.stats().ingested).toBe(before + 3);
+    expect(logged).toContainEqual([
+      'a request was rejected',
+      expect.objectContaining({ binding: 'mqtt', error: code }),
+    ]);
+  },
+);
+
+it('our client replays more than fits its buffer, and ends with live: false', async () => {
+  await using client = connect(url);
+  await client.send(buildSession(200, { session: 'long' }));
+  const replay = client.subscribe({ filter: { session: 'long' }, from: 'all', live: false });
+  expect(await Array.fromAsync(replay)).toHaveLength(200);
+});
+
+it('our client names a refused port', async () => {
+  await using client = connect(`mqtt://127.0.0.1:${await reservePort()}`, { maxAttempts: 1 });
+  await expect(client.send(event('lost'))).rejects.toThrow('nothing is listening');
+  const { value } = await client.subscribe().items().next();
+  expect(value).toMatchObject({ detail: expect.stringContaining('nothing is listening') });
 });
 
 it('the last will of a client is stored as an Event', async () => {

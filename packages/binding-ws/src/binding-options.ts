@@ -3,12 +3,11 @@ import type { Hub } from '@aepkit/hub';
 import { resolveLimits } from '@aepkit/utils';
 import { type RejectedRequest } from '@aepkit/utils/http';
 
-/** The `error` member of the response to a rejected upgrade. */
-export type WsRejectionError =
-  'unauthorized' | 'invalid-request' | 'unavailable' | 'internal-error';
-
-/** Information about a rejected upgrade. Contains no token and no content. */
-export type WsRejection = RejectedRequest<WsRejectionError>;
+/**
+ * A rejected upgrade or message, without its token or content. For a message, `error` is the code
+ * of the `error` frame, and `status` is the closest HTTP status.
+ */
+export type WsRejection = RejectedRequest;
 
 /** Limits of the binding, with defaults. */
 const LIMITS = {
@@ -87,7 +86,7 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
    * instance.
    */
   readonly identity?: { readonly agent: string; readonly instance?: string };
-  /** Called for each rejected upgrade. Exceptions are ignored. */
+  /** Called for each rejected upgrade or message. Exceptions are ignored. */
   readonly onRejection?: (rejection: WsRejection) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;

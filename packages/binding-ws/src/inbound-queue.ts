@@ -62,8 +62,10 @@ export class InboundQueue {
   pendingBytes = 0;
   readonly #host: InboundHost;
   readonly #messages = new Fifo<Message>();
-  /** The next message, already decoded. */
-  #next: InboundMessage | undefined;
+  /** The next messages, already decoded. */
+  #next: InboundMessage[] = [];
+  /** Events of a rejected batch, which are tried again one by one. */
+  readonly #suspects = new WeakSet<WireEvent>();
   /** Batches from the oldest one that is not stored yet. */
   readonly #batches: Batch[] = [];
   /** The last batch, until the hub has accepted it. */
@@ -115,7 +117,7 @@ export class InboundQueue {
       while (!this.#isStopped && this.#offered === undefined) {
         const next = this.#peek();
         if (next === undefined || this.#mustWait(next)) break;
-        this.#next = undefined;
+        this.#next.shift();
         this.#dispatch(next);
       }
     } catch (error) {
@@ -154,12 +156,13 @@ export class InboundQueue {
   }
 
   #peek(): InboundMessage | undefined {
-    if (this.#next !== undefined) return this.#next;
+    if (this.#next.length > 0) return this.#next[0];
     const message = this.#take();
     if (message === undefined) return undefined;
-    this.#next =
-      typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options);
-    return this.#next;
+    this.#next.push(
+      typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options),
+    );
+    return this.#next[0];
   }
 
   #sendPong(pong: PingFrame): void {
@@ -170,11 +173,12 @@ export class InboundQueue {
 
   #ingest(first: WireEvent): void {
     const batch: Batch = { events: [first], bytes: first.json.length, pongs: [] };
-    const maxEvents = isCommand(first.event.type) ? 1 : MAX_BATCH_EVENTS;
+    const isAlone = isCommand(first.event.type) || this.#suspects.has(first);
+    const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
     while (batch.events.length < maxEvents && batch.bytes < MAX_BATCH_LENGTH) {
       const next = this.#peek();
       if (next?.type !== 'event' || isCommand(next.wire.event.type)) break;
-      this.#next = undefined;
+      this.#next.shift();
       batch.events.push(next.wire);
       batch.bytes += next.wire.json.length;
     }
@@ -218,12 +222,31 @@ export class InboundQueue {
       // The hub also ends the connection. No pong may confirm these Events.
       this.stop();
     } else {
-      // The hub rejects a batch as a whole, so each of its Events gets the error.
-      for (const { event } of batch.events) {
+      const rejected = batch.events.length === 1 ? batch.events : this.#split(batch);
+      for (const { event } of rejected) {
         this.#host.send({ type: 'error', ...toErrorFrame(error), cause: event.id });
       }
       this.#settle(batch);
     }
+  }
+
+  /**
+   * The hub rejects a batch as a whole, but the peer sent separate messages, and a bad one must not
+   * cost the others. So this queues each Event again, with the waiting pings behind them. It
+   * returns the Events that can't be retried, because later ones of their session went ahead.
+   */
+  #split(batch: Batch): WireEvent[] {
+    const later = this.#batches.slice(this.#batches.indexOf(batch) + 1);
+    const ahead = new Set(later.flatMap(({ events }) => events.map(({ event }) => event.session)));
+    const retried = batch.events.filter(({ event }) => !ahead.has(event.session));
+    const pings = [batch, ...later].flatMap(({ pongs }) => pongs.splice(0));
+    for (const wire of retried) this.#suspects.add(wire);
+    this.#next = [
+      ...retried.map((wire) => ({ type: 'event', wire }) as const),
+      ...pings.map((pong) => ({ type: 'frame', frame: { ...pong, type: 'ping' } }) as const),
+      ...this.#next,
+    ];
+    return batch.events.filter((wire) => !this.#suspects.has(wire));
   }
 
   /**

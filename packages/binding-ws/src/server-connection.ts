@@ -31,6 +31,13 @@ import {
 } from './server-frames.js';
 import type { Message, Wire, WireListener } from './wire.js';
 
+/** The closest HTTP status for an error code, if it isn't 400. */
+const STATUSES: Readonly<Record<string, number>> = {
+  unauthorized: 403,
+  'too-large': 413,
+  unavailable: 503,
+};
+
 /** Options of a connection. */
 interface ServerConnectionInit {
   /** Unique among the connections of the hub. */
@@ -125,6 +132,11 @@ export class ServerConnection implements WireListener {
     if (this.#state === 'open' || this.#state === 'opening') {
       this.#hangUp(END_CODES[reason], reason);
     }
+  }
+
+  /** Tells the app that a message was rejected. */
+  reportRejection(error: string): void {
+    ignoreErrors(() => this.#options.onRejection?.({ status: STATUSES[error] ?? 400, error }));
   }
 
   /**
@@ -368,6 +380,7 @@ export class ServerConnection implements WireListener {
   }
 
   #send(frame: Frame): void {
+    if (frame.type === 'error') this.reportRejection(frame.code);
     if (this.#state === 'open') this.#wire.write(textFrame(encodeFrame(frame)));
   }
 
@@ -377,6 +390,7 @@ export class ServerConnection implements WireListener {
 
   /** Rejects the opening with a single `error` frame (AEP-0003 §3.5, §4). */
   #rejectOpening(code: WsErrorCode, detail: string): void {
+    this.reportRejection(code);
     const versions =
       code === 'version-unsupported' ? { versions: this.#options.hub.info().versions } : {};
     this.#wire.write(textFrame(encodeFrame({ type: 'error', code, ...versions, detail })));

@@ -12,7 +12,6 @@ import {
   resolveBindingOptions,
   type ResolvedBindingOptions,
   type WebSocketBindingOptions,
-  type WsRejectionError,
 } from './binding-options.js';
 import { ServerConnection } from './server-connection.js';
 import { nodeWire, type Wire } from './wire.js';
@@ -83,7 +82,7 @@ export class WebSocketBinding {
         this.#accept(ws, socket, principal),
       );
     } catch (thrown) {
-      const error = streamRejection(thrown) as RouteError<WsRejectionError>;
+      const error = streamRejection(thrown);
       ignoreErrors(() => this.#options.onRejection?.(error.describe(thrown)));
       rejectUpgrade(socket, error);
     }
@@ -128,6 +127,7 @@ export class WebSocketBinding {
     };
     const wire: Wire = nodeWire(ws, socket, {
       listener: () => connection,
+      onViolation: (code) => connection.reportRejection(code),
       onUnfinished: (change) => this.#countUnfinished(change),
     });
     const connection = new ServerConnection({

@@ -50,6 +50,8 @@ export interface WireListener {
 interface NodeWireOptions {
   /** Returns the listener, which is created after its wire. */
   readonly listener: () => WireListener;
+  /** Called if the peer breaks the WebSocket protocol or the size limit. `ws` then closes. */
+  readonly onViolation: (code: 'too-large' | 'invalid-message') => void;
   /** Receives every change of the size in `unfinished`, for a sum over all connections. */
   readonly onUnfinished: (change: number) => void;
 }
@@ -67,7 +69,7 @@ const CONTROL_HEADER_BYTES = 6;
 export function nodeWire(
   ws: WebSocket,
   socket: Duplex,
-  { listener, onUnfinished }: NodeWireOptions,
+  { listener, onViolation, onUnfinished }: NodeWireOptions,
 ): Wire {
   let unfinished: Wire['unfinished'];
   /** Bytes of the current chunk that do not count. */
@@ -98,7 +100,11 @@ export function nodeWire(
     listener().alive();
     if (ws.readyState !== ws.OPEN) listener().receive('leaving');
   });
-  ws.on('error', () => listener().receive('leaving'));
+  ws.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
+    if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') onViolation('too-large');
+    else if (code.startsWith('WS_ERR_')) onViolation('invalid-message');
+    listener().receive('leaving');
+  });
   ws.on('close', () => {
     setUnfinished(0);
     listener().gone();

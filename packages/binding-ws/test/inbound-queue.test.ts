@@ -90,6 +90,25 @@ describe('InboundQueue', () => {
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1'], ['2']]);
   });
 
+  it('server retries the Events of a rejected batch one by one, ahead of their pong', async () => {
+    const peer = await slow();
+    const inSession = (id: string, session: string) => buildWire({ id, session }).json;
+    await peer.say(inSession('1', 'a'), inSession('2', 'taken'), inSession('3', 'b'), PING('p'));
+    await peer.say(inSession('4', 'b'));
+    const taken = new HubError('session-taken', 'taken');
+    peer.batches[0]?.failed(taken);
+    peer.batches[1]?.kept();
+    await settle();
+    // 3 would be stored after 4.
+    expect(peer.heard()).toMatchObject([{ type: 'error', cause: '3' }]);
+    expect(peer.batches.slice(2).map(({ ids }) => ids)).toEqual([['1'], ['2']]);
+
+    peer.batches[2]?.kept();
+    peer.batches[3]?.failed(taken);
+    await settle();
+    expect(peer.heard().slice(-2)).toMatchObject([{ cause: '2' }, { type: 'pong', t: 'p' }]);
+  });
+
   it('server limits the number and size of Events in a batch', async () => {
     const peer = await slow();
     await peer.say(...Array.from({ length: 1_500 }, (_, i) => event(String(i))));

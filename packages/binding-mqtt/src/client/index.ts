@@ -1,11 +1,48 @@
 // Entry `@aepkit/binding-mqtt/client`: a client with the shape of all clients of aepkit.
-import { type Client, ClientError } from '@aepkit/client/resume';
+import {
+  type BatchOptions,
+  BatchUploader,
+  type ClientOptions,
+  type EndpointResponse,
+  RequestClient,
+  type StreamOptions,
+} from '@aepkit/client/resume';
 
+import { MESSAGE_BYTES } from '../protocol.js';
+import { Link } from './link.js';
 import { MqttSubscription } from './mqtt-subscription.js';
-import type { MqttClientOptions } from './options.js';
-import { Uploader } from './uploader.js';
 
-export type { MqttClientOptions } from './options.js';
+/** Options of {@link connect}. They have the same names as in the clients of other bindings. */
+export type MqttClientOptions = Omit<ClientOptions, 'headers' | 'endpoints'> & BatchOptions;
+
+/** The base classes batch, retry and resume. This one only moves the bytes. */
+class MqttClient extends RequestClient<MqttSubscription> {
+  protected readonly uploader: BatchUploader;
+  readonly #url: string;
+  readonly #options: MqttClientOptions;
+  #link: Link | undefined;
+
+  constructor(url: string, options: MqttClientOptions) {
+    super(options.signal);
+    this.#url = url;
+    this.#options = options;
+    this.uploader = new BatchUploader(
+      { maxBatchBytes: MESSAGE_BYTES, ...options },
+      (lines, signal) => this.#publish(lines, signal),
+    );
+  }
+
+  protected createSubscription(options: StreamOptions): MqttSubscription {
+    return new MqttSubscription(this.#url, { ...this.#options, ...options });
+  }
+
+  #publish(lines: readonly string[], signal: AbortSignal): Promise<EndpointResponse> {
+    if (this.#link?.isOpen !== true) {
+      this.#link = new Link(this.#url, this.#options.token, this.closed);
+    }
+    return this.#link.publish(lines, signal);
+  }
+}
 
 /**
  * Creates a client for the endpoint at `mqtt://host:port` or `mqtts://host:port`. It connects when
@@ -16,38 +53,14 @@ export type { MqttClientOptions } from './options.js';
  * await using client = connect('mqtt://127.0.0.1:1883', { token });
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);
  */
-export function connect(address: string | URL, options: MqttClientOptions = {}): Client {
-  const url = checkUrl(address);
-  const closing = new AbortController();
-  const closed = anySignal(closing.signal, options.signal);
-  const uploader = new Uploader(url, options, closed);
-
-  function close(): Promise<void> {
-    closing.abort();
-    return Promise.resolve();
-  }
-
-  return {
-    subscribe(request = {}) {
-      if (closed.aborted) {
-        throw new ClientError('closed', 'the client was closed. Create a new one');
-      }
-      const signal = anySignal(closed, request.signal);
-      return new MqttSubscription({ ...options, ...request, url, signal });
-    },
-    send: (events, { signal } = {}) => uploader.send(events, signal),
-    close,
-    [Symbol.asyncDispose]: close,
-  };
-}
-
-function checkUrl(address: string | URL): string {
+export function connect(
+  address: string | URL,
+  options: MqttClientOptions = {},
+): RequestClient<MqttSubscription> {
   const url = URL.parse(String(address));
   const isMqtt = url?.protocol === 'mqtt:' || url?.protocol === 'mqtts:';
-  if (isMqtt && url.username === '' && url.password === '') return `${url.protocol}//${url.host}`;
-  throw new TypeError('the URL must be like mqtt://127.0.0.1:1883. Pass a token as an option');
-}
-
-function anySignal(first: AbortSignal, second: AbortSignal | undefined): AbortSignal {
-  return second === undefined ? first : AbortSignal.any([first, second]);
+  if (!isMqtt || url.username !== '' || url.password !== '') {
+    throw new TypeError('the URL must be like mqtt://127.0.0.1:1883. Pass a token as an option');
+  }
+  return new MqttClient(`${url.protocol}//${url.host}`, options);
 }

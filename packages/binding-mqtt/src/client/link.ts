@@ -1,106 +1,97 @@
-import { ClientError, rejectionError } from '@aepkit/client/resume';
-import { defined, ignoreErrors, own, systemTimers, within } from '@aepkit/utils';
+import { addAbortListener } from 'node:events';
+import { PassThrough } from 'node:stream';
+
+import type { EndpointResponse } from '@aepkit/client/resume';
+import { ignoreErrors } from '@aepkit/utils';
 import { connect, ErrorWithReasonCode, type MqttClient } from 'mqtt';
 
-import { type ErrorStatus, EVENTS_TOPIC, type Status, STATUS_TOPIC } from '../protocol.js';
+import { EVENTS_TOPIC, type Status, STATUS_TOPIC } from '../protocol.js';
 
-/** Longest wait for the response to a packet, in milliseconds. */
-const TIMEOUT_MS = 30_000;
 /** Return codes of CONNACK for a wrong password, and for a caller without rights. */
 const NOT_AUTHORIZED: readonly number[] = [4, 5];
 
-/** Options of {@link Link}. */
-export interface LinkOptions {
-  readonly url: string;
-  readonly token: string | undefined;
-  /** Ends the connection. */
-  readonly signal: AbortSignal;
-  /** Gets the text of each Event. Nothing more is read until its promise resolves. */
-  readonly onEvent?: (text: Buffer) => Promise<void>;
-  readonly onStatus?: (status: Exclude<Status, ErrorStatus>) => void;
-}
+/** What a subscription receives: the text of an Event, or a status other than an error. */
+export type Message = Buffer | Status;
 
-/** One MQTT connection. It ends at the first error, and never reconnects. */
+/**
+ * One MQTT connection, which never reconnects. It makes one request at a time, and reports the
+ * outcome the way HTTP would. A request rejects if there was no response.
+ */
 export class Link {
-  readonly #ending = new AbortController();
-  /** Aborts at the end. Its reason is the {@link ClientError} with which all calls reject. */
-  readonly ended: AbortSignal = this.#ending.signal;
-  readonly #options: LinkOptions;
+  /** Yields each {@link Message}. While nobody reads it, the socket isn't read either. */
+  readonly messages: PassThrough = new PassThrough({ objectMode: true, highWaterMark: 1 });
   readonly #client: MqttClient;
+  readonly #ready: Promise<unknown>;
+  readonly #closing: Disposable;
+  #request: PromiseWithResolvers<EndpointResponse | undefined> | undefined;
+  /** The endpoint publishes the reason for a rejection before it acknowledges or hangs up. */
+  #rejection: EndpointResponse | undefined;
 
-  private constructor(options: LinkOptions) {
-    const { url, token, signal } = options;
-    this.#options = options;
+  /** @param signal ends the connection */
+  constructor(url: string, token: string | undefined, signal: AbortSignal) {
     const credentials = token === undefined ? {} : { username: 'aep', password: token };
     this.#client = connect(url, { ...credentials, reconnectPeriod: 0, protocolVersion: 4 });
-    this.#client.on('error', (error) => this.close(toConnectError(error)));
-    this.#client.on('close', () => this.close());
+    this.#client.on('error', (error) => this.#end(error)).on('close', () => this.#end());
     this.#client.handleMessage = ({ topic, payload }, next) => {
-      void this.#receive(topic, Buffer.from(payload)).then(() => next());
+      this.#receive(topic, Buffer.from(payload), () => next());
     };
-    signal.addEventListener('abort', () => this.close(), { signal: this.ended });
-    if (signal.aborted) this.close();
+    this.#ready = this.#client.subscribeAsync(STATUS_TOPIC).catch(() => undefined);
+    this.#closing = addAbortListener(signal, () => this.#end());
   }
 
-  /** Connects, and subscribes to the reasons of the endpoint. */
-  static async open(options: LinkOptions): Promise<Link> {
-    const link = new Link(options);
-    await link.subscribe(STATUS_TOPIC);
-    return link;
+  get isOpen(): boolean {
+    return !this.messages.writableEnded;
   }
 
-  subscribe(topic: string): Promise<void> {
-    return this.#wait(this.#client.subscribeAsync(topic));
+  /** Resolves with the rejection, or with undefined once the stream has begun. */
+  subscribe(topic: string): Promise<EndpointResponse | undefined> {
+    return this.#send(() => this.#client.subscribeAsync(topic));
   }
 
-  /** Resolves when the endpoint has stored the Events of the message. */
-  publish(message: string): Promise<void> {
-    return this.#wait(this.#client.publishAsync(EVENTS_TOPIC, message, { qos: 1 }));
+  async publish(lines: readonly string[], signal: AbortSignal): Promise<EndpointResponse> {
+    // A late status would be taken for that of the next message.
+    const abort = addAbortListener(signal, () => this.#end());
+    const rejection = await this.#send(() =>
+      this.#client.publishAsync(EVENTS_TOPIC, lines.join('\n'), { qos: 1 }),
+    ).finally(() => abort[Symbol.dispose]());
+    return rejection ?? { status: 202, body: { accepted: lines.length } };
   }
 
-  close(reason = new ClientError('network', 'the connection has ended')): void {
-    if (this.ended.aborted) return;
-    this.#ending.abort(reason);
+  #send(packet: () => Promise<unknown>): Promise<EndpointResponse | undefined> {
+    const request = Promise.withResolvers<EndpointResponse | undefined>();
+    this.#request = request;
+    this.#rejection = undefined;
+    this.#ready.then(packet).then(
+      () => request.resolve(this.#rejection),
+      (error: unknown) => this.#end(error),
+    );
+    return request.promise;
+  }
+
+  #receive(topic: string, payload: Buffer, next: () => void): void {
+    const status =
+      topic === STATUS_TOPIC
+        ? ignoreErrors(() => JSON.parse(String(payload)) as Status)
+        : undefined;
+    if (status?.type === 'error') {
+      this.#rejection = { status: status.status, body: { ...status, error: status.code } };
+      next();
+    } else if (this.isOpen) {
+      // A replay can begin before the SUBACK, which is stuck behind it until somebody reads.
+      if (topic !== STATUS_TOPIC || status?.type !== undefined) this.#request?.resolve(undefined);
+      this.messages.write(status ?? payload, next);
+    }
+  }
+
+  #end(error: unknown = new Error('the connection has ended')): void {
+    if (error instanceof ErrorWithReasonCode && NOT_AUTHORIZED.includes(error.code)) {
+      this.#rejection = { status: 401, body: { error: 'unauthorized' } };
+    }
+    if (this.#rejection === undefined) this.#request?.reject(error);
+    else this.#request?.resolve(this.#rejection);
+    if (!this.isOpen) return;
+    this.#closing[Symbol.dispose]();
+    this.messages.end();
     this.#client.end(true);
   }
-
-  async #wait(response: Promise<unknown>): Promise<void> {
-    const outcome = response.then(
-      () => true,
-      () => false,
-    );
-    if ((await within(systemTimers, TIMEOUT_MS, outcome, this.ended)) === true) return;
-    this.close();
-    throw this.ended.reason;
-  }
-
-  async #receive(topic: string, payload: Buffer): Promise<void> {
-    if (this.ended.aborted) return;
-    if (topic !== STATUS_TOPIC) {
-      await this.#options.onEvent?.(payload);
-      return;
-    }
-    const status = ignoreErrors(() => JSON.parse(payload.toString()) as Status);
-    if (status === undefined || own(status, 'type') === undefined) return;
-    if (status.type === 'error') this.close(toStatusError(status));
-    else this.#options.onStatus?.(status);
-  }
-}
-
-/** Returns whether another attempt may succeed. */
-export function isTemporary({ code }: ClientError): boolean {
-  return code === 'network' || code === 'unavailable';
-}
-
-function toStatusError({ code, status, detail, index }: ErrorStatus): ClientError {
-  if (status !== 429 && status < 500) return rejectionError({ code, detail }, index);
-  return new ClientError('unavailable', detail, defined({ reason: code }));
-}
-
-function toConnectError(cause: Error): ClientError {
-  if (cause instanceof ErrorWithReasonCode && NOT_AUTHORIZED.includes(cause.code)) {
-    const detail = 'the token is missing or wrong. Ask the owner of the endpoint for one';
-    return rejectionError({ code: 'unauthorized', detail });
-  }
-  return new ClientError('network', 'the endpoint did not accept the connection', { cause });
 }
