@@ -2089,12 +2089,6 @@ importers:
         specifier: workspace:^
         version: link:../../utils
     devDependencies:
-      '@aepkit/binding-http':
-        specifier: workspace:*
-        version: link:../../binding-http
-      '@aepkit/binding-sse':
-        specifier: workspace:*
-        version: link:../../binding-sse
       '@aepkit/endpoint':
         specifier: workspace:*
         version: link:../../endpoint
@@ -2150,6 +2144,13 @@ importers:
       '@aepkit/weida':
         specifier: workspace:^
         version: link:../../weida
+    devDependencies:
+      '@aepkit/endpoint':
+        specifier: workspace:*
+        version: link:../../endpoint
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/quic:
     dependencies:
@@ -2235,6 +2236,9 @@ importers:
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       express:
         specifier: 5.3.0
         version: 5.3.0

@@ -18,6 +18,7 @@ describe('incomplete messages', () => {
     onTestFinished(() => clock.mockRestore());
     const wire = nodeWire(ws as never, socket as never, {
       listener: () => events,
+      onViolation: vi.fn(),
       onUnfinished: (change) => (sum += change),
     });
     const peer = {

@@ -11,25 +11,25 @@ export const HONO_OF_PROGRAMS: string =
 /** The oldest supported version of Hono, and one of the newest major version. */
 export const HONO_VERSIONS: readonly string[] = ['4.12.0', '5.0.5'];
 
-/** Mounts both bindings in an app, posts an Event, and prints the stream. */
+/** Mounts a server and a single binding in an app, posts an Event, and prints the stream. */
 const PROGRAM = `
-import { Access } from '@aepkit/access';
-import { httpBinding } from '@aepkit/binding-http';
 import { sseBinding } from '@aepkit/binding-sse';
-import { createHub } from '@aepkit/hub';
+import { createServer } from '@aepkit/server';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
-const parts = { hub: createHub(), access: new Access({ host: '127.0.0.1' }) };
-const app = new Hono().route('/aep', httpBinding(parts)).route('/aep', sseBinding(parts));
+const aep = createServer({ basePath: '/aep' });
+const app = new Hono().route('/aep', sseBinding(aep));
+app.all('/aep/*', (c) => aep.fetch(c.req.raw, c.env));
 
-serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0 }, async ({ port }) => {
+const server = serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0 }, async ({ port }) => {
   const url = 'http://127.0.0.1:' + port + '/aep';
   const headers = { 'content-type': 'application/json', 'aep-version': '0.1' };
   await fetch(url + '/events', { method: 'POST', headers, body: process.argv[2] ?? '' });
   const stream = await fetch(url + '/stream?from=all&live=0');
   process.stdout.write(await stream.text(), () => process.exit());
 });
+server.on('upgrade', aep.upgrade);
 `;
 
 /** Returns the path of the program for a version of Hono, relative to the lab. */
@@ -39,9 +39,7 @@ export function honoProgram(version: string): string {
 
 /** Writes the projects. They are not installed yet. */
 export function writeHonoProjects(lab: string): void {
-  const ours = ['access', 'binding-http', 'binding-sse', 'hub'].map(
-    (name) => [`@aepkit/${name}`, '*'] as const,
-  );
+  const ours = ['binding-sse', 'server'].map((name) => [`@aepkit/${name}`, '*'] as const);
   for (const hono of HONO_VERSIONS) {
     const program = join(lab, honoProgram(hono));
     const dependencies = { ...Object.fromEntries(ours), '@hono/node-server': '2.1.9', hono };

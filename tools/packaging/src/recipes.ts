@@ -7,11 +7,12 @@ import { readManifest, ROOT } from './workspace.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/recipes.md'), 'utf8');
 
-/** The programs, by the heading of their section. */
+/** The servers, by the heading of their section. `packages/server` tests the web page. */
 export const RECIPES: ReadonlyMap<string, string> = new Map(
   PAGE.split(/^## /m).flatMap((section) => {
     const program = /^```js\n([^]*?)^```$/m.exec(section)?.[1];
-    return program === undefined ? [] : [[section.slice(0, section.indexOf('\n')), program]];
+    const isServer = program?.includes('process.env.PORT') === true;
+    return isServer ? [[section.slice(0, section.indexOf('\n')), program]] : [];
   }),
 );
 

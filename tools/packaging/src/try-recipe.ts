@@ -2,6 +2,8 @@ import { launch } from '@aepkit/testkit';
 
 import { recipeFile, SAMPLE_EVENT } from './recipes.js';
 
+const TOKEN = 'a-token-for-the-recipes';
+
 /** The server of a recipe. `await using` stops it. */
 export interface RecipeServer extends AsyncDisposable {
   /** Sends the Event of the page. Returns the status. */
@@ -22,17 +24,25 @@ export async function startRecipe(
 ): Promise<RecipeServer> {
   const server = launch(program, {
     args: [...args, recipeFile(lab, heading)],
-    env: { PORT: '0', NO_COLOR: '1', FORCE_COLOR: undefined, HOME: lab },
+    env: { PORT: '0', AEP_TOKEN: TOKEN, NO_COLOR: '1', FORCE_COLOR: undefined, HOME: lab },
   });
   const [, port = ''] = await server.output(/^(\d+)\n/);
-  const url = `http://127.0.0.1:${port}`;
+  const url = `http://127.0.0.1:${port}/aep`;
+  const authorization = `Bearer ${TOKEN}`;
   return {
     async send(cookie = 'login=cookie-of-kim') {
-      const headers = { cookie, 'aep-version': '0.1', 'content-type': 'application/json' };
+      const headers = {
+        cookie,
+        authorization,
+        'aep-version': '0.1',
+        'content-type': 'application/json',
+      };
       return (await fetch(`${url}/events`, { method: 'POST', headers, body: SAMPLE_EVENT })).status;
     },
     async read(cookie = 'login=cookie-of-kim') {
-      return (await fetch(`${url}/stream?from=all&live=0`, { headers: { cookie } })).text();
+      return (
+        await fetch(`${url}/stream?from=all&live=0`, { headers: { cookie, authorization } })
+      ).text();
     },
     async [Symbol.asyncDispose]() {
       await server.stop('SIGKILL');

@@ -1,7 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 
-import { httpPlugin } from '@aepkit/binding-http/plugin';
-import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { httpPlugin } from '@aepkit/endpoint';
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
@@ -27,7 +26,7 @@ async function start(at: 'fan-out' | 'ingest'): Promise<TestEndpoint> {
   onTestFinished(() => dir.remove());
   await writeFile(dir.file('secrets'), 'our-own-word\n');
   const settings = { 'redact-at': at, 'redact-file': dir.file('secrets') };
-  return startPlugins([httpPlugin, ssePlugin, redactPlugin], { settings });
+  return startPlugins([httpPlugin, redactPlugin], { settings });
 }
 
 async function postEvents(endpoint: TestEndpoint): Promise<void> {
