@@ -189,7 +189,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     this.reconnector.reset();
   }
 
-  /** Records why the endpoint ends the stream. `replay-complete` means that a replay is complete. */
+  /** Records why the endpoint ends the stream. `replay-complete` marks the end of a replay. */
   protected receiveClosing(reason: string): void {
     this.#closingReason = reason;
   }

@@ -1,7 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { httpPlugin } from '@aepkit/endpoint';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
 import { reservePort, tempDir } from '@aepkit/testkit';
@@ -12,7 +11,7 @@ import { browserKeysPlugin, pageAddress } from '../../src/index.js';
 import { startHistory } from '../support.js';
 
 function startCollector(settings: Record<string, unknown>): Promise<TestEndpoint> {
-  return startHistory(settings, [httpPlugin, browserKeysPlugin]);
+  return startHistory(settings, [browserKeysPlugin]);
 }
 
 async function codeOf(url: string, token: string): Promise<string> {
