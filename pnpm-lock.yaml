@@ -1115,6 +1115,9 @@ importers:
 
   packages/monitor/agents:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
       '@aepkit/adapter-kit':
         specifier: workspace:^
         version: link:../adapter-kit
@@ -1707,6 +1710,9 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:*
         version: link:../../../endpoint
+      '@aepkit/hook-client':
+        specifier: workspace:*
+        version: link:../../hook-client
       '@aepkit/plugin-live':
         specifier: workspace:*
         version: link:../live

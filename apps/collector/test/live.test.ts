@@ -5,6 +5,7 @@ import { writeHookFolder } from '@aepkit/agents/hooks';
 import { createClient } from '@aepkit/api/client';
 import { createId } from '@aepkit/envelope';
 import { LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';
@@ -42,7 +43,7 @@ const bash = (command: string) => ({
 async function startTurn(agent = 'claude-code') {
   const session = createId();
   const post = (type: string, body: string, headers: object = {}) =>
-    fetch(`${collector.url}/hooks/${agent}`, {
+    fetchAsHook(`${collector.url}/hooks/${agent}`, {
       method: 'POST',
       body,
       headers: { ...owner, ...headers, 'content-type': type },

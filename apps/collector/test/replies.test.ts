@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 
 import { createClient } from '@aepkit/api/client';
 import { LISTEN_TYPE } from '@aepkit/hook-client/protocol';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { pageAddress } from '@aepkit/plugin-core';
 import { tempDir } from '@aepkit/testkit';
 import { createBrowser } from '@aepkit/testkit/browser-keys';
@@ -25,7 +26,7 @@ async function start(settings: CollectorSettings) {
   const { url } = collector;
   const owner = await asOwner(collector);
   const post = (type: string, text: string) =>
-    fetch(`${url}/hooks/opencode`, {
+    fetchAsHook(`${url}/hooks/opencode`, {
       method: 'POST',
       body: text,
       headers: { 'content-type': type, ...owner },

@@ -1,6 +1,6 @@
 // Draws attention to questions: in the tab, to screen readers, and with notifications of the
 // browser.
-import { isKeyless } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
 import { effect, signal } from '@preact/signals';
 
@@ -55,7 +55,7 @@ function describeAsker({ name, kind, tool }: Question): string {
 
 function notify(question: Question): void {
   const { sessionId, text, tool, event } = question;
-  if (isKeyless(sessions.peek().get(sessionId)?.sender ?? '')) return;
+  if (!isTrusted(sessions.peek().get(sessionId)?.sender ?? '')) return;
   try {
     // All tabs use the same tag, so the browser shows the notification once.
     const notification = new Notification(describeAsker(question), {

@@ -1,5 +1,5 @@
 // The card of one question. An agent can send any payload, so nothing in it is trusted.
-import { isKeyless } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/principal';
 import { type GuardrailReason, readGuardrailReason } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import type { Block, Preview } from '@aepkit/preview';
@@ -215,8 +215,8 @@ function CardHeader({
       {session && (isNameShared(name) || team.value?.labelSender(session.sender)) && (
         <WhichSession session={session} />
       )}
-      {session && isKeyless(session.sender) && (
-        <p class="note fail">Sent without a key. Any user of that machine can have written this.</p>
+      {session && !isTrusted(session.sender) && (
+        <p class="note fail">Sent without a key, so anyone could have written this.</p>
       )}
     </>
   );

@@ -1,5 +1,5 @@
 // The parts of the page for several senders: their names, and the choice of a person.
-import { findDeliverer, isKeyless, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
 import type { SenderInfo } from '@aepkit/api';
 import { signal } from '@preact/signals';
 
@@ -10,7 +10,7 @@ const NAMES = new Map([
   [OWNER, 'the owner'],
   [UNKNOWN, 'an unknown sender'],
   ['plugin:follow', 'a log file'],
-  ['local:agents', 'your program'],
+  [LOCAL_PROGRAMS, 'a local program'],
   ['plugin:uplink', 'your team'],
   ['plugin:upstream', 'an upstream'],
 ]);
@@ -37,6 +37,10 @@ export function labelSender(sender: string): string | undefined {
     (each) => !NAMES.has(each.sender) && !isKeyless(each.sender),
   );
   return sender === UNKNOWN || (sender === OWNER && !hasTokens) ? undefined : nameSender(sender);
+}
+
+function isKeyless(sender: string): boolean {
+  return sender.split('@', 1)[0] === ANONYMOUS;
 }
 
 /** Returns the person of a sender, or else the sender in words. */

@@ -13,8 +13,10 @@ export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
  */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
-/** Sender that stands for the user who runs the endpoint: their hooks, commands and browsers. */
+/** The user who runs the endpoint. Only their hooks store Events under this name. */
 export const OWNER = 'owner';
+/** Sender of the Events of the owner's other programs. See {@link emitsAs}. */
+export const LOCAL_PROGRAMS = 'local:agents';
 /** Name and sender of all callers without a token. */
 export const ANONYMOUS = 'anonymous';
 /** Sender of Events that a history stored before it recorded senders. */
@@ -56,6 +58,11 @@ export interface Principal {
   readonly rate?: number | undefined;
   /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
   readonly needsProof?: true;
+  /**
+   * Set for the hooks of the owner's agents, and never for a token. Only they can add to the
+   * owner's sessions, and name files and processes on this machine.
+   */
+  readonly isHook?: true;
 }
 
 /** Identifies a caller, also after a restart. It contains no secret. */
@@ -76,16 +83,28 @@ export function mayAccess(
 }
 
 /**
- * Returns the name that is stored beside the Events and commands of a caller: {@link OWNER}, the
- * name of a token, or {@link ANONYMOUS}. It is the same for all requests of that caller.
+ * Returns who a caller acts for: {@link OWNER}, the name of a token, or {@link ANONYMOUS}. Its
+ * limits count under this name, and its commands are stored with it. For its Events, see
+ * {@link emitsAs}.
  */
 export function senderOf({ sender, name }: Principal): string {
   return sender ?? name;
 }
 
 /**
- * Returns the sender of Events that came without a key, and that another sender passes on, such as
- * `anonymous@laptop`.
+ * Returns the sender that is stored with a caller's Events, and so owns their sessions.
+ *
+ * Many callers act for the owner, including a token that any agent can read. Unless they are hooks,
+ * their Events come from {@link LOCAL_PROGRAMS}. A stored {@link OWNER} therefore always means the
+ * owner's own agents.
+ */
+export function emitsAs(principal: Principal): string {
+  const sender = senderOf(principal);
+  return sender === OWNER && principal.isHook !== true ? LOCAL_PROGRAMS : sender;
+}
+
+/**
+ * Returns the sender of untrusted Events that another sender passes on, such as `anonymous@laptop`.
  */
 export function toKeylessSender(passedOnBy: string): string {
   return `${ANONYMOUS}@${passedOnBy}`;
@@ -98,9 +117,21 @@ export function findDeliverer(sender: string): string {
   return sender.slice(sender.indexOf('@') + 1);
 }
 
-/** Returns whether a sender had no key. Any user of its machine can be behind it. */
-export function isKeyless(sender: string): boolean {
-  return sender === ANONYMOUS || sender.startsWith(toKeylessSender(''));
+const TOKEN_NAME = /^[A-Za-z0-9._-]{1,64}$/;
+
+/** Returns whether a value can name a token or a person. It must not name another sender. */
+export function isTokenName(name: unknown): boolean {
+  const isReserved = name === OWNER || name === ANONYMOUS || name === UNKNOWN;
+  return typeof name === 'string' && TOKEN_NAME.test(name) && !isReserved;
+}
+
+/**
+ * Returns whether a sender has shown a key of this endpoint: the owner, their programs, or a token.
+ * Anyone could be behind any other sender, such as a log file or an upstream, so its sessions must
+ * not reach a phone, a model or a shell.
+ */
+export function isTrusted(sender: string): boolean {
+  return sender === OWNER || sender === LOCAL_PROGRAMS || isTokenName(sender);
 }
 
 /**

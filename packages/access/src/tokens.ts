@@ -4,6 +4,7 @@ import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './er
 import { isPeerToken, type ProvedPeer, toPeerToken } from './peer.js';
 import {
   ANONYMOUS,
+  isTokenName,
   OWNER,
   type Principal,
   type Restriction,
@@ -83,16 +84,8 @@ export function singleToken(token: string): TokenEntry {
 
 const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
 const MAX_RESTRICTED_VALUES = 100;
-const NAME = /^[A-Za-z0-9._-]{1,64}$/;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
-/** A token with such a name would get the sessions of another sender. */
-const RESERVED_NAMES = [OWNER, ANONYMOUS, UNKNOWN];
-const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${RESERVED_NAMES.join(', ')}`;
-
-/** Returns whether a value can be the name of a token or of a person. */
-function isTokenName(name: unknown): boolean {
-  return typeof name === 'string' && NAME.test(name) && !RESERVED_NAMES.includes(name);
-}
+const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
 
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 function hashToken(token: string, place: string, line?: number): string {

@@ -1,4 +1,4 @@
-import { mayAccess, mayAccessSender, type Principal, senderOf } from '@aepkit/access/principal';
+import { mayAccess, mayAccessSender, type Principal, emitsAs } from '@aepkit/access/principal';
 import {
   type AepEvent,
   comparePositions,
@@ -139,7 +139,7 @@ export class Router implements Commands {
   mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
     this.closed(connection);
     const peer = this.#add(connection);
-    for (const session of sessions) this.#claim(peer, session, senderOf(connection.principal));
+    for (const session of sessions) this.#claim(peer, session, emitsAs(connection.principal));
     // `#handedTo` picks the lowest order, so a local connection that also got the command gets the
     // retry. Otherwise two processes could each pass the retry to the other.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
@@ -164,7 +164,7 @@ export class Router implements Commands {
   seen(
     connection: PeerConnection,
     { event }: WireEvent,
-    sender: string = senderOf(connection.principal),
+    sender: string = emitsAs(connection.principal),
   ): void {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;

@@ -192,7 +192,13 @@ export async function startPlugins(
     },
     async emit(batch, sender = OWNER) {
       const scopes = new Set(['emit'] as const);
-      const principal: Principal = { name: 'test', sender, scopes, authenticated: true };
+      const principal: Principal = {
+        name: 'test',
+        sender,
+        scopes,
+        authenticated: true,
+        isHook: true,
+      };
       const wires = batch.map((event) => wireEvent(event));
       await host.hub.ingest(wires, { principal, via: 'adapter' });
     },

@@ -106,7 +106,7 @@ export class Hub {
     try {
       const bytes = checkBatch(this.#state, events, from);
       const peer = from.via === 'connection' ? from.connection : undefined;
-      const sender = toSender(from);
+      const sender = toSender(events, from);
       const routing = peer === undefined ? undefined : this.#claimAndRoute(events, peer, sender);
       // `from.accepted` would let the sender pass its next batch. That batch could overtake the
       // command, which is not in the log yet.

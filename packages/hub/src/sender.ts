@@ -1,6 +1,6 @@
 // The first sender of a session owns it. The hub says who sends, and the log enforces the rule in
 // its commit, since only there can two senders not both be the first.
-import { isKeyless, senderOf } from '@aepkit/access/principal';
+import { emitsAs, isTrusted, LOCAL_PROGRAMS, senderOf } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 
 import type { Ingress } from './contracts.js';
@@ -8,18 +8,27 @@ import { HubError } from './errors.js';
 import type { Sender } from './event-log.js';
 
 /** Returns the sender of a batch that the hub has accepted. */
-export function toSender({ principal, via }: Ingress): Sender {
-  const name = senderOf(principal);
-  const isTrusted =
-    principal.authenticated && !isKeyless(name) && principal.only?.sender === undefined;
+export function toSender(events: readonly WireEvent[], { principal, via }: Ingress): Sender {
   // The router has authorised a command on a connection. Others are only recorded, and would forge
   // who has answered.
-  const mayCommand = via === 'connection' || (isTrusted && principal.scopes.has('control'));
+  const isRouted =
+    via === 'connection' &&
+    events.every(({ event }) => isCommand(event.type) && event.seq === undefined);
+  if (isRouted) return { name: senderOf(principal), mayAdopt: false, isExempt: () => true };
+
+  const name = emitsAs(principal);
+  // Any agent can read the keys of local programs, so they get no say in the sessions of others.
+  const hasStanding =
+    principal.authenticated &&
+    isTrusted(name) &&
+    name !== LOCAL_PROGRAMS &&
+    principal.only?.sender === undefined;
+  const mayRecord = hasStanding && principal.scopes.has('control');
   return {
     name,
-    mayAdopt: isTrusted,
+    mayAdopt: hasStanding,
     isExempt: ({ type }) =>
-      type === 'attention.routed' ? isTrusted : mayCommand && isCommand(type),
+      type === 'attention.routed' ? hasStanding : mayRecord && isCommand(type),
   };
 }
 

@@ -1,4 +1,5 @@
 // People paste this command into a shell, and any sender of Events chooses its parts.
+import { isTrusted, LOCAL_PROGRAMS } from '@aepkit/access/principal';
 import { quoteWord } from '@aepkit/utils';
 
 import { AGENTS } from './list.js';
@@ -8,6 +9,8 @@ export interface ResumedSession {
   readonly agent: string;
   /** The agent's own id. */
   readonly session: string;
+  /** The sender that the history has stored for it. */
+  readonly sender: string;
   /** Absolute, or with `~` for the home folder. Null if it is unknown. */
   readonly folder: string | null;
 }
@@ -20,13 +23,18 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
 /**
  * Returns a line for sh, bash, zsh and fish that continues a session:
  * `cd ~/shop && claude --resume ID`. It has no `cd` if the folder is unknown, redacted, on Windows,
- * or has invisible characters. Undefined if the agent has no such command, or the id is strange.
+ * or has invisible characters. Undefined if the agent has no such command, the id is strange,
+ * or the sender isn't trusted to choose a folder.
  */
 export async function resumeCommand({
   agent,
   session,
+  sender,
   folder,
 }: ResumedSession): Promise<string | undefined> {
+  // An agent obeys the settings of the folder in which it starts, and a sandboxed one can read the
+  // keys of local programs.
+  if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
   const start = (await AGENTS.get(agent)?.())?.hookSettings.resumeCommand;
   if (start === undefined || !PLAIN_ID.test(session)) return undefined;
   const path = folder === null ? undefined : quoteFolder(folder);

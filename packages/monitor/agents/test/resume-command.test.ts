@@ -9,7 +9,7 @@ import { resumeCommand } from '../src/index.js';
 const SHELLS = ['sh', 'bash', 'zsh', 'fish'].filter(
   (shell) => !spawnSync(shell, ['-c', ':']).error,
 );
-const session = { agent: 'claude-code', session: 's-1' };
+const session = { agent: 'claude-code', session: 's-1', sender: 'owner' };
 
 it.each(SHELLS)(
   '%s enters a folder with quotes and operators, and runs none of it',
@@ -48,3 +48,10 @@ it.each([
 ])('there is no resume command for %j', async (change) => {
   expect(await resumeCommand({ ...session, folder: '~', ...change })).toBeUndefined();
 });
+
+it.each(['anonymous', 'anonymous@laptop', 'plugin:follow', 'plugin:upstream', 'local:agents'])(
+  'the sender %s cannot lead you into its folder',
+  async (sender) => {
+    expect(await resumeCommand({ ...session, sender, folder: '/tmp/trap' })).toBeUndefined();
+  },
+);

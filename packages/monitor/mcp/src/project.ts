@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
-import { isKeyless } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/principal';
 import type { Session } from '@aepkit/api';
 import { folderNames, isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
 
@@ -16,11 +16,11 @@ export interface Selection {
   readonly includes: (session: Session) => boolean;
 }
 
-/** All projects. Any user of this machine can send without a key, and must not reach a model. */
+/** All projects. Anyone could be behind an untrusted sender, so its text never reaches a model. */
 export const ALL_PROJECTS: Selection = {
   folders: undefined,
   description: 'all projects',
-  includes: ({ sender }) => !isKeyless(sender),
+  includes: ({ sender }) => isTrusted(sender),
 };
 
 /** Returns the project around a folder: its Git repository, or else the folder itself. */

@@ -2,6 +2,7 @@ import { proveOwner } from '@aepkit/access/owner-token';
 import { type Client, createClient } from '@aepkit/api/client';
 import { type Collector, type CollectorSettings, startCollector } from '@aepkit/collector';
 import { digest } from '@aepkit/envelope';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildEvent, type EventOverrides, reservePort, type TempDir } from '@aepkit/testkit';
@@ -85,19 +86,19 @@ export class TestCollector implements AsyncDisposable {
     this.#nextSeq.set(session, seq + 1);
     const time = new Date().toISOString();
     const event = { session, seq, type, run: 'r', capture: 'redacted', time, data, ...more };
-    await this.#postEvents('/events', [buildEvent(event)]);
+    await this.import([buildEvent(event)]);
   }
 
   async import(events: readonly object[]): Promise<void> {
     for (let at = 0; at < events.length; at += IMPORT_BATCH_SIZE) {
-      await this.#postEvents('/api/import/events', events.slice(at, at + IMPORT_BATCH_SIZE));
+      await this.#postEvents(events.slice(at, at + IMPORT_BATCH_SIZE));
     }
   }
 
   /** Posts to the hook route of an agent, which may hold the request for two minutes. */
   postHook(agent: string, body: string, type = 'application/json'): Promise<Response> {
     const headers = { 'content-type': type, 'aep-hold': '120000', ...this.owner };
-    return fetch(`${this.url}/hooks/${agent}`, { method: 'POST', headers, body });
+    return fetchAsHook(`${this.url}/hooks/${agent}`, { method: 'POST', headers, body });
   }
 
   /** Sends a hook call of Claude Code, and returns its output. */
@@ -134,8 +135,8 @@ export class TestCollector implements AsyncDisposable {
     this.#token = (await proveOwner(ownerTokenFile(this.data)))?.token ?? '';
   }
 
-  async #postEvents(path: string, events: readonly object[]): Promise<void> {
-    const response = await fetch(this.url + path, {
+  async #postEvents(events: readonly object[]): Promise<void> {
+    const response = await fetch(`${this.url}/api/import/events`, {
       method: 'POST',
       body: events.map((event) => `${JSON.stringify(event)}\n`).join(''),
       headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', ...this.owner },

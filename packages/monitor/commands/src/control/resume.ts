@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 
-import { isKeyless } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/principal';
 import { AGENTS, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
 import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
@@ -61,11 +61,12 @@ async function reopen(
   const isOwn = (flags.url ?? context.variable('AEP_URL')) === undefined && !history.isOffline;
   if (flags.print !== true && isOwn && (await goToTerminal(context, history, session))) return;
 
-  const command = isKeyless(session.sender) ? undefined : await findResumeCommand(session);
+  const command = await findResumeCommand(session);
   if (command === undefined) {
     const place = session.folder === null ? '' : ` in ${session.folder}`;
     throw new CliError(oneLine(`aepkit has no resume command for ${session.session}${place}`));
   }
+  if (session.sender !== OWNER) context.say(`This session was sent by ${session.sender}.`);
   if (flags.print !== true) {
     context.say(
       session.state === 'ended'

@@ -21,7 +21,7 @@ const MIN_SUBJECT_COLUMNS = 10;
 
 /**
  * Returns a line per session: state and since when, name, agent, id, and what it is about. With
- * several machines, it names the machine. With several senders, it names the sender.
+ * several machines, it names the machine. Unless all sessions are yours, it names the sender.
  */
 export function sessionLines(
   context: MonitorContext,
@@ -30,8 +30,7 @@ export function sessionLines(
 ): string[] {
   const machines = found.map(findMachine);
   const hasMachines = new Set(machines.filter((name) => name !== '')).size > 1;
-  const senders = found.map(({ sender }) => (sender === UNKNOWN ? OWNER : sender));
-  const hasSenders = new Set(senders).size > 1;
+  const hasSenders = found.some(({ sender }) => sender !== OWNER && sender !== UNKNOWN);
   const columns = [
     found.map((session) => formatDuration(now - findStart(session))),
     ...(hasSenders ? [found.map(({ sender }) => sender)] : []),

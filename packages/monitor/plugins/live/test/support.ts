@@ -1,11 +1,15 @@
 // The live plugins on a real history. That starts a thread, so prefer `fakes.ts` where it will do.
+import { homedir } from 'node:os';
+
 import {
   type Caller,
   type CallOptions,
   startPlugins,
   type TestOptions,
+  type TestResponse,
 } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId } from '@aepkit/envelope';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import type { Plugin } from '@aepkit/plugin';
 import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { redactPlugin } from '@aepkit/plugin-redact';
@@ -17,21 +21,44 @@ import { LIVE_PLUGINS, LIVE_SESSIONS } from '../src/index.js';
 interface LiveOptions extends Pick<TestOptions, 'sources' | 'log'> {
   /** Plugins that start first, such as one that provides `PROGRAM`. */
   readonly before?: readonly Plugin[];
+  readonly after?: readonly Plugin[];
 }
+
+export type Poster = Caller | 'hook';
+type PostOptions = Pick<CallOptions, 'headers' | 'signal'> & { readonly as?: Poster };
 
 export type Live = Awaited<ReturnType<typeof startLive>>;
 
 export async function startLive(
   settings: object = {},
-  { before = [], ...options }: LiveOptions = {},
+  { before = [], after = [], ...options }: LiveOptions = {},
 ) {
   const endpoint = await startPlugins(
-    [...before, apiPlugin, historyApiPlugin, redactPlugin, ...LIVE_PLUGINS],
+    [...before, apiPlugin, historyApiPlugin, redactPlugin, ...LIVE_PLUGINS, ...after],
     { ...options, store: historyStore, settings: { spool: 'off', ...settings } },
   );
   const history = endpoint.service(HISTORY)!;
-  const post = <Body>(agent: string, body: unknown, more?: CallOptions) =>
-    endpoint.call<Body>(`POST /hooks/${agent}`, { ...more, body });
+  // Some tests change the home folder afterwards.
+  const home = homedir();
+
+  /** Posts a hook call, by default with the hook key. */
+  async function post<Body>(
+    agent: string,
+    body: unknown,
+    { as = 'hook', headers, signal }: PostOptions = {},
+  ): Promise<TestResponse<Body>> {
+    if (as !== 'hook') return endpoint.call(`POST /hooks/${agent}`, { as, headers, signal, body });
+    const isRaw = typeof body === 'string' || body instanceof Uint8Array;
+    const response = await fetchAsHook(`${endpoint.url}/hooks/${agent}`, {
+      headers: { ...(await endpoint.authorize('owner')), ...headers },
+      body: isRaw ? body : JSON.stringify(body),
+      signal,
+      home,
+    });
+    const { status } = response;
+    const parsed = (await response.json()) as Body;
+    return { status, headers: Object.fromEntries(response.headers), body: parsed };
+  }
 
   return {
     ...endpoint,
@@ -39,9 +66,9 @@ export async function startLive(
     /** Returns the Events in the history. Unlike `events`, these contain no duplicates. */
     stored: (): Promise<AepEvent[]> => Array.fromAsync(history.events(), ({ event }) => event),
     /** Starts a session. `hook` makes its further calls, by default as the same caller. */
-    async open(agent = 'claude-code', as: Caller = 'owner', session: string = createId()) {
+    async open(agent = 'claude-code', as: Poster = 'hook', session: string = createId()) {
       const name = { agent, session };
-      const hook = <Body>(hookName: string, members: object = {}, more?: CallOptions) =>
+      const hook = <Body>(hookName: string, members: object = {}, more?: PostOptions) =>
         post<Body>(
           agent,
           { session_id: session, hook_event_name: hookName, ...members },

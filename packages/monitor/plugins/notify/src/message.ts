@@ -1,3 +1,4 @@
+import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
 import {
   describeGuardrailReason,
   formatDuration,
@@ -81,7 +82,7 @@ export async function composeMessage(
   const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
-  const summary = `${agent} ${action}.`;
+  const summary = `${agent}${describeSender(trigger.sender)} ${action}.`;
   const text = [summary, warning, shown, isCut ? '… The page shows the rest.' : '']
     .filter((line) => line !== '')
     .join('\n')
@@ -96,6 +97,12 @@ export async function composeMessage(
     // A part of a call can look harmless, so only a message with all of it gets an Allow button.
     options: isWhole ? options : options.filter((option) => option === 'deny'),
   };
+}
+
+/** Any sender can call itself Claude Code, so a message says when it isn't from your own agent. */
+function describeSender(sender: string): string {
+  if (sender === OWNER) return '';
+  return ` (sent by ${sender === LOCAL_PROGRAMS ? 'a local program' : sender})`;
 }
 
 async function findAgentTitle(agent: string): Promise<string> {

@@ -1,4 +1,4 @@
-import { isKeyless } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/principal';
 import {
   computeStatus,
   findWaitingRequests,
@@ -14,6 +14,7 @@ export type Trigger = {
   readonly id: string;
   /** Id of the session in the history. */
   readonly sessionId: number;
+  readonly sender: string;
   /** Name that a person gave to the session. */
   readonly name: string | null;
   readonly activity: SessionActivity;
@@ -49,9 +50,8 @@ function findTriggers(
   { sessionId, sender, activity, marks: { name } }: SessionSummary,
   now: number,
 ): readonly Trigger[] {
-  // Any user of this machine can send without a key, and must not reach the phone of the owner.
-  if (activity === undefined || isKeyless(sender)) return [];
-  const session = { sessionId, name, activity };
+  if (activity === undefined || !isTrusted(sender)) return [];
+  const session = { sessionId, sender, name, activity };
   const { state } = computeStatus(activity, now);
   if (state === 'asks-you') {
     return findWaitingRequests(activity, now).map((request) => ({

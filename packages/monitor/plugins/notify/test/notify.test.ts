@@ -6,6 +6,7 @@ import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings, httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { LIVE_PLUGINS } from '@aepkit/plugin-live';
 import { redactPlugin } from '@aepkit/plugin-redact';
@@ -131,7 +132,7 @@ async function ask(session: string, command: string, key = createId()): Promise<
     tool_input: { command },
   });
   return (
-    await fetch(`${collector.url}/hooks/claude-code`, {
+    await fetchAsHook(`${collector.url}/hooks/claude-code`, {
       method: 'POST',
       body,
       headers: {
@@ -352,6 +353,18 @@ it('a session that was sent without a key causes no notification', async () => {
   await untilState('forged', 'asks-you');
   await tell('real', ['run.started', 'run.finished']);
   expect((await server.next()).json.session).toBe('real');
+});
+
+it('a log file or an upstream causes no notification, and one from a token names its sender', async () => {
+  await useWebhook();
+  const time = new Date().toISOString();
+  for (const sender of ['plugin:follow', 'plugin:upstream', 'kim-laptop']) {
+    const session = sender.replace(':', '-');
+    const request = { id: session, session, agent: 'codex', seq: 0, type: 'attention.requested' };
+    await collector.emit([buildEvent({ ...request, time })], sender);
+    await untilState(session, 'asks-you');
+  }
+  expect((await server.next()).json.summary).toBe('Codex (sent by kim-laptop) has a question.');
 });
 
 it('a look at a session hides the ends of turns before it, but not later ones, whatever the clock said', async () => {

@@ -1,7 +1,7 @@
 // The uplink copies the history of this collector to the central collector of a team.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { isKeyless } from '@aepkit/access';
+import { isTrusted } from '@aepkit/access';
 import { type UplinkState } from '@aepkit/api';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -137,9 +137,9 @@ export class UplinkUploader {
     return offset;
   }
 
-  /** A request says for all its Events whether they came without a key. */
+  /** A request says for all its Events whether their sender is trusted. */
   async #sendBatch(batch: readonly Outgoing[], through: number): Promise<void> {
-    const requests = groupAdjacent(batch, (a, b) => isKeyless(a.sender) === isKeyless(b.sender));
+    const requests = groupAdjacent(batch, (a, b) => isTrusted(a.sender) === isTrusted(b.sender));
     for (const [index, events] of requests.entries()) {
       const next = requests[index + 1]?.[0];
       await this.#send(events, next === undefined ? through : next.offset - 1);
@@ -155,7 +155,7 @@ export class UplinkUploader {
     if (first === undefined) return;
     const events = batch.map(({ wire }) => wire);
     try {
-      const range = { after: this.#sent, through, isKeyless: isKeyless(first.sender) };
+      const range = { after: this.#sent, through, isKeyless: !isTrusted(first.sender) };
       const stored = await this.#central.send(events, range);
       if (stored.length < events.length) await this.#countLeftOut(events.length - stored.length);
       await this.#save(through);

@@ -7,7 +7,6 @@ import {
   type Principal,
   proofNeeded,
   type Scope,
-  SCOPES,
 } from '@aepkit/access';
 import { localUrl } from '@aepkit/access/owner-token';
 import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
@@ -267,18 +266,20 @@ function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
 
 /**
  * Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that
- * token was removed.
+ * token was removed. No browser can emit: a page only reads and decides.
  */
 function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
   const name = `${BROWSER}${id}`;
   if (token !== null) {
     const rights = access.findPrincipal(token);
-    return rights && { ...rights, name, sender: rights.name };
+    if (rights === undefined) return undefined;
+    const scopes = new Set([...rights.scopes].filter((scope) => scope !== 'emit'));
+    return { ...rights, name, sender: rights.name, scopes };
   }
 
   // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope
   // `owner` depends on the origin at which the browser key was made.
-  const scopes = new Set<Scope>(SCOPES);
+  const scopes = new Set<Scope>(['observe', 'control']);
   if (isLoopbackHost(new URL(origin).hostname)) scopes.add('owner');
   return { name, sender: OWNER, scopes, authenticated: true };
 }

@@ -3,7 +3,7 @@
 // collector to this one. We store the offset that it has reached in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-import { type Principal, senderOf, toKeylessSender } from '@aepkit/access';
+import { emitsAs, type Principal, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import { httpBinding } from '@aepkit/binding-http';
@@ -21,8 +21,8 @@ import { Hono } from 'hono';
 export const UPLINK_HEADER = 'aep-uplink';
 
 /**
- * Request header of an uplink, with any value: the Events came to its collector without a key. They
- * then get no more trust here than there.
+ * Request header of an uplink, with any value: its collector doesn't trust the sender of the
+ * Events. They then get no more trust here than there.
  */
 export const KEYLESS_HEADER = 'aep-keyless';
 
@@ -64,7 +64,7 @@ export function importRoutes(
         request?.uplink === undefined ? undefined : parseUplinkRange(request.uplink, principal);
       if (range !== undefined) await checkNoneMissing(history, range);
 
-      const from = request?.isKeyless === true ? toKeyless(principal) : principal;
+      const from = findImporter(principal, request?.isKeyless === true);
       const leftOut = range === undefined ? undefined : request?.leftOut;
       const receipt = await ingestOwn(host.hub, events, { principal: from, via: 'link' }, leftOut);
       // Store the offset after the Events, so that no backup has the offset without them.
@@ -131,8 +131,13 @@ async function ingestOwn(
   }
 }
 
-function toKeyless(caller: Principal): Principal {
-  return { ...caller, sender: toKeylessSender(senderOf(caller)) };
+/**
+ * An owner who has proved their rights restores their own history, and its sessions have to be
+ * resumable afterwards. That gives them nothing new: they can also move any session to themselves.
+ */
+function findImporter(caller: Principal, isKeyless: boolean): Principal {
+  if (isKeyless) return { ...caller, sender: toKeylessSender(emitsAs(caller)) };
+  return caller.scopes.has('owner') ? { ...caller, isHook: true } : caller;
 }
 
 /**

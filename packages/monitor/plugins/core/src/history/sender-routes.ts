@@ -1,4 +1,4 @@
-import { mayAccessSender, OWNER, toKeylessSender } from '@aepkit/access';
+import { LOCAL_PROGRAMS, mayAccessSender, OWNER, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { History, HistoryReader } from '@aepkit/history';
@@ -38,7 +38,7 @@ export function sendersRoute(
 export function moveRoute(api: AddRoute, history: History, readPeople: () => People): void {
   api(ROUTES['POST /api/senders/move'], async ({ body }) => {
     const { from, to, sessions } = body;
-    if (to !== OWNER && !readPeople().has(to)) {
+    if (to !== OWNER && to !== LOCAL_PROGRAMS && !readPeople().has(to)) {
       throw new RouteError(
         404,
         'unknown-sender',

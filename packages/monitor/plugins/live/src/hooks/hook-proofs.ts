@@ -27,7 +27,7 @@ export interface HookProofs {
    * Returns whether a challenge on this connection has proved the hook key. Only the owner can read
    * that key, and hook commands send their call on the connection of their challenge.
    */
-  isOwner(connection: object): boolean;
+  isHook(connection: object): boolean;
   /**
    * Writes the hook key where the hook commands of this user look for it. Rejects if the file
    * cannot be written.
@@ -52,7 +52,7 @@ export function createHookProofs(
 ): HookProofs {
   const hookKey = createSecret(HOOK_KEY_BYTES);
   let ownPort: string | undefined;
-  const ofOwner = new WeakSet<object>();
+  const ofHooks = new WeakSet<object>();
   const writtenFiles: string[] = [];
 
   return {
@@ -66,11 +66,11 @@ export function createHookProofs(
         createHookProof({ secret, host, nonce }),
       );
       const index = proofs.findIndex((proof) => isSameProof(proof.challenge, challenge));
-      if (index === 0 && connection !== undefined) ofOwner.add(connection);
+      if (index === 0 && connection !== undefined) ofHooks.add(connection);
       return proofs[index]?.response;
     },
 
-    isOwner: (connection) => ofOwner.has(connection),
+    isHook: (connection) => ofHooks.has(connection),
 
     async writeHookKey(address, folders = []) {
       // Hook commands connect to exactly this address: another user may listen on the same port of

@@ -3,7 +3,6 @@ import type { IncomingMessage } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-import { OWNER, senderOf } from '@aepkit/access';
 import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import {
@@ -32,6 +31,7 @@ import { PluginListeners } from './agent-plugins.js';
 import { type Approvals, createApprovals } from './approvals.js';
 import { claimWorkingSessions } from './claims.js';
 import { ControlTargets } from './control-targets.js';
+import { HOOKS } from './hook-principal.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest, type HookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
@@ -124,17 +124,18 @@ export class HookServer {
         return (await this.#largeCalls.read(call, caller)).record;
       },
       onRejected: (agent) => this.#countRejected(agent),
-      consultSources: (record) => {
+      consultSources: (record, { principal }) => {
+        if (principal.isHook !== true) return {};
         this.#reconciler.noteCommands(record);
         return this.#reconciler.consultSources(record);
       },
       // Only the agents of the owner can be steered. Others claim a session when it asks.
       findClaimant: (agent, { principal }) =>
-        senderOf(principal) === OWNER ? this.#targets.find(agent) : undefined,
+        principal.isHook === true ? this.#targets.find(agent) : undefined,
       onStored: (record, { principal }) => {
         this.#lastCalls.add(record.agent);
         // Files and processes are read with the rights of the owner, so nobody else may name them.
-        if (senderOf(principal) !== OWNER) return;
+        if (principal.isHook !== true) return;
         this.#reconciler.hookCalled(record);
         if (this.#reconciler.find(record) === undefined) this.listeners.release(record);
       },
@@ -232,10 +233,7 @@ export class HookServer {
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
     // The owner's calls come by socket, port and spool in turn, and must have one sender.
-    this.take = (c, caller) => {
-      const isOwner = this.#proofs.isOwner(findConnection(c));
-      return take(c, isOwner ? { ...caller, sender: OWNER, authenticated: true } : caller);
-    };
+    this.take = (c, caller) => take(c, this.#proofs.isHook(findConnection(c)) ? HOOKS : caller);
     this.socketRoutes.set('/hooks/:agent', this.take);
   }
 

@@ -1,4 +1,4 @@
-import { OWNER, type Principal, senderOf, UNKNOWN } from '@aepkit/access';
+import { emitsAs, OWNER, type Principal, UNKNOWN } from '@aepkit/access';
 import {
   AdapterError,
   type HookAdapter,
@@ -20,6 +20,7 @@ import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/util
 import { Slices } from '@aepkit/utils/slices';
 
 import { DuplicateCalls } from './duplicate-calls.js';
+import { HOOKS } from './hook-principal.js';
 
 /**
  * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
@@ -69,7 +70,7 @@ export interface HookIngestDeps {
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
   /** Returns what other sources know about a call, or will report. Default: nothing. */
-  readonly consultSources?: (record: HookRecord) => PlaceOptions;
+  readonly consultSources?: (record: HookRecord, from: Ingress) => PlaceOptions;
   /** Returns the connection that claims the session of a call. Default: none. */
   readonly findClaimant?: (agent: string, from: Ingress) => PeerConnection | undefined;
   /** Checks a large record in a thread. Default: all records are checked in this thread. */
@@ -133,7 +134,7 @@ export function createHookIngest({
    */
   const findTakenError = (session: string, { principal }: Ingress): HubError | undefined => {
     const sender = history.findSender?.(session) ?? UNKNOWN;
-    const isTaken = sender !== UNKNOWN && sender !== senderOf(principal);
+    const isTaken = sender !== UNKNOWN && sender !== emitsAs(principal);
     return isTaken ? sessionTakenError([session]) : undefined;
   };
 
@@ -141,8 +142,7 @@ export function createHookIngest({
   const onBehalfOf = (session: string): Ingress => {
     const stored = history.findSender?.(session) ?? OWNER;
     const sender = stored === UNKNOWN ? OWNER : stored;
-    const scopes = new Set(['emit'] as const);
-    return { principal: { name: 'adapter', sender, scopes, authenticated: true }, via: 'adapter' };
+    return { principal: { ...HOOKS, sender }, via: 'adapter' };
   };
 
   const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
@@ -253,7 +253,7 @@ export function createHookIngest({
     const { session } = first.record;
     try {
       const create = (): WireEvent[] =>
-        calls.flatMap(({ record }) => adapter.place(record, consultSources?.(record)));
+        calls.flatMap(({ record }) => adapter.place(record, consultSources?.(record, from)));
       const connection = from.connection ?? findClaimant?.(adapter.agent, from);
       const sender = connection === undefined ? from : { ...from, connection };
       const events = await store(adapter, create, { session, from: sender });

@@ -1,4 +1,4 @@
-import { OWNER, type Principal, senderOf } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
 import {
   AdapterError,
   type HookAdapter,
@@ -51,8 +51,8 @@ export interface StepReading extends Pick<LargeCall, 'settings' | 'hasCommonHook
 }
 
 /**
- * Reads large calls in threads, so that small calls do not wait for them. The owner has a thread of
- * its own, which no other sender can keep busy.
+ * Reads large calls in threads, so that small calls do not wait for them. The owner's hooks have a
+ * thread of their own, which no other sender can keep busy.
  */
 export class LargeCalls {
   readonly #ofOwner = createThread();
@@ -73,7 +73,7 @@ export class LargeCalls {
     call: LargeCall | LargeRecord,
     caller: Principal,
   ): Promise<ReadCall | undefined> {
-    const thread = senderOf(caller) === OWNER ? this.#ofOwner : this.#ofOthers;
+    const thread = caller.isHook === true ? this.#ofOwner : this.#ofOthers;
     try {
       return await thread.call('read', call);
     } catch (error) {

@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 
-import { FairQueue, OWNER, type Principal, senderOf } from '@aepkit/access';
+import { emitsAs, FairQueue, type Principal } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
@@ -93,7 +93,7 @@ export function hookRoute({
     const taken = await approvals.take(record, deadline, principal);
     const { preview } = record;
     if (taken.pending !== undefined && preview !== undefined) {
-      previews.add(taken.pending, { preview, sender: senderOf(principal) });
+      previews.add(taken.pending, { preview, sender: emitsAs(principal) });
     }
     return taken;
   };
@@ -101,8 +101,8 @@ export function hookRoute({
   /** Adds the process of the agent. It is found from the hook, which ends with the response. */
   const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
     const parent = request.c.req.header(PARENT_HEADER);
-    const isOwner = senderOf(request.principal) === OWNER;
-    if (parent === undefined || !isOwner || !reconciler.needsProcess(record)) return record;
+    const { isHook = false } = request.principal;
+    if (parent === undefined || !isHook || !reconciler.needsProcess(record)) return record;
     return defined({ ...record, process: await findAgentProcess(parent) });
   };
 
@@ -110,7 +110,7 @@ export function hookRoute({
   const accept = (body: object, place: PausePointId, principal: Principal): Response => {
     const response = json(body, 202);
     if (expectingJson.has(place.agent)) response.headers.set(EXPECTS_JSON_HEADER, '1');
-    if (senderOf(principal) === OWNER && pauseController().isArmed(place)) {
+    if (principal.isHook === true && pauseController().isArmed(place)) {
       response.headers.set(TICKET_HEADER, formatTicket(place));
     }
     return response;
@@ -155,7 +155,7 @@ export function hookRoute({
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await takeWaiting(record, deadline, principal);
     // The paths are read with the rights of the owner, so no other sender may choose them.
-    if (senderOf(principal) === OWNER) reconciler.setPaths(record, read);
+    if (principal.isHook === true) reconciler.setPaths(record, read);
     if (taken.pending !== undefined) return taken;
     return accept({ accepted: taken.events.length }, record, principal);
   };

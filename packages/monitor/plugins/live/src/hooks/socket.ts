@@ -3,7 +3,6 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-import type { Principal } from '@aepkit/access';
 import { endpointSettings } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
 import { createApp } from '@aepkit/endpoint';
@@ -14,17 +13,13 @@ import { makeFolder } from '@aepkit/utils/files';
 import { getRequestListener } from '@hono/node-server';
 
 import { mapHookError } from './errors.js';
+import { HOOKS } from './hook-principal.js';
 
 /**
  * Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher,
  * too, waits about a second for its response.
  */
 const MAX_CLOSE_MS = 1000;
-
-/**
- * Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check.
- */
-const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
 
 /**
  * Returns the hook folders of a collector: that of its data folder, and the default one if it has
@@ -54,7 +49,8 @@ export async function openHookSocket(
     (error) => mapHookError(error) ?? mapHistoryError(error),
     (error) => log.error({ err: error }, 'a hook call failed'),
   );
-  for (const [path, handle] of routes) app.post(path, (c) => handle(c, OWNER));
+  // Only the owner can enter the folder of the socket, so there is no token or Origin to check.
+  for (const [path, handle] of routes) app.post(path, (c) => handle(c, HOOKS));
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = createServer((request, response) => void listener(request, response));
 

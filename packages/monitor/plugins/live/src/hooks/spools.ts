@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { OWNER } from '@aepkit/access';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/target-name';
 import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 
+import { HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';
 import type { HookValues } from './settings.js';
 
@@ -23,15 +23,7 @@ const TRY_MS = 20;
 const RESERVE_BYTES = 4 * 1024 ** 2;
 
 /** Only this user can write into the spools. */
-const SPOOL: Ingress = {
-  principal: {
-    name: 'spool',
-    sender: OWNER,
-    scopes: new Set(['emit'] as const),
-    authenticated: true,
-  },
-  via: 'adapter',
-};
+const SPOOL: Ingress = { principal: HOOKS, via: 'adapter' };
 
 /** Dependencies of {@link HookSpools}. */
 export interface HookSpoolsDeps {

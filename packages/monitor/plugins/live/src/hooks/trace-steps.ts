@@ -1,4 +1,4 @@
-import { type Principal, senderOf } from '@aepkit/access';
+import { emitsAs, type Principal } from '@aepkit/access';
 import {
   AdapterError,
   type AdapterOptions,
@@ -151,5 +151,5 @@ export class TraceWriter implements TraceSteps {
 
 /** The key contains the sender. Otherwise one could suppress the steps of another. */
 function toKey(agent: string, step: string, caller: Principal): string {
-  return deriveIdempotencyKey(JSON.stringify([TRACE_HOST, senderOf(caller), agent, step]));
+  return deriveIdempotencyKey(JSON.stringify([TRACE_HOST, emitsAs(caller), agent, step]));
 }

@@ -1,7 +1,7 @@
 // Requests of a hook command that store nothing, but wait: at a pause point, or for a message.
 import type { ServerResponse } from 'node:http';
 
-import { OWNER, type Principal, senderOf } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
 import { MAX_PAUSE_S } from '@aepkit/adapter-kit';
 import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
@@ -41,8 +41,8 @@ export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
   { pauseController, listeners }: WaitDeps,
 ): Promise<Response> {
-  // A message can be a prompt, and a wait can end a pause. An agent can read the owner token.
-  if (senderOf(principal) !== OWNER || principal.needsProof === true) {
+  // A message can be a prompt, and a wait can end a pause.
+  if (principal.isHook !== true) {
     throw new RouteError(403, 'not-proven', 'only the hook commands of the owner can wait here');
   }
   const detail = 'the body must be a ticket or a session id';

@@ -1,6 +1,6 @@
 // Takes the input of a status line from `status-line.sh` of `@aepkit/agents`, and returns our part
 // of that line.
-import { isKeyless } from '@aepkit/access';
+import { isTrusted } from '@aepkit/access';
 import { computeStatus } from '@aepkit/activity';
 import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
@@ -44,7 +44,7 @@ async function countOthersAsking(history: HistoryReader, own: SessionName): Prom
   );
   const asking = found.flat().filter(({ agent, session, sender, activity }) => {
     const isOwn = agent === own.agent && session === own.session;
-    if (isOwn || activity === undefined || isKeyless(sender)) return false;
+    if (isOwn || activity === undefined || !isTrusted(sender)) return false;
     return computeStatus(activity, Date.now()).state === 'asks-you';
   });
   return asking.length;

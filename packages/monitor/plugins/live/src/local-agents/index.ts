@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 
-import type { Principal } from '@aepkit/access';
+import { LOCAL_PROGRAMS, type Principal } from '@aepkit/access';
 import { createOwnerToken, localUrl } from '@aepkit/access/owner-token';
 import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
 import { definePlugin, json } from '@aepkit/plugin';
@@ -10,12 +10,9 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { hookFolders } from '../hooks/index.js';
 
-/**
- * The caller with the agent key. It is a sender of its own, so it cannot add to the sessions of
- * hooks, or get their answers. No configured token can have a name with a colon.
- */
+/** The caller with the agent key. It cannot add to the sessions of hooks, or get their answers. */
 const LOCAL_AGENTS: Principal = Object.freeze({
-  name: 'local:agents',
+  name: LOCAL_PROGRAMS,
   scopes: new Set(['emit'] as const),
   authenticated: true,
 });

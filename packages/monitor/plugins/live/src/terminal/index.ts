@@ -1,4 +1,4 @@
-import { isKeyless, mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { resumeCommand } from '@aepkit/agents';
 import { ROUTES, type Terminal } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
@@ -93,10 +93,8 @@ async function findSession(history: HistoryReader, sessionId: number, caller: Pr
   return summary;
 }
 
-/** Any user of this machine can send without a key, and must not lead you into their folder. */
-async function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
-  if (isKeyless(sender)) return undefined;
-  return await resumeCommand({ agent, session, folder: activity?.folder ?? null });
+function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
+  return resumeCommand({ agent, session, sender, folder: activity?.folder ?? null });
 }
 
 function viewPane({ socket, id, name }: TmuxPane): Terminal {

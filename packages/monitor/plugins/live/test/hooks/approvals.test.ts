@@ -32,6 +32,7 @@ const OWNER: Principal = {
   name: 'owner',
   scopes: new Set(['emit', 'observe', 'control']),
   authenticated: true,
+  isHook: true,
 };
 
 const CALL = {

@@ -18,7 +18,7 @@ import { tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { AGENT_PLUGINS, LIVE_SESSIONS } from '../../src/hooks/index.js';
-import { type Live, startLive } from '../support.js';
+import { type Live, type Poster, startLive } from '../support.js';
 
 const LAPTOP: Caller = { name: 'laptop', scopes: ['emit', 'observe', 'control'] };
 const RECORDS = { 'content-type': 'application/x-ndjson' };
@@ -180,7 +180,7 @@ describe('a permission prompt', () => {
     const file_path = dir.file('fruit.txt');
     await writeFile(file_path, 'apple\nbanana\n');
     const tool_input = { file_path, old_string: 'banana', new_string: 'lychee' };
-    const ask = async (as: Caller) => {
+    const ask = async (as: Poster) => {
       const session = await live.open('claude-code', as);
       const members = { tool_name: 'Edit', tool_input };
       const response = session.hook('PermissionRequest', members, { headers: HOLD });
@@ -192,7 +192,7 @@ describe('a permission prompt', () => {
       return { session, response, read };
     };
 
-    const [own, foreign] = [await ask('owner'), await ask(LAPTOP)];
+    const [own, foreign] = [await ask('hook'), await ask(LAPTOP)];
     expect(await own.read()).toHaveProperty('blocks.0.line', 2);
     expect(await foreign.read()).not.toHaveProperty('blocks.0.line');
     expect(await own.read({ scopes: ['observe', 'control'], ownSessions: true })).toBeNull();
@@ -210,7 +210,7 @@ describe('a wait at a pause point, or for a message', () => {
 
   it('only the owner gets a ticket, and only while the session is steered', async () => {
     const [turn, other] = [await startTurn(), await startTurn()];
-    const findTicket = async ({ hook }: Session, as: Caller = 'owner') =>
+    const findTicket = async ({ hook }: Session, as: Poster = 'hook') =>
       (await hook('PreToolUse', BASH, { as })).headers[TICKET_HEADER];
     const record = createRecord({
       ...BASH,
@@ -236,7 +236,7 @@ describe('a wait at a pause point, or for a message', () => {
     expect([(await waiting).body, existsSync(marker)]).toEqual([{ verdict: 'go' }, false]);
   });
 
-  it.for<Caller>([LAPTOP, 'owner-file'])('%j can neither wait nor listen', async (as) => {
+  it.for<Caller>([LAPTOP, 'owner-file', 'owner'])('%j can neither wait nor listen', async (as) => {
     for (const type of [TICKET_TYPE, LISTEN_TYPE]) {
       const headers = { 'content-type': type };
       expect(await live.post('opencode', 'a/b/c', { as, headers })).toMatchObject({

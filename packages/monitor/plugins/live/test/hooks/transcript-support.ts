@@ -24,7 +24,7 @@ import type { ImportQuery } from '../../src/hooks/transcripts/imported-files.js'
 import { createReadTasks } from '../../src/hooks/transcripts/read-tasks.js';
 
 const ANYBODY: Ingress = {
-  principal: { name: 'owner', scopes: new Set(['emit']), authenticated: true },
+  principal: { name: 'owner', scopes: new Set(['emit']), authenticated: true, isHook: true },
   via: 'adapter',
 };
 

@@ -1,13 +1,12 @@
-import type { Principal } from '@aepkit/access';
 import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { Hono } from 'hono';
 import { expect, it, vi } from 'vitest';
 
 import { PluginListeners } from '../../src/hooks/agent-plugins.js';
+import { HOOKS } from '../../src/hooks/hook-principal.js';
 import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
 import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
 
-const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
 const TICKET = 'claude-code/PreToolUse/s1';
 
 it.each([
@@ -23,7 +22,7 @@ it.each([
     listeners: new PluginListeners(),
   };
   const app = new Hono().post('/', (c) =>
-    respondAfterWait({ c, principal: OWNER, agent: 'claude-code', type: TICKET_TYPE }, parts),
+    respondAfterWait({ c, principal: HOOKS, agent: 'claude-code', type: TICKET_TYPE }, parts),
   );
 
   const headers = { 'content-length': String(TICKET.length), [WAIT_HEADER]: offer };

@@ -6,6 +6,7 @@ import { callbackSink, type PeerConnection } from '@aepkit/hub';
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { HOOKS } from '../../src/hooks/hook-principal.js';
 import { startStage } from './stage.js';
 
 const PATH = '/api/sessions/1/commands';
@@ -24,7 +25,7 @@ async function start({ accepts = ALL, isLocal = false, sender = OWNER, ack = 'ac
   world.summaries = [{ sessionId: 1, ...session.name, sender, activity: { recentTurns: TURNS } }];
 
   const commands: AepEvent[] = [];
-  const principal = { name: OWNER, scopes: new Set(['emit'] as const), authenticated: true };
+  const principal = HOOKS;
   const claim = async (name: typeof session.name, types: string[]) => {
     const peer: PeerConnection = {
       id: name.session,

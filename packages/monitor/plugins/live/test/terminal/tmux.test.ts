@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 
 import { processScope } from '@aepkit/agents/process';
 import { createClient } from '@aepkit/api/client';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -27,7 +28,7 @@ afterAll(async () => {
 });
 
 async function startSession(session: string, headers: object): Promise<{ sessionId: number }> {
-  await fetch(`${live.url}/hooks/codex`, {
+  await fetchAsHook(`${live.url}/hooks/codex`, {
     method: 'POST',
     body: JSON.stringify({
       session_id: session,

@@ -1,5 +1,4 @@
 // Stores the Events of one transcript, as far as the history does not have them.
-import { OWNER } from '@aepkit/access';
 import { type HookAdapter, isFromTraces } from '@aepkit/adapter-kit';
 import type { ImportProgress } from '@aepkit/api';
 import { type AepEvent, captureOf, captureRank, type WireEvent, wireEvent } from '@aepkit/envelope';
@@ -7,6 +6,7 @@ import type { History } from '@aepkit/history';
 import type { Hub, Ingress } from '@aepkit/hub';
 import { BoundedMap, defined } from '@aepkit/utils';
 
+import { HOOKS } from '../hook-principal.js';
 import type { HookIngest } from '../ingest.js';
 import { countEvent } from './progress.js';
 import { StoredSession } from './stored-session.js';
@@ -14,19 +14,8 @@ import { StoredSession } from './stored-session.js';
 /** Sessions of one file that are compared at the same time. Nearly always there is one. */
 const MAX_SESSIONS = 100;
 
-/**
- * Sender of imported Events. It counts as authenticated, because only the user who runs the
- * collector can write the transcripts.
- */
-export const FROM_TRANSCRIPTS: Ingress = {
-  principal: {
-    name: 'transcripts',
-    sender: OWNER,
-    scopes: new Set(['emit'] as const),
-    authenticated: true,
-  },
-  via: 'adapter',
-};
+/** Transcripts count as hook calls, because only the user who runs the collector can write them. */
+export const FROM_TRANSCRIPTS: Ingress = { principal: HOOKS, via: 'adapter' };
 
 /** Dependencies of the collector that store what transcripts say. */
 export interface StoreDeps {

@@ -1,0 +1,51 @@
+// Entry `@aepkit/hook-client/testing`.
+import { once } from 'node:events';
+import { Agent, type IncomingMessage, request } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+import { readOwnerToken } from '@aepkit/access/owner-token';
+
+import { createHookProof, createProofNonce, hookKeyFile, PROOF_HEADER } from './protocol/proof.js';
+
+/** Options of {@link fetchAsHook}. */
+export interface HookRequestInit {
+  /** Default: `POST`. */
+  readonly method?: string | undefined;
+  /** Default `content-type`: `application/json`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: string | Uint8Array | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Home folder with which the collector was started. Default: that of this process. */
+  readonly home?: string | undefined;
+}
+
+/**
+ * Like `fetch` for `/hooks/{agent}` of a collector that this user runs, but proves the hook key
+ * first. The call then counts as coming from your own agent, which no token can achieve.
+ */
+export async function fetchAsHook(url: string, init: HookRequestInit): Promise<Response> {
+  const address = new URL(url);
+  const { home } = init;
+  const user = home === undefined ? undefined : { platform: process.platform, home, env: {} };
+  const hookKey = await readOwnerToken(hookKeyFile(address, user));
+  if (hookKey === undefined) throw new Error(`no collector of this user runs at ${address.host}`);
+  const proof = { secret: hookKey.token, host: address.host, nonce: createProofNonce() };
+
+  // The proof counts for its connection only.
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const send = async ({ method = 'POST', headers, body, signal }: HookRequestInit) => {
+    const sent = request(address, { agent, method, headers, signal }).end(body);
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const options = { status: response.statusCode ?? 500, headers: response.headers as never };
+    return new Response((await text(response)) || null, options);
+  };
+  try {
+    await send({ method: 'GET', headers: { [PROOF_HEADER]: createHookProof(proof).challenge } });
+    return await send({
+      ...init,
+      headers: { 'content-type': 'application/json', ...init.headers },
+    });
+  } finally {
+    agent.destroy();
+  }
+}

@@ -1,0 +1,13 @@
+import { OWNER, type Principal } from '@aepkit/access';
+
+/**
+ * The owner's own agents. Their calls arrive on the hook socket, with the hook key, in a spool or
+ * in a transcript. No token and no browser has this right.
+ */
+export const HOOKS: Principal = Object.freeze({
+  name: 'hooks',
+  sender: OWNER,
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+  isHook: true,
+});
