@@ -91,6 +91,8 @@ export default {
     }),
     // The program in the README imports it.
     'packages/monitor/plugins/core': workspace({ ignoreDependencies: ['typebox'] }),
+    // A slow test installs what these programs import, outside the workspace.
+    'packages/monitor/plugins/otlp-ingest': workspace({ ignore: ['slow/frameworks/**'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],

@@ -1777,6 +1777,9 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../../../access
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../adapter-kit
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../../binding-http

@@ -18,6 +18,7 @@ import {
   COMMAND_NAME,
   createPagePlugin,
   historyApiPlugin,
+  ignoredPlugin,
   retentionPlugin,
   settingsPlugin,
 } from '@aepkit/plugin-core';
@@ -50,6 +51,7 @@ export const COLLECTOR = {
     browserKeysPlugin,
     historyApiPlugin,
     retentionPlugin,
+    ignoredPlugin,
     // Plugins stop in reverse order. So these two still send the last Events of those below.
     uplinkPlugin,
     otlpExportPlugin,

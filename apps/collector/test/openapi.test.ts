@@ -407,6 +407,7 @@ it('each route answers as the description says', async () => {
   await get('rules/{agent}', 'command=npm+test', { agent: 'codex' });
   await change('POST /api/rules/{agent}', { command: 'npm test' }, { agent: 'codex' });
   await get('audit');
+  await get('ignored');
   expect([...asked].sort()).toEqual([...operations.keys()].sort());
 });
 

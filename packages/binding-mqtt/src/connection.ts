@@ -121,7 +121,11 @@ class MqttConnection {
     this.#packetBytes += length;
     if (this.#socket.destroyed) return;
     if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
-      this.#shared.host.reportRejection('mqtt', { status: 413, error: 'too-large' });
+      this.#shared.host.reportRejection(
+        'mqtt',
+        { status: 413, error: 'too-large' },
+        this.#principal,
+      );
       this.#socket.destroy();
     } else if (this.#take(length)) {
       this.#takenBytes += length;
@@ -207,7 +211,8 @@ class MqttConnection {
     const { host, pendingBytes } = this.#shared;
     if (this.#principal === undefined) return false;
     if (pendingBytes.take(this.#principal, bytes)) return true;
-    if (!this.#hasFailed) host.reportRejection('mqtt', { status: 503, error: 'overloaded' });
+    if (!this.#hasFailed)
+      host.reportRejection('mqtt', { status: 503, error: 'overloaded' }, this.#principal);
     this.#hasFailed = true;
     this.#socket.destroy();
     return false;
@@ -274,7 +279,7 @@ class MqttConnection {
       error,
       index === undefined ? undefined : { index, line: index + 1 },
     );
-    host.reportRejection('mqtt', rejection.describe(error));
+    host.reportRejection('mqtt', rejection.describe(error), this.#principal);
     return rejection;
   }
 }

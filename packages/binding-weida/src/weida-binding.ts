@@ -21,7 +21,7 @@ export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
   /** Awaited before a stream starts. If several processes share a log, pass its `sync`. */
   readonly sync?: (() => Promise<void>) | undefined;
   /** Called once for every rejected request. Errors that it throws are ignored. */
-  readonly onRejection?: (rejection: RejectedRequest) => void;
+  readonly onRejection?: (rejection: RejectedRequest, caller?: Principal) => void;
 }
 
 /**
@@ -44,19 +44,21 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
     access.admitPeer(toProvedPeer(peer), scope);
 
   /** A rejection of weida has only a message, so ours is a reply with the members that HTTP has. */
-  function describe(thrown: unknown): object {
+  function describe(thrown: unknown, caller?: Principal): object {
     const rejection = toRejection(thrown);
-    ignoreErrors(() => onRejection?.(rejection.describe(thrown)));
+    ignoreErrors(() => onRejection?.(rejection.describe(thrown), caller));
     const { status, code, message, members, headers } = rejection;
     const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
     return defined({ status, error: code, detail: message, ...members, retryAfterMs });
   }
 
   server.reply('/events', async (request) => {
+    let caller: Principal | undefined;
     try {
-      return { accepted: await ingest(request, admit(request, 'emit')) };
+      caller = admit(request, 'emit');
+      return { accepted: await ingest(request, caller) };
     } catch (thrown) {
-      return describe(thrown);
+      return describe(thrown, caller);
     }
   });
   server.reply('/stream', async (request) => {

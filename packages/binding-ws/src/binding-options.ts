@@ -1,4 +1,4 @@
-import type { Access } from '@aepkit/access';
+import type { Access, Principal } from '@aepkit/access';
 import type { Hub } from '@aepkit/hub';
 import { resolveLimits } from '@aepkit/utils';
 import { type RejectedRequest } from '@aepkit/utils/http';
@@ -86,8 +86,8 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
    * instance.
    */
   readonly identity?: { readonly agent: string; readonly instance?: string };
-  /** Called for each rejected upgrade or message. Exceptions are ignored. */
-  readonly onRejection?: (rejection: WsRejection) => void;
+  /** Called for each rejected upgrade, and each message with its caller. Exceptions are ignored. */
+  readonly onRejection?: (rejection: WsRejection, caller?: Principal) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;
 }

@@ -136,7 +136,8 @@ export class ServerConnection implements WireListener {
 
   /** Tells the app that a message was rejected. */
   reportRejection(error: string): void {
-    ignoreErrors(() => this.#options.onRejection?.({ status: STATUSES[error] ?? 400, error }));
+    const rejection = { status: STATUSES[error] ?? 400, error };
+    ignoreErrors(() => this.#options.onRejection?.(rejection, this.#init.principal));
   }
 
   /**

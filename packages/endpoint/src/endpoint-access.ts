@@ -18,6 +18,7 @@ import { RateLimits, type Watermarks } from './limits.js';
 import type { Owner } from './owner.js';
 
 const ADMITTED = Symbol('admitted');
+const NEEDED = Symbol('needed');
 
 /**
  * A request of Node remembers how it was admitted. A WeakMap would slow down every garbage
@@ -25,6 +26,16 @@ const ADMITTED = Symbol('admitted');
  */
 interface Incoming {
   [ADMITTED]?: Principal;
+  [NEEDED]?: Scope;
+}
+
+/** Returns who has made a request and which scope it needed, as far as it got. */
+export function admissionOf(incoming: object): {
+  principal: Principal | undefined;
+  scope: Scope | undefined;
+} {
+  const { [ADMITTED]: principal, [NEEDED]: scope } = incoming as Incoming;
+  return { principal, scope };
 }
 
 /**
@@ -85,6 +96,7 @@ export class EndpointAccess extends Access {
    * they have taken memory.
    */
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
+    if (request.incoming !== undefined) (request.incoming as Incoming)[NEEDED] = scope;
     const principal = super.admit(request, scope, options);
     this.#checkRoom(scope);
     return principal;

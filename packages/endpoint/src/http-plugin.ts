@@ -39,7 +39,8 @@ export const httpPlugin: Plugin<typeof settings> = {
       heartbeatMs: values['heartbeat-ms'],
       endpoints: (path) => host.endpoints(path),
       // The endpoint counts its HTTP responses itself, but doesn't see these.
-      onSocketRejection: (rejection) => host.reportRejection('websocket', rejection),
+      onSocketRejection: (rejection, caller) =>
+        host.reportRejection('websocket', rejection, caller),
     });
     host.mount('/', app);
     host.upgrade(PATHS.socket, 'websocket', socket.handleUpgrade);

@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import { json } from '@aepkit/plugin';
@@ -46,7 +46,9 @@ export interface ListenOptions {
   /** Called with unexpected errors. The server continues. */
   readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
-  readonly onRejected: (status: number) => void;
+  readonly onRejected: (status: number, request: IncomingMessage) => void;
+  /** Called for each connection that starts in HTTP/2, which the server does not speak. */
+  readonly onHttp2: (socket: Socket) => void;
   /** Returns whether the app responds to this request for the script of a service worker. */
   readonly isOwnWorker: (request: IncomingMessage) => boolean;
   /**
@@ -80,6 +82,7 @@ export async function listen({
   upgrades,
   onError,
   onRejected,
+  onHttp2,
   isOwnWorker,
   onForeignWorker,
 }: ListenOptions): Promise<Listening> {
@@ -119,7 +122,7 @@ export async function listen({
       );
     }
   });
-  rejectBrokenRequests(server, pending);
+  rejectBrokenRequests(server, pending, onHttp2);
   const upgraded = handleUpgrades(server, upgrades, onError);
   const describe = (error: Error): string =>
     errorCode(error) === 'EADDRINUSE'
@@ -222,15 +225,20 @@ function trackResponses(server: Server, onRejected: ListenOptions['onRejected'])
     pending.set(socket, responses.add(response));
     response.on('close', () => {
       responses.delete(response);
-      if (response.statusCode >= 400) onRejected(response.statusCode);
+      if (response.statusCode >= 400) onRejected(response.statusCode, response.req);
     });
   });
   return pending;
 }
 
 /** Rejects requests that Node does not pass to the app, in the same form as the app does. */
-function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
+function rejectBrokenRequests(
+  server: Server,
+  pending: PendingResponses,
+  onHttp2: ListenOptions['onHttp2'],
+): void {
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
+    if (error.code === 'HPE_PAUSED_H2_UPGRADE') onHttp2(socket as Socket);
     // If a response has begun, the bytes of another one would become part of it.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
     if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();

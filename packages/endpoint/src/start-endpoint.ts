@@ -17,6 +17,7 @@ import type { EndpointOptions, OpenStore } from './definition.js';
 import { EndpointHub } from './endpoint-hub.js';
 import { wrapErrors } from './errors.js';
 import { createHousekeeping } from './housekeeping.js';
+import { IgnoredList } from './ignored.js';
 import { listen, type Listening } from './listen.js';
 import { LiveSettings } from './live-settings.js';
 import { Metrics } from './metrics.js';
@@ -104,6 +105,7 @@ class Server {
   readonly #advertised: Advertised;
   readonly #hub: EndpointHub;
   readonly #router: Router;
+  readonly #ignored = new IgnoredList();
   readonly #workers: WorkerGuard;
   readonly #plugins: PluginRunner;
   readonly #state: EndpointState;
@@ -206,6 +208,7 @@ class Server {
       log,
       state: this.#state,
       notices: this.#state.notices,
+      ignored: this.#ignored,
       store: {
         sessions: store.sessions ?? 0,
         positions: store.positions ?? (() => Promise.resolve([])),
@@ -219,7 +222,8 @@ class Server {
       endpoints,
       announce,
       metric: (metric) => metrics.add(metric),
-      reportRejection(binding, rejection) {
+      reportRejection: (binding, rejection, caller) => {
+        this.#ignored.addRejection(binding, rejection, caller);
         hub.countRejection(rejection.status);
         logRejection(binding, rejection);
       },
@@ -236,7 +240,11 @@ class Server {
       tls,
       ownsProcess,
       onError: this.#onError,
-      onRejected: (status) => this.#hub.countRejection(status),
+      onRejected: (status, request) => {
+        this.#hub.countRejection(status);
+        this.#ignored.addResponse(request, status);
+      },
+      onHttp2: (socket) => this.#ignored.addHttp2(socket),
       isOwnWorker: (request) => this.#workers.isOwn(request),
       onForeignWorker: (request) => this.#workers.reportForeign(request),
     });

@@ -7,6 +7,7 @@ import type { Hub } from '@aepkit/hub';
 import type { RejectedRequest, RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
+import type { Ignored } from './ignored.js';
 import type { Service } from './service.js';
 import type { Notices, StateStore } from './state.js';
 
@@ -31,6 +32,8 @@ export interface Host {
   /** Keeps what a plugin must remember across restarts. */
   readonly state: StateStore;
   readonly notices: Notices;
+  /** Report any input here that you accept and then don't store. */
+  readonly ignored: Ignored;
   readonly store: HostStore;
 
   /**
@@ -85,13 +88,15 @@ export interface Host {
   /** Adds a row to `GET /metrics`. */
   metric(metric: Metric): void;
   /**
-   * Logs a message that your binding has rejected, and counts it in `GET /metrics`. Each kind is a
-   * warning once a minute, so a client that retries can't flood the log.
+   * Logs a message that your binding has rejected, and counts it in `GET /metrics` and in
+   * {@link Host.ignored}. Each kind is a warning once a minute, so a client that retries can't flood
+   * the log.
    *
+   * @param caller who sent it, if that is known yet
    * @example
-   * host.reportRejection('mqtt', toRejection(error).describe(error));
+   * host.reportRejection('mqtt', toRejection(error).describe(error), caller);
    */
-  reportRejection(binding: string, rejection: RejectedRequest): void;
+  reportRejection(binding: string, rejection: RejectedRequest, caller?: Principal): void;
 
   /**
    * Sets the value of a service for later plugins.

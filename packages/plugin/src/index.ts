@@ -19,6 +19,7 @@ export {
   SETTINGS,
   type SettingsControl,
 } from './endpoint-services.js';
+export type { Ignored, IgnoredInput, IgnoredTotal } from './ignored.js';
 export { json } from './json.js';
 export {
   definePlugin,

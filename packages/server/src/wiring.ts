@@ -1,6 +1,6 @@
 // Entry `@aepkit/server/wiring`: the parts of `createServer`, for a server that brings its own hub
 // and access rules. The collector and the relay are built from these.
-import { type Access, honoRequestInfo } from '@aepkit/access';
+import { type Access, honoRequestInfo, type Principal } from '@aepkit/access';
 import { httpBinding, type HttpBindingOptions } from '@aepkit/binding-http';
 import { sseBinding } from '@aepkit/binding-sse';
 import { type WebSocketBinding, webSocketBinding } from '@aepkit/binding-ws';
@@ -72,7 +72,7 @@ export interface BindingParts extends Limits {
   /** Longest silence on a stream, in milliseconds. Default: 15,000. */
   readonly heartbeatMs?: number | undefined;
   /** Called for each rejected upgrade or WebSocket message. Default: it is logged. */
-  readonly onSocketRejection?: (rejection: RejectedRequest) => void;
+  readonly onSocketRejection?: (rejection: RejectedRequest, caller?: Principal) => void;
 }
 
 /**

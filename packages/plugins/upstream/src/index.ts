@@ -23,7 +23,7 @@ export const upstreamPlugin = definePlugin({
     await loadUpstreams(values);
   },
   async setup(host, values) {
-    const { hub, log, store } = host;
+    const { hub, log, ignored, store } = host;
     const upstreams = await loadUpstreams(values);
     const chain = new OwnChain(host.id);
     const maxSessions = Math.max(MIN_SESSIONS, store.sessions);
@@ -45,7 +45,7 @@ export const upstreamPlugin = definePlugin({
       },
       ready() {
         links = upstreams.map(
-          (upstream) => new Link({ upstream, chain, hub, log, positions, maxSessions }),
+          (upstream) => new Link({ upstream, chain, hub, log, ignored, positions, maxSessions }),
         );
       },
       describe() {

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Principal } from '@aepkit/access';
+import { type Principal, senderOf } from '@aepkit/access';
 import type { Discovery, SavedPosition } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
 import { EndpointError, errorMessage } from '@aepkit/endpoint';
 import { type Hub, IngestQueue } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Ignored, Log } from '@aepkit/plugin';
 import { delay, systemTimers } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { OwnChain } from './chain.js';
@@ -53,6 +54,7 @@ export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'ma
    */
   readonly chain: OwnChain;
   readonly log: Log;
+  readonly ignored: Pick<Ignored, 'add'>;
 }
 
 /**
@@ -79,8 +81,10 @@ export class Link {
     this.#positions = options.positions;
     this.#ingest = new IngestQueue(options.hub, {
       from: { principal: LINK, via: 'link' },
-      onRejected: (error) =>
-        this.#log('error', 'cannot store an Event from the upstream', { err: error }),
+      onRejected: (error) => {
+        this.#countLoss('Event', `rejected: ${errorCode(error) ?? 'internal-error'}`);
+        this.#log('error', 'cannot store an Event from the upstream', { err: error });
+      },
       signal: this.#stop.signal,
     });
     this.#running = this.#run();
@@ -191,6 +195,7 @@ export class Link {
           `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
         );
       } else if (item.type === 'invalid') {
+        this.#countLoss('message', `skipped: not an Event (${item.code})`);
         this.#counts.invalid += 1;
         if (this.#counts.invalid > 1) continue;
         this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
@@ -215,6 +220,7 @@ export class Link {
     session,
     earliest,
   }: Extract<ResumeItem, { type: 'gap' }>): Promise<void> {
+    this.#countLoss('gap', 'left Events missing: the upstream had dropped them');
     this.#counts.gaps += 1;
     const count = this.#counts.gaps;
     if (count <= MAX_LOGGED_GAPS) {
@@ -243,6 +249,11 @@ export class Link {
     } else {
       this.#log('warn', 'the upstream does not answer; trying again', { reason: this.#reported });
     }
+  }
+
+  #countLoss(unit: string, reason: string): void {
+    const remedy = 'The log of this endpoint has the details.';
+    this.#options.ignored.add({ sender: senderOf(LINK), origin: this.url, unit, reason, remedy });
   }
 
   #log(level: keyof Log, message: string, info: object = {}): void {

@@ -33,6 +33,7 @@ async function openLink() {
   const watch = watchLog();
   const chain = new OwnChain('me');
   const hub = { ingest: vi.fn(), missed: vi.fn() };
+  const ignored = { add: vi.fn() };
   const link = new Link({
     upstream: { url: 'http://127.0.0.1:1/', token: 'token' },
     hub,
@@ -40,12 +41,13 @@ async function openLink() {
     positions: [],
     maxSessions: 10,
     log: watch.log,
+    ignored,
   });
   onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
   const give = (...more: ResumeItem[]): void => more.forEach((item) => items.write(item));
   give({ type: 'open', resume: 'all' });
   await watch.until(/^reading from upstream/);
-  return { link, hub, chain, give, ...watch };
+  return { link, hub, chain, give, ignored, ...watch };
 }
 
 const redelivered = (count: number) =>
@@ -84,7 +86,7 @@ it('a link looks for a loop early if many Events arrive again, but not for each 
 });
 
 it('a link reports each gap after the Events before it, and logs a limited number of them', async () => {
-  const { link, hub, give, messages } = await openLink();
+  const { link, hub, give, ignored, messages } = await openLink();
   const gap: ResumeItem = {
     type: 'gap',
     reason: 'exhausted',
@@ -95,6 +97,7 @@ it('a link reports each gap after the Events before it, and logs a limited numbe
   await link.close();
   expect(hub.ingest).toHaveBeenCalledBefore(hub.missed);
   expect(hub.missed).toHaveBeenCalledTimes(30);
+  expect(ignored.add).toHaveBeenCalledTimes(30);
   const logged = messages.filter(([text]) => text.startsWith('Events are missing'));
   expect(logged).toHaveLength(20);
   expect(JSON.stringify(logged[0]).length).toBeLessThan(500);

@@ -58,7 +58,7 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
     hub,
     access,
     sync: host.store.sync,
-    onRejection: (rejection) => host.reportRejection('weida', rejection),
+    onRejection: (rejection, caller) => host.reportRejection('weida', rejection, caller),
   });
 
   const reachable = server.addresses.find((address) => isQuic(address) && !ANY_HOST.test(address));

@@ -5,6 +5,7 @@ import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { COMMAND_ROUTES } from './commands.js';
 import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
+import { IGNORED_ROUTES } from './ignored.js';
 import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
@@ -55,6 +56,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof MARK_ROUTES &
   typeof SENDER_ROUTES &
   typeof STORAGE_ROUTES &
+  typeof IGNORED_ROUTES &
   typeof UPLINK_ROUTES &
   typeof OTLP_ROUTES &
   typeof BROWSER_KEY_ROUTES &
@@ -85,6 +87,7 @@ export const ROUTES: Routes = {
   ...MARK_ROUTES,
   ...SENDER_ROUTES,
   ...STORAGE_ROUTES,
+  ...IGNORED_ROUTES,
   ...UPLINK_ROUTES,
   ...OTLP_ROUTES,
   ...BROWSER_KEY_ROUTES,

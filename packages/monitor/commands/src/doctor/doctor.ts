@@ -36,6 +36,6 @@ export function doctorCommand(context: MonitorContext) {
 }
 
 function findingLines(topic: string, { level, text, remedy }: Finding): string[] {
-  const line = COLOURS[level](level.padEnd(9)) + topic.padEnd(15) + escapeText(text);
+  const line = COLOURS[level](level.padEnd(9)) + `${topic} `.padEnd(15) + escapeText(text);
   return remedy === undefined ? [line] : [line, ' '.repeat(24) + paint.bold(escapeText(remedy))];
 }

@@ -9,6 +9,7 @@ export { PRICE_SETTINGS } from './history/own-prices.js';
 export { DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';
 export { createPrices } from './history/prices.js';
 export { findCost } from './history/usage-table.js';
+export { ignoredPlugin } from './ignored/index.js';
 export { NOTIFY } from './notices.js';
 export { COMMAND_NAME, createPagePlugin } from './page/index.js';
 export { RETENTION, retentionPlugin } from './retention/index.js';

@@ -1,9 +1,10 @@
 import { stat } from 'node:fs/promises';
+import { relative } from 'node:path';
 
-import type { Principal } from '@aepkit/access';
+import { type Principal, senderOf } from '@aepkit/access';
 import { followLogs, type LogNote, type LogPositions } from '@aepkit/binding-jsonl/logs';
 import { type Hub, IngestQueue } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Ignored, IgnoredInput, Log } from '@aepkit/plugin';
 import { delay, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
@@ -33,6 +34,7 @@ export interface FollowerOptions {
   readonly data: string;
   readonly hub: Pick<Hub, 'ingest'>;
   readonly log: Log;
+  readonly ignored: Ignored;
   readonly maxLineBytes: number;
 }
 
@@ -55,6 +57,8 @@ export class Follower {
       from: { principal: LOG_FILES, via: 'link' },
       onRejected: (error) => {
         this.skipped += 1;
+        const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
+        this.#count({ unit: 'Event', reason, remedy: "The collector's log has the details." });
         this.#warn('skipped an Event of a log, because it was rejected', errorCode(error), {
           err: error,
         });
@@ -113,18 +117,37 @@ export class Follower {
   }
 
   #report(path: string, note: LogNote): void {
+    const example = relative(this.#options.folder, path);
     if (note.type === 'bad' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'bad' ? note.code : note.type;
       this.skipped += 1;
+      this.#count({
+        unit: 'line',
+        reason: `skipped: not an Event (${code})`,
+        example: `${example}:${note.line}`,
+        remedy: 'To list the invalid lines of a log, run: aep validate FILE',
+      });
       this.#warn('skipped a line that is not an Event. To list all, run: aep validate', code, {
         path,
         line: note.line,
       });
     } else if (note.type === 'lost' || note.type === 'truncated') {
+      const remedy = 'Events may be missing. Rotate logs by renaming them.';
+      this.#count({ unit: 'log', reason: 'cut or replaced', example, remedy });
       this.#warn('a log was cut or replaced, so Events may be missing', note.type, { path });
     } else if (note.type === 'unreadable') {
+      const reason = `skipped: unreadable (${note.error.errno ?? note.error.code})`;
+      this.#count({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
       this.#warn('cannot read a log', note.error.errno, { path });
+    } else if (note.type === 'left-out') {
+      const reason = 'skipped: not a .jsonl file, a broken link, or a link to a parent folder';
+      this.#count({ unit: 'path', reason, example });
     }
+  }
+
+  #count(input: Omit<IgnoredInput, 'sender'>): void {
+    const { ignored, folder } = this.#options;
+    ignored.add({ sender: senderOf(LOG_FILES), origin: folder, ...input });
   }
 
   /** A damaged file can have millions of bad lines. */

@@ -21,11 +21,11 @@ export const followPlugin = definePlugin({
   },
   doctor: (values) => checkFolders(resolveFolders(values.follow)),
   setup(host, values, { data }) {
-    const { hub, log } = host;
+    const { hub, log, ignored } = host;
     const folders = resolveFolders(values.follow);
     const maxLineBytes = values['max-event-bytes'];
     const followers = folders.map(
-      (folder) => new Follower({ folder, data, hub, log, maxLineBytes }),
+      (folder) => new Follower({ folder, data, hub, log, ignored, maxLineBytes }),
     );
     if (followers.length === 0) return undefined;
 

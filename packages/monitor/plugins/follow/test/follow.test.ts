@@ -58,6 +58,7 @@ it('a followed log cannot add to the session of another sender, and its bad line
   await using dir = await tempDir();
   const { log, until, messages } = watchLog();
   await mkdir(dir.file('logs'));
+  await writeFile(dir.file('logs', 'old.jsonl.gz'), '');
   const collector = await start(
     { data: dir.file('data'), follow: [dir.file('logs')], 'max-event-bytes': 2048 },
     log,
@@ -85,6 +86,14 @@ it('a followed log cannot add to the session of another sender, and its bad line
   const skipped = messages.filter(([message]) => message.includes('not an Event'));
   expect(skipped.map(([, { line }]) => line)).toEqual([1, 4]);
   expect(JSON.stringify(messages)).not.toContain('secret words');
+  expect(collector.host.ignored.list()).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ origin: dir.file('logs'), count: 2, example: 'a.jsonl:2' }),
+      expect.objectContaining({ sender: 'plugin:follow', reason: 'rejected: session-taken' }),
+      expect.objectContaining({ unit: 'path', example: 'old.jsonl.gz' }),
+    ]),
+  );
+  expect(JSON.stringify(collector.host.ignored.list())).not.toContain('secret words');
   const metrics = await collector.call('GET /metrics');
   expect(metrics.body).toContain('aep_follow_skipped_lines_total 4');
   await collector.close();

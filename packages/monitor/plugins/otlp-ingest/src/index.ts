@@ -21,16 +21,16 @@ export const otlpIngestPlugin = definePlugin({
         throw new RouteError(404, 'not-found', message);
       }
       const { Receiver } = await import('./receiver.js');
-      receiver ??= new Receiver({ steps, log: host.log, maxBodyBytes: values['max-body-bytes'] });
+      receiver ??= new Receiver({ steps, host, maxBodyBytes: values['max-body-bytes'] });
       return receiver;
     }
 
     host.route('/v1/traces', ['POST'], 'emit', async (c, caller) =>
       (await loadReceiver()).takeTraces(c, caller),
     );
-    for (const path of ['/v1/logs', '/v1/metrics']) {
-      host.route(path, ['POST'], 'emit', async (c, caller) =>
-        (await loadReceiver()).discard(c, caller),
+    for (const signal of ['logs', 'metrics']) {
+      host.route(`/v1/${signal}`, ['POST'], 'emit', async (c, caller) =>
+        (await loadReceiver()).discard(c, caller, signal),
       );
     }
     host.metric({

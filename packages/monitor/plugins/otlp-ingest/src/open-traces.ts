@@ -6,14 +6,19 @@ import {
   TraceBuffer,
   type TraceTurn,
 } from '@aepkit/otlp/genai';
-import { type Log, RouteError } from '@aepkit/plugin';
+import { type Host, type IgnoredInput, RouteError } from '@aepkit/plugin';
 import type { TraceSteps } from '@aepkit/plugin-live';
-import { delay, systemTimers } from '@aepkit/utils';
+import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 
 const POLL_INTERVAL_MS = 250;
 /** Time after a failure of the history in which senders are asked to keep their spans. */
 const PAUSE_MS = 5000;
 const WARN_EVERY_MS = 60_000;
+const MAX_REPORTED_TURNS = 1000;
+
+/** Why input is not stored. */
+export type Why = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
 /** Keeps spans in memory until their trace is due, and then stores its turns. */
 export class OpenTraces {
@@ -21,15 +26,16 @@ export class OpenTraces {
   lostSteps = 0;
   readonly #buffer = new TraceBuffer<Principal>(senderOf);
   readonly #steps: TraceSteps;
-  readonly #log: Log;
+  readonly #host: Pick<Host, 'log' | 'ignored'>;
+  readonly #reported = new BoundedMap<true>(MAX_REPORTED_TURNS);
   readonly #closing = new AbortController();
   readonly #watching: Promise<void>;
   #failedAt = -Infinity;
   #warnedAt = -Infinity;
 
-  constructor(steps: TraceSteps, log: Log) {
+  constructor(steps: TraceSteps, host: Pick<Host, 'log' | 'ignored'>) {
     this.#steps = steps;
-    this.#log = log;
+    this.#host = host;
     this.#watching = this.#watch();
   }
 
@@ -71,12 +77,21 @@ export class OpenTraces {
       const steps = await this.#skipCounted(turn, caller);
       if (await this.#isRepeated({ ...turn, steps }, caller)) return;
       const errors = await this.#steps.store({ ...turn, steps }, caller);
-      if (errors[0] !== undefined) this.#warn(turn, errors[0]);
+      if (errors === 'skipped') {
+        this.#report(turn, caller, { reason: 'skipped: hooks or a log report the same session' });
+        return;
+      }
+      if (errors.length === 0) return;
+      this.#warn(turn, errors[0]);
+      // A rejected step is rejected again, so the owner needn't wait for the end of the trace.
+      this.#report(turn, caller, describeLoss(errors[0]));
       if (isComplete) this.lostSteps += errors.length;
     } catch (error) {
       this.#failedAt = performance.now();
       this.#warn(turn, error);
-      if (isComplete) this.lostSteps += turn.steps.length;
+      if (!isComplete) return;
+      this.#report(turn, caller, describeLoss(error));
+      this.lostSteps += turn.steps.length;
     }
   }
 
@@ -103,9 +118,24 @@ export class OpenTraces {
     return true;
   }
 
+  /** A trace is read several times, but each of its turns counts once. */
+  #report({ agent, steps }: TraceTurn, caller: Principal, why: Why): void {
+    const key = `${agent} ${steps.at(-1)?.id}`;
+    if (this.#reported.has(key)) return;
+    this.#reported.set(key, true);
+    this.#host.ignored.add({ sender: senderOf(caller), origin: agent, unit: 'turn', ...why });
+  }
+
   #warn({ agent }: TraceTurn, error: unknown): void {
     if (performance.now() - this.#warnedAt < WARN_EVERY_MS) return;
     this.#warnedAt = performance.now();
-    this.#log.warn({ agent, err: error }, 'a trace cannot be stored completely');
+    this.#host.log.warn({ agent, err: error }, 'a trace cannot be stored completely');
   }
+}
+
+function describeLoss(error: unknown): Why {
+  return {
+    reason: `not stored completely: ${errorCode(error) ?? 'internal-error'}`,
+    remedy: "The collector's log has the details.",
+  };
 }

@@ -1,5 +1,6 @@
-import { FairQueue, type Principal } from '@aepkit/access';
+import { FairQueue, type Principal, senderOf } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
+import { isToken } from '@aepkit/adapter-kit';
 import { type BodyReader, bodyReader } from '@aepkit/binding-http';
 import {
   CONTENT_TYPES,
@@ -11,21 +12,38 @@ import {
   OtlpError,
   OWN_SCOPE,
   type Rejection,
+  type Span,
 } from '@aepkit/otlp';
 import { type AgentSpan, readSpan } from '@aepkit/otlp/genai';
-import { type Log, RouteError, type RouteHandler } from '@aepkit/plugin';
+import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { TraceSteps } from '@aepkit/plugin-live';
 import { Slices } from '@aepkit/utils/slices';
 
-import { OpenTraces } from './open-traces.js';
+import { OpenTraces, type Why } from './open-traces.js';
 
 type Context = Parameters<RouteHandler>[0];
 type UseBody = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
 
+const UNKNOWN_SPAN: Why = {
+  reason: 'ignored: not recognized as a turn, a call or a model request',
+  remedy:
+    "That's fine for HTTP or database spans. For others, set gen_ai.operation.name to invoke_agent, execute_tool or chat.",
+};
+const FORBIDDEN_SPAN: Why = {
+  reason: 'rejected: the token is for another service.name or session',
+  remedy: 'Correct OTEL_SERVICE_NAME in the sender, or give it another token.',
+};
+const INVALID_SPAN: Why = {
+  reason: 'rejected: invalid ids or times',
+  remedy: 'A span needs valid ids, a start, and an end that is not earlier.',
+};
+/** The export of aepkit can come back through an OpenTelemetry Collector. */
+const OWN_SPAN: Why = { reason: 'ignored: aepkit has exported them itself' };
+
 /** Dependencies of a {@link Receiver}. */
 interface ReceiverDeps {
   readonly steps: TraceSteps;
-  readonly log: Log;
+  readonly host: Pick<Host, 'log' | 'ignored'>;
   readonly maxBodyBytes: number;
 }
 
@@ -35,10 +53,12 @@ export class Receiver {
   readonly counts = { used: 0, ignored: 0, rejected: 0 };
   readonly traces: OpenTraces;
   readonly #bodies: BodyReader;
+  readonly #ignored: Host['ignored'];
   readonly #turns = new FairQueue();
 
-  constructor({ steps, log, maxBodyBytes }: ReceiverDeps) {
-    this.traces = new OpenTraces(steps, log);
+  constructor({ steps, host, maxBodyBytes }: ReceiverDeps) {
+    this.traces = new OpenTraces(steps, host);
+    this.#ignored = host.ignored;
     this.#bodies = bodyReader({ maxBodyBytes });
   }
 
@@ -50,8 +70,12 @@ export class Receiver {
   }
 
   /** Handles a request for another signal. */
-  discard(c: Context, caller: Principal): Promise<Response> {
-    return this.#respond(c, caller, () => Promise.resolve(undefined));
+  discard(c: Context, caller: Principal, signal: string): Promise<Response> {
+    return this.#respond(c, caller, () => {
+      const reason = `discarded: only traces are stored, not ${signal}`;
+      this.#ignored.add({ sender: senderOf(caller), origin: 'OTLP', unit: 'request', reason });
+      return Promise.resolve(undefined);
+    });
   }
 
   async #respond(c: Context, caller: Principal, use: UseBody): Promise<Response> {
@@ -83,23 +107,44 @@ export class Receiver {
   ): Promise<Rejection | undefined> {
     const { spans, rejected: invalid } = decodeTraces(bytes, encoding);
     const allowed: AgentSpan[] = [];
+    const leftOut: (Why & { origin: string; name: string })[] = [];
     const slices = new Slices();
-    // The export of aepkit can come back through an OpenTelemetry Collector.
-    const foreign = spans.filter(({ scope }) => scope !== OWN_SCOPE);
-    for (const span of foreign) {
+    for (const span of spans) {
       await slices.next();
       const read = readSpan(span);
-      if (mayReport(caller, read)) allowed.push(read);
+      const why = findReason(span, read, caller);
+      if (why !== undefined) leftOut.push({ ...why, origin: read.agent, name: span.name });
+      // An unknown span can still connect others.
+      if (why === undefined || why === UNKNOWN_SPAN) allowed.push(read);
     }
     await this.traces.add(allowed, caller);
 
-    const forbidden = foreign.length - allowed.length;
-    const used = allowed.filter(({ role }) => role !== undefined).length;
-    this.counts.used += used;
-    this.counts.ignored += spans.length - forbidden - used;
+    const common = { sender: senderOf(caller), unit: 'span' };
+    this.#ignored.add({ ...common, ...INVALID_SPAN, origin: 'OTLP', count: invalid });
+    for (const { name, ...why } of leftOut) {
+      await slices.next();
+      this.#ignored.add({ ...common, ...why, example: toExample(name) });
+    }
+
+    const forbidden = leftOut.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
+    this.counts.used += spans.length - leftOut.length;
+    this.counts.ignored += leftOut.length - forbidden;
     this.counts.rejected += invalid + forbidden;
     return describeRejection(invalid, forbidden);
   }
+}
+
+/** Returns why a span gives no Events, or undefined if it does. */
+function findReason({ scope }: Span, read: AgentSpan, caller: Principal): Why | undefined {
+  if (scope === OWN_SCOPE) return OWN_SPAN;
+  if (!mayReport(caller, read)) return FORBIDDEN_SPAN;
+  return read.role === undefined ? UNKNOWN_SPAN : undefined;
+}
+
+/** The name of a span can be any text, such as a query. Its first word usually says enough. */
+function toExample(name: string): string | undefined {
+  const [word] = name.split(' ', 1);
+  return isToken(word) ? word : undefined;
 }
 
 /**

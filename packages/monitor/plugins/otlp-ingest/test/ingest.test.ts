@@ -104,6 +104,8 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     collector = await startIngest();
   });
   afterAll(() => collector.close());
+  const ignoredOf = (agent: string) =>
+    collector.host.ignored.list().filter(({ origin }) => origin === agent);
 
   it('adds a span that comes after its turn was stored', async ({ expect }) => {
     const [root, call] = buildTrace('late', { attributes: AGENT }, { attributes: TOOL });
@@ -132,12 +134,13 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     },
   );
 
-  it('keeps a turn although one of its calls cannot be stored', async ({ expect }) => {
+  it('keeps a turn although one of its calls cannot be stored, and says so', async ({ expect }) => {
     const call = { attributes: { ...TOOL, 'gen_ai.tool.call.arguments': '[1e999]' } };
     const name = 'claude_code.tool.blocked_on_user';
     const denial = { name, attributes: { decision: 'reject' } };
     await send(collector, buildTrace('odd', { attributes: AGENT }, call, denial));
     await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
+    await expect.poll(() => ignoredOf('odd')).toMatchObject([{ unit: 'turn', count: 1 }]);
   });
 
   it('removes a secret from a result that is large enough for a thread', async ({ expect }) => {
@@ -165,6 +168,19 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     expect(await summarize(collector, 'claude-code')).toMatchObject([{ prompts: ['Hi'] }]);
     expect(await summarize(collector, 'renamed')).toEqual([]);
     expect(await summarize(collector, 'looped')).toEqual([]);
+    expect(ignoredOf('renamed')).toMatchObject([{ unit: 'turn', count: 1, remedy: undefined }]);
+    expect(ignoredOf('looped')).toMatchObject([{ unit: 'span', count: 1, remedy: undefined }]);
+  });
+
+  it('names the spans that it does not recognize, without their text', async ({ expect }) => {
+    const unknown = ['weather.tool', 'SELECT secret FROM users'].map((name) => ({
+      name,
+      attributes: {},
+    }));
+    await send(collector, buildTrace('shop-bot', { attributes: AGENT }, ...unknown));
+    expect(ignoredOf('shop-bot')).toMatchObject([
+      { sender: 'anonymous', count: 2, example: 'SELECT' },
+    ]);
   });
 
   it('takes gzip, and names the spans that it rejects', async ({ expect }) => {
@@ -175,6 +191,7 @@ describe('a collector that gets traces', { concurrent: true }, () => {
     });
     expect(response.body).toMatchObject({ partialSuccess: { rejectedSpans: '1' } });
     await expect.poll(() => summarize(collector, 'zipped')).toMatchObject([{ turns: 1, calls: 0 }]);
+    expect(ignoredOf('OTLP')).toContainEqual(expect.objectContaining({ unit: 'span', count: 1 }));
   });
 
   it.for(['logs', 'metrics'])('accepts and discards %s', async (signal, { expect }) => {
@@ -189,6 +206,9 @@ describe('a collector that gets traces', { concurrent: true }, () => {
       200,
       CONTENT_TYPES.protobuf,
     ]);
+    expect(ignoredOf('OTLP').map(({ reason }) => reason)).toContainEqual(
+      expect.stringContaining(signal),
+    );
   });
 
   const GZIP = { 'content-encoding': 'gzip' };

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
+import { senderOf } from '@aepkit/access';
 import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import {
@@ -60,7 +61,7 @@ const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 51
 
 /** What a {@link HookServer} needs. */
 export interface HookServerDeps {
-  readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log'>;
+  readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log' | 'ignored'>;
   readonly history: History;
   readonly data: string;
   readonly limits: BatchLimits;
@@ -123,7 +124,16 @@ export class HookServer {
         const call = { agent, json, settings: this.values };
         return (await this.#largeCalls.read(call, caller)).record;
       },
-      onRejected: (agent) => this.#countRejected(agent),
+      onRejected: (agent, code, caller) => {
+        this.#countRejected(agent);
+        deps.host.ignored.add({
+          sender: senderOf(caller),
+          origin: adapters.has(agent) ? agent : undefined,
+          unit: 'hook call',
+          reason: `rejected: ${code}`,
+          remedy: 'To fill gaps from the files of your agents, run: aep history import --from all',
+        });
+      },
       consultSources: (record, { principal }) => {
         if (principal.isHook !== true) return {};
         this.#reconciler.noteCommands(record);

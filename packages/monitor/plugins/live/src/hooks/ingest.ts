@@ -80,7 +80,7 @@ export interface HookIngestDeps {
   /** Called for each probe of `aep doctor`. It is not stored. */
   readonly onProbe?: (record: HookRecord) => void;
   /** Called for each record that `takeAll` rejects. The agent can be any string. */
-  readonly onRejected?: (agent: string) => void;
+  readonly onRejected?: (agent: string, code: string, caller: Principal) => void;
 }
 
 type CreateEvents = (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
@@ -356,7 +356,9 @@ export function createHookIngest({
       }
       const taken = await takeCalls(calls, from);
       const rejected = [...invalid, ...taken.rejected].sort((a, b) => a.index - b.index);
-      for (const { index } of rejected) onRejected?.(ownString(records[index], 'agent') ?? '');
+      for (const { index, error } of rejected) {
+        onRejected?.(ownString(records[index], 'agent') ?? '', error.code, from.principal);
+      }
       return { ...taken, rejected };
     },
 

@@ -39,11 +39,11 @@ export interface TraceSteps {
   /** Returns whether a step with this id is stored. */
   has(agent: string, step: string, caller: Principal): Promise<boolean>;
   /**
-   * Stores the steps that are new. It stores none if the session is also reported in another way.
-   * Resolves with the reason for each rejected step. Rejects with HubError if the history cannot be
+   * Stores the steps that are new. Resolves with the reason for each rejected step, or with `skipped`
+   * if the session is also reported in another way. Rejects with HubError if the history cannot be
    * written. Then the same steps can be stored again.
    */
-  store(steps: SessionSteps, caller: Principal): Promise<readonly Error[]>;
+  store(steps: SessionSteps, caller: Principal): Promise<readonly Error[] | 'skipped'>;
 }
 
 /** See {@link TraceSteps}. Collectors that share a database have none. */
@@ -87,10 +87,13 @@ export class TraceWriter implements TraceSteps {
     return this.#deps.history.has(undefined, toKey(agent, step, caller));
   }
 
-  async store({ agent, session, steps }: SessionSteps, caller: Principal): Promise<Error[]> {
+  async store(
+    { agent, session, steps }: SessionSteps,
+    caller: Principal,
+  ): Promise<Error[] | 'skipped'> {
     if (await this.#isReportedElsewhere(agent, session)) {
       this.#adapters.get(agent)?.forget(session);
-      return [];
+      return 'skipped';
     }
 
     const records: HookRecord[] = [];

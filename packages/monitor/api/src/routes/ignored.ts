@@ -1,0 +1,24 @@
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { METADATA, nullable, NUMBER } from '../schema.js';
+
+const IGNORED_TOTAL = Type.Object({
+  sender: METADATA,
+  origin: nullable(METADATA),
+  unit: METADATA,
+  count: NUMBER,
+  reason: METADATA,
+  example: nullable(METADATA),
+  remedy: nullable(METADATA),
+  at: NUMBER,
+});
+
+/** Routes about input that was not stored. */
+export const IGNORED_ROUTES = routeTable(
+  defineRoute('GET /api/ignored', {
+    summary: 'what this collector has lately ignored or rejected, from whom, and why',
+    scope: 'observe',
+    response: Type.Object({ ignored: Type.Array(IGNORED_TOTAL) }),
+  }),
+);

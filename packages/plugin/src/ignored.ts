@@ -1,0 +1,38 @@
+// How a plugin tells the owner about input that didn't make it into the store.
+
+/** Input that was ignored or rejected. No member may hold a secret or the content of an Event. */
+export interface IgnoredInput {
+  /** Who sent it: `senderOf` its caller, or `unknown`. A caller must not be able to choose this. */
+  readonly sender: string;
+  /** What else identifies the source, such as the name of a service, a folder or an address. */
+  readonly origin?: string | undefined;
+  /** What is counted, as a singular noun such as `span` or `line`. */
+  readonly unit: string;
+  /** Default: 1. With 0, nothing is recorded. */
+  readonly count?: number;
+  /** What happened and why, such as `skipped: not an Event`. */
+  readonly reason: string;
+  /** Names one of them, such as `a.jsonl:12`. The latest is kept. */
+  readonly example?: string | undefined;
+  /** What to do, as a full sentence. Leave it out if nothing was lost. */
+  readonly remedy?: string | undefined;
+}
+
+/** All input with the same sender, origin, unit and reason. */
+export interface IgnoredTotal extends IgnoredInput {
+  readonly count: number;
+  /** When it last happened, in milliseconds since 1970. */
+  readonly at: number;
+}
+
+/**
+ * What an endpoint has ignored or rejected since its start, for `aep doctor`. It keeps 20 totals for
+ * each of 50 senders, and forgets a total after a day without another occurrence. Strings are cut at
+ * 200 characters.
+ */
+export interface Ignored {
+  /** Counts input. It logs nothing, and is cheap enough to call for every bad line. */
+  add(input: IgnoredInput): void;
+  /** Returns the totals, the latest first. */
+  list(): readonly IgnoredTotal[];
+}
