@@ -1520,6 +1520,9 @@ importers:
       '@pydantic/genai-prices':
         specifier: 0.1.13
         version: 0.1.13
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
@@ -1527,9 +1530,6 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
-      typebox:
-        specifier: 1.4.7
-        version: 1.4.7
 
   packages/monitor/plugins/follow:
     dependencies:
@@ -1642,6 +1642,9 @@ importers:
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -1706,6 +1709,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
     devDependencies:
       '@aepkit/endpoint':
         specifier: workspace:*
@@ -1887,6 +1893,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
     devDependencies:
       '@aepkit/endpoint':
         specifier: workspace:*
@@ -1967,6 +1976,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
       web-push:
         specifier: 4.0.0
         version: 4.0.0

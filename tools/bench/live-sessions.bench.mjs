@@ -69,8 +69,10 @@ async function untilFollowed(home) {
   const data = join(home, '.local/share/aepkit');
   for (let tries = 0; tries < 300; tries += 1) {
     await sleep(100);
-    if (!readdirSync(data).includes('live-sessions.json')) continue;
-    const { sessions } = JSON.parse(readFileSync(join(data, 'live-sessions.json'), 'utf8'));
+    if (!readdirSync(join(data, 'plugin-state')).includes('live-sessions.json')) continue;
+    const { sessions } = JSON.parse(
+      readFileSync(join(data, 'plugin-state', 'live-sessions.json'), 'utf8'),
+    );
     if (sessions.filter(({ isAgentProcess }) => isAgentProcess).length === SESSIONS) return;
   }
   throw new Error('the collector does not follow all sessions');

@@ -19,6 +19,7 @@ import {
   createPagePlugin,
   historyApiPlugin,
   ignoredPlugin,
+  noticesPlugin,
   retentionPlugin,
   settingsPlugin,
 } from '@aepkit/plugin-core';
@@ -47,6 +48,7 @@ export const COLLECTOR = {
     subscriptionsPlugin,
     apiPlugin,
     auditPlugin,
+    noticesPlugin,
     settingsPlugin,
     browserKeysPlugin,
     historyApiPlugin,

@@ -408,6 +408,8 @@ it('each route answers as the description says', async () => {
   await change('POST /api/rules/{agent}', { command: 'npm test' }, { agent: 'codex' });
   await get('audit');
   await get('ignored');
+  await get('notices');
+  await change('DELETE /api/notices/{id}', undefined, { id: 'history-lost' });
   expect([...asked].sort()).toEqual([...operations.keys()].sort());
 });
 

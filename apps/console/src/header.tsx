@@ -17,6 +17,7 @@ import {
   questions,
 } from './live.js';
 import { spoken } from './notify.js';
+import { OwnerNotices } from './owner-notices.js';
 import { isDrawerOpen, toggleDrawer } from './requests.js';
 import { address } from './route.js';
 import { team } from './senders.js';
@@ -104,6 +105,7 @@ export function Notices() {
           {sentence(listError.value.message)}
         </p>
       )}
+      <OwnerNotices />
       {addedNotice.value}
       {isOutdated.value && (
         <p class="notice">

@@ -10,6 +10,7 @@ import { lazyView } from './lazy-view.js';
 import { hasLoaded, needsBrowserKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
+import { followNotices } from './owner-notices.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
 import { address, followLinks, go, goBack, isFirstVisit } from './route.js';
 import { loadTeam } from './senders.js';
@@ -83,6 +84,7 @@ render(
 // With a top-level `await`, the bundler would split this script in two.
 void browserKeyLoaded.then(() => {
   followChanges();
+  followNotices();
   if (hasPerson) loadTeam();
   if (location.protocol === 'https:' && hasBrowserKey()) {
     void import('./phone/push.js').then(({ offerPush }) => offerPush());

@@ -29,3 +29,4 @@ export {
 } from './server/handler.js';
 export { invalidParameter } from './server/input.js';
 export { type ApiInfo, describeApi } from './server/openapi.js';
+export { standardSchema } from './server/standard-schema.js';

@@ -1,20 +1,15 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+
+import { pluginStateFolder } from '@aepkit/plugin/state-files';
 
 export { ownerTokenFile } from '@aepkit/access/owner-token';
 
-/** Returns the file with the public keys of browsers in a data folder. */
-export function browserKeyFile(folder: string): string {
-  return join(folder, 'browser-keys.json');
-}
+/** Name of the state that says which transcripts the history has. */
+export const IMPORTS_STATE = 'transcripts';
 
 /** Returns the file of the history in a data folder. */
 export function historyFile(folder: string): string {
   return join(folder, 'history.sqlite');
-}
-
-/** Returns the file that says which transcripts were imported. */
-export function importedFile(folder: string): string {
-  return join(folder, 'transcripts.json');
 }
 
 /** Returns the file with the access tokens, if the setting `token-file` names no other. */
@@ -22,21 +17,25 @@ export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }
 
+/** The state files that earlier versions kept directly in the data folder. */
+export const OLD_STATE_FILE =
+  /^(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json$/;
+/** The same in its subfolder `follow`. */
+export const OLD_POSITIONS_FILE = /^[\da-f]{16}\.json$/;
+
+const DATA_FILE =
+  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|follow|hook|hook-keys)$/;
+
 /** What aepkit writes into a data folder. `aep uninstall` deletes nothing else there. */
 export const DATA_LAYOUT = {
-  // aepkit writes `tokens` as a file, so a folder of that name belongs to the user.
   owns: (name: string, isFolder: boolean): boolean =>
-    isDataFile(name) && !(name === 'tokens' && isFolder),
+    DATA_FILE.test(name) ||
+    OLD_STATE_FILE.test(name) ||
+    name === basename(pluginStateFolder('')) ||
+    // aepkit writes `tokens` as a file, so a folder of that name belongs to the user.
+    (name === 'tokens' && !isFolder),
   sharedFolders: new Map([
     ['hook', /^(?:agent-key|closed-gates|key|socket|spool|started|(?:settings|lost)\.json)$/],
-    ['follow', /^[\da-f]{16}\.json$/],
+    ['follow', OLD_POSITIONS_FILE],
   ]),
 };
-
-function isDataFile(name: string): boolean {
-  // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in
-  // the history now.
-  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json|audit(?:-rejected)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|tokens|follow|hook|hook-keys)$/.test(
-    name,
-  );
-}

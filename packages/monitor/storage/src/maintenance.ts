@@ -11,9 +11,10 @@ import {
   rescueHistory,
   restoreHistory,
 } from '@aepkit/history';
+import { stateFile } from '@aepkit/plugin/state-files';
 import { errorCode } from '@aepkit/utils/files';
 
-import { historyFile, importedFile } from './data-folder.js';
+import { historyFile, IMPORTS_STATE } from './data-folder.js';
 
 export type { Rescued, ReadOnlyHistory } from '@aepkit/history';
 
@@ -69,7 +70,7 @@ export function rescueData(folder: string): Rescued {
  * time.
  */
 function forgetImports(folder: string): void {
-  rmSync(importedFile(folder), { force: true });
+  rmSync(stateFile(folder, IMPORTS_STATE), { force: true });
 }
 
 /** Runs work on a data folder. Its errors become EndpointError `data-unusable`. */

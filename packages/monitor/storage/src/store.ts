@@ -1,21 +1,23 @@
 import { existsSync } from 'node:fs';
-import { access, constants, readFile, stat, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { access, constants, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
 import { defineStore, wrapErrors } from '@aepkit/endpoint';
-import { createId } from '@aepkit/envelope';
 import { type History, HistoryError, openHistory } from '@aepkit/history';
-import { defineService, type Log } from '@aepkit/plugin';
+import { defineService, type Log, type Notice } from '@aepkit/plugin';
 import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
 import { historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
 import { checkStorage } from './doctor.js';
+import { loadIdentity } from './identity.js';
+import { moveOldState } from './move-old-state.js';
 import { readPositions } from './positions.js';
+import { balanceReserve, withReserve } from './reserve.js';
 
 /** The history of a collector. */
 export const HISTORY = defineService<History>('@aepkit/storage/history');
-/** The data folder of a collector. It exists, and a plugin can keep its own files there. */
+/** The data folder of a collector. It exists. Keep state in `host.state`, not in files there. */
 export const DATA_FOLDER = defineService<string>('@aepkit/storage/data-folder');
 
 /**
@@ -57,7 +59,7 @@ export const historyStore = defineStore({
   },
   doctor: (values, context) => checkStorage(values, context),
   async open(values, log) {
-    const { id, history } = await inFolder(values, () => openData(values, log));
+    const { id, history, notices } = await inFolder(values, () => openData(values, log));
     if (history.backup !== undefined) {
       log.info(
         { copy: history.backup },
@@ -66,6 +68,7 @@ export const historyStore = defineStore({
     }
     return {
       id,
+      notices,
       events: history,
       services: { [HISTORY.name]: history, [DATA_FOLDER.name]: values.data },
       sessions: REPLAYED_SESSIONS,
@@ -113,15 +116,23 @@ async function checkDatabase(values: StoreValues): Promise<void> {
   await readPassword(values);
 }
 
-async function openData(values: StoreValues, log: Log): Promise<{ id: string; history: History }> {
+interface OpenData {
+  readonly id: string;
+  readonly history: History;
+  readonly notices: readonly Notice[];
+}
+
+async function openData(values: StoreValues, log: Log): Promise<OpenData> {
   const { data, store, buffer } = values;
   makeFolder(data);
   if (store !== undefined) {
+    await moveOldState(data);
     const history = await inDatabase(() => openDatabase(store, values, log));
-    return { id: history.id, history };
+    return { id: history.id, history, notices: [] };
   }
 
-  const id = await loadEndpointId(data);
+  await balanceReserve(data);
+  const hadHistory = ((await orMissing(stat(historyFile(data))))?.size ?? 0) > 0;
   const synchronous = values.synchronous === 'full' ? 'FULL' : 'NORMAL';
   const history = await openHistory({
     path: historyFile(data),
@@ -129,7 +140,14 @@ async function openData(values: StoreValues, log: Log): Promise<{ id: string; hi
     sessions: REPLAYED_SESSIONS,
     synchronous,
   });
-  return { id, history };
+  try {
+    // The lock of the history keeps other collectors away from the state, too.
+    await moveOldState(data);
+    return { ...(await loadIdentity(data, hadHistory)), history: withReserve(history, data) };
+  } catch (error) {
+    await history.close();
+    throw error;
+  }
 }
 
 async function openDatabase(url: string, values: StoreValues, log: Log) {
@@ -153,17 +171,4 @@ async function readPassword({
 }: StoreValues): Promise<string | undefined> {
   if (file === undefined) return undefined;
   return (await readPrivateFile(file)).replace(/\r?\n$/, '');
-}
-
-/**
- * Returns the id of the endpoint with this data folder, a ULID. It is created once and stored, so
- * that other endpoints recognise it.
- */
-async function loadEndpointId(folder: string): Promise<string> {
-  const file = join(folder, 'endpoint-id');
-  const stored = (await orMissing(readFile(file, 'utf8')))?.trim() ?? '';
-  if (/^[0-9A-HJKMNP-TV-Z]{26}$/.test(stored)) return stored;
-  const id = createId();
-  await writeFile(file, `${id}\n`, { mode: 0o600 });
-  return id;
 }

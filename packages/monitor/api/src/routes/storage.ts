@@ -46,6 +46,9 @@ export const STORAGE_ROUTES = routeTable(
   defineRoute('POST /api/prune', {
     summary: 'deletes old sessions now, as the settings `keep-days` and `keep-mb` say',
     scope: 'owner',
+    parameters: {
+      trustClock: Type.Boolean({ description: 'confirms the date after it has jumped' }),
+    },
     response: DELETED,
   }),
 );

@@ -8,6 +8,7 @@ import { EDIT_ROUTES } from './edits.js';
 import { IGNORED_ROUTES } from './ignored.js';
 import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
+import { NOTICE_ROUTES } from './notices.js';
 import { NOTIFICATION_ROUTES } from './notifications.js';
 import { OTLP_ROUTES } from './otlp.js';
 import { PHONE_ROUTES } from './phone.js';
@@ -61,6 +62,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof OTLP_ROUTES &
   typeof BROWSER_KEY_ROUTES &
   typeof AUDIT_ROUTES &
+  typeof NOTICE_ROUTES &
   typeof SETTING_ROUTES &
   typeof SETUP_ROUTES &
   typeof TRANSCRIPT_ROUTES &
@@ -92,6 +94,7 @@ export const ROUTES: Routes = {
   ...OTLP_ROUTES,
   ...BROWSER_KEY_ROUTES,
   ...AUDIT_ROUTES,
+  ...NOTICE_ROUTES,
   ...SETTING_ROUTES,
   ...SETUP_ROUTES,
   ...TRANSCRIPT_ROUTES,

@@ -10,8 +10,10 @@ export function pruneCommand(context: MonitorContext) {
     .description(
       'Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.',
     )
+    .option('--trust-clock', 'Confirm that the date is right after it has jumped')
     .action(async (flags) => {
       const api = connect(context, await findEndpoint(context, flags), DELETING);
-      await printDeleted(context, await api.call('POST /api/prune'), flags);
+      const deleted = await api.call('POST /api/prune', { trustClock: flags.trustClock });
+      await printDeleted(context, deleted, flags);
     });
 }

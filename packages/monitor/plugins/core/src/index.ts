@@ -1,3 +1,4 @@
+export { NOTIFY } from './announcements.js';
 export { API, API_CALLS, apiPlugin } from './api/index.js';
 export { auditPlugin } from './audit/index.js';
 export { pageAddress } from './browser-keys/page-address.js';
@@ -10,14 +11,14 @@ export { DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';
 export { createPrices } from './history/prices.js';
 export { findCost } from './history/usage-table.js';
 export { ignoredPlugin } from './ignored/index.js';
-export { NOTIFY } from './notices.js';
+export { noticesPlugin } from './notices/index.js';
 export { COMMAND_NAME, createPagePlugin } from './page/index.js';
 export { RETENTION, retentionPlugin } from './retention/index.js';
 export { settingsPlugin } from './settings/index.js';
 
+export type { Announcement } from './announcements.js';
 export type { ApiCall } from './api/index.js';
 export type { OwnerBrowsers } from './browser-keys/plugin.js';
 export type { Decide } from './history/plugin.js';
 export type { EstimateCost, Prices } from './history/prices.js';
-export type { Notice } from './notices.js';
 export type { Retention } from './retention/index.js';

@@ -1,14 +1,18 @@
+import { hash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { relative } from 'node:path';
 
 import { type Principal, senderOf } from '@aepkit/access';
-import { followLogs, type LogNote, type LogPositions } from '@aepkit/binding-jsonl/logs';
+import {
+  followLogs,
+  isLogPositions,
+  type LogNote,
+  type LogPositions,
+} from '@aepkit/binding-jsonl/logs';
 import { type Hub, IngestQueue } from '@aepkit/hub';
-import type { Ignored, IgnoredInput, Log } from '@aepkit/plugin';
-import { delay, systemTimers } from '@aepkit/utils';
+import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit/plugin';
+import { delay, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
-
-import { PositionFile } from './position-file.js';
 
 /** Pause after an error of the folder, in milliseconds. */
 const RETRY_MS = 500;
@@ -27,11 +31,24 @@ const LOG_FILES: Principal = {
   authenticated: false,
 };
 
+/** How far the logs of one folder are stored. */
+interface Saved {
+  readonly logs: LogPositions;
+}
+
+/** Returns the definition of the positions in a folder. */
+export function positionsOf(folder: string): StateDefinition<Saved> {
+  return {
+    name: `follow-${hash('sha256', folder).slice(0, 16)}`,
+    schema: (value): value is Saved => isLogPositions(own(value, 'logs')),
+    ifLost: `The logs in ${folder} are read again from the start. No Event is stored twice.`,
+  };
+}
+
 /** Options of {@link Follower}. */
 export interface FollowerOptions {
   readonly folder: string;
-  /** Data folder of the collector. */
-  readonly data: string;
+  readonly positions: State<Saved>;
   readonly hub: Pick<Hub, 'ingest'>;
   readonly log: Log;
   readonly ignored: Ignored;
@@ -43,7 +60,6 @@ export class Follower {
   /** Number of lines that were not stored. */
   skipped = 0;
   readonly #options: FollowerOptions;
-  readonly #file: PositionFile;
   readonly #queue: IngestQueue;
   readonly #stop = new AbortController();
   readonly #warnedAt = new Map<string, number>();
@@ -51,7 +67,6 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#file = new PositionFile(options.data, options.folder);
     this.#queue = new IngestQueue(options.hub, {
       // A command in a log is a record. It is stored, and reaches no agent.
       from: { principal: LOG_FILES, via: 'link' },
@@ -88,32 +103,27 @@ export class Follower {
   }
 
   async #follow(): Promise<void> {
-    const { folder, maxLineBytes } = this.#options;
+    const { folder, maxLineBytes, positions } = this.#options;
     if (!(await stat(folder)).isDirectory()) throw new Error('it is not a folder');
     const events = followLogs(folder, {
       from: 'oldest',
       maxLineBytes,
       signal: this.#stop.signal,
-      positions: { load: () => this.#load(), save: (positions) => this.#save(positions) },
+      positions: {
+        load: () => Promise.resolve(positions.value?.logs ?? {}),
+        save: (logs) => this.#save(logs),
+      },
       onNote: (path, note) => this.#report(path, note),
     });
     for await (const event of events) await this.#queue.add(event);
-  }
-
-  async #load(): Promise<LogPositions> {
-    const positions = await this.#file.read();
-    if (positions !== undefined) return positions;
-    const file = this.#file.path;
-    this.#warn('the positions are damaged, so all logs are read again', undefined, { file });
-    return {};
   }
 
   /**
    * The Events before a position are stored first. After a crash some are then read twice, and the
    * history drops those.
    */
-  async #save(positions: LogPositions): Promise<void> {
-    if (await this.#queue.flush()) await this.#file.write(positions);
+  async #save(logs: LogPositions): Promise<void> {
+    if (await this.#queue.flush()) await this.#options.positions.save({ logs });
   }
 
   #report(path: string, note: LogNote): void {

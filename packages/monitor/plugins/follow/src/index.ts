@@ -1,9 +1,8 @@
 import { list } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
-import { DATA_FOLDER } from '@aepkit/storage';
 
 import { checkFolders, resolveFolders } from './folders.js';
-import { Follower } from './follower.js';
+import { Follower, positionsOf } from './follower.js';
 
 /**
  * Stores the Events of all JSONL logs below the folders of the setting `follow` (AEP-0003 §3.1).
@@ -15,17 +14,19 @@ export const followPlugin = definePlugin({
       help: 'Folders with logs of Events (JSONL), as absolute paths. The collector stores their lines as they are written.',
     }),
   },
-  needs: { data: DATA_FOLDER },
   check(values) {
     resolveFolders(values.follow);
   },
   doctor: (values) => checkFolders(resolveFolders(values.follow)),
-  setup(host, values, { data }) {
+  async setup(host, values) {
     const { hub, log, ignored } = host;
     const folders = resolveFolders(values.follow);
     const maxLineBytes = values['max-event-bytes'];
-    const followers = folders.map(
-      (folder) => new Follower({ folder, data, hub, log, ignored, maxLineBytes }),
+    const followers = await Promise.all(
+      folders.map(async (folder) => {
+        const positions = await host.state.open(positionsOf(folder));
+        return new Follower({ folder, positions, hub, log, ignored, maxLineBytes });
+      }),
     );
     if (followers.length === 0) return undefined;
 

@@ -47,8 +47,10 @@ it('the collector follows a folder across restarts and rotation, and reads no li
   expect(second.stats()).toMatchObject({ admitted: 3, duplicates: 0 });
   await second.close();
 
-  const [positions = ''] = await readdir(dir.file('data', 'follow'));
-  await writeFile(dir.file('data', 'follow', positions), '{"logs":');
+  const [positions = ''] = await readdir(dir.file('data', 'plugin-state')).then((names) =>
+    names.filter((name) => name.startsWith('follow-')),
+  );
+  await writeFile(dir.file('data', 'plugin-state', positions), '{"logs":');
   const third = await start(settings);
   await expect.poll(() => third.stats().duplicates).toBe(6);
   await third.close();

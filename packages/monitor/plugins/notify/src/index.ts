@@ -8,7 +8,7 @@ import {
   type SettingsControl,
 } from '@aepkit/plugin';
 import { API, DECISIONS, NOTIFY } from '@aepkit/plugin-core';
-import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { HISTORY } from '@aepkit/storage';
 
 import type { Channel } from './channel.js';
 import { checkTopicReaders } from './check-topic.js';
@@ -35,13 +35,12 @@ export const CHANNELS = defineService<Channels>('@aepkit/plugin-notify/channels'
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
-  needs: { api: API, history: HISTORY, data: DATA_FOLDER, decide: DECISIONS, control: SETTINGS },
+  needs: { api: API, history: HISTORY, decide: DECISIONS, control: SETTINGS },
   provides: [NOTIFY, CHANNELS],
   check: checkNotifySettings,
   doctor: checkTopicReaders,
-  async setup(host, values, { api, history, data, decide, control }) {
-    const sent = new SentLog(data, host.log);
-    await sent.load();
+  async setup(host, values, { api, history, decide, control }) {
+    const sent = await SentLog.load(host);
     const lists: (() => readonly Channel[])[] = [];
     const listAdded = (): readonly Channel[] => lists.flatMap((list) => list());
     const parts = { history, decide, sent, log: host.log, listAdded };
@@ -60,7 +59,7 @@ export const notifyPlugin = definePlugin({
         if (!notifier.isWatching) restart();
       },
     });
-    host.provide(NOTIFY, (notice) => notifier.announce(notice));
+    host.provide(NOTIFY, (announcement) => notifier.announce(announcement));
 
     api(ROUTES['POST /api/notifications/test'], async ({ channel }) => {
       // A person who has just edited the settings file wants to test the new settings.

@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
-import type { Decide, Notice } from '@aepkit/plugin-core';
+import type { Announcement, Decide } from '@aepkit/plugin-core';
 import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
@@ -115,13 +115,17 @@ export class Notifier {
     return Promise.all(channels.map((channel) => this.#testChannel(channel)));
   }
 
-  /** Sends a notice now, unless `notify-on` lacks its reason or the hours are quiet. */
-  announce(notice: Notice): void {
+  /** Sends an announcement now, unless `notify-on` lacks its reason or the hours are quiet. */
+  announce(announcement: Announcement): void {
     const values = this.#values;
-    if (!values['notify-on'].includes(notice.reason)) return;
+    if (!values['notify-on'].includes(announcement.reason)) return;
     if (isQuietTime(values['notify-quiet'], new Date())) return;
     const [url] = values['public-url'].map((base) => resolveBelow(base, '/'));
-    const message = { ...createMessage(notice.reason, notice.title, notice.text), ...notice, url };
+    const message = {
+      ...createMessage(announcement.reason, announcement.title, announcement.text),
+      ...announcement,
+      url,
+    };
     for (const channel of this.#channels) void this.#deliver(channel, message);
   }
 

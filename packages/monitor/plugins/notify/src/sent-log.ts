@@ -1,16 +1,13 @@
 // What has been sent is in a file of the data folder, so that a restart neither repeats nor loses a
 // notification, and its buttons keep working. It is in no Event: whoever can send Events must not
 // be able to make up a button.
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-
-import type { Log } from '@aepkit/plugin';
-import { BoundedMap, coalesced, ignoreErrors } from '@aepkit/utils';
-import { replaceFile } from '@aepkit/utils/files';
+import { standardSchema } from '@aepkit/api/server';
+import type { Host, Log, State, StateDefinition } from '@aepkit/plugin';
+import { BoundedMap } from '@aepkit/utils';
+import * as Type from 'typebox';
 
 import type { Channel } from './channel.js';
 
-const FILE = 'notifications.json';
 const MAX_QUESTIONS = 2000;
 const MAX_BUTTONS = 1000;
 /** A hook call can itself start the first collector, so its question is this much older. */
@@ -20,11 +17,13 @@ const BEFORE_START_MS = 10_000;
 export interface ButtonAction {
   /** Where the result is reported. */
   readonly channel: Channel['name'];
-  readonly decision?: {
-    readonly sessionId: number;
-    readonly event: string;
-    readonly option: string;
-  };
+  readonly decision?:
+    | {
+        readonly sessionId: number;
+        readonly event: string;
+        readonly option: string;
+      }
+    | undefined;
 }
 
 /** A button that has not been pressed. */
@@ -35,11 +34,32 @@ export interface SentButton extends ButtonAction {
   readonly expiresAt: number;
 }
 
-interface FileContent {
+interface Saved {
   readonly since: number;
   readonly questions: readonly string[];
   readonly buttons: readonly SentButton[];
 }
+
+const BUTTON = Type.Object({
+  channel: Type.Unsafe<Channel['name']>(Type.String()),
+  decision: Type.Optional(
+    Type.Object({ sessionId: Type.Number(), event: Type.String(), option: Type.String() }),
+  ),
+  hash: Type.String(),
+  expiresAt: Type.Number(),
+});
+
+const SAVED: StateDefinition<Saved> = {
+  name: 'notifications',
+  schema: standardSchema(
+    Type.Object({
+      since: Type.Number(),
+      questions: Type.Array(Type.String()),
+      buttons: Type.Array(BUTTON),
+    }),
+  ),
+  ifLost: 'The buttons of earlier notifications no longer work, so answer those on the page.',
+};
 
 /** The questions that were announced, and the buttons that were sent. */
 export class SentLog {
@@ -49,26 +69,22 @@ export class SentLog {
   readonly questions: BoundedMap<true> = new BoundedMap<true>(MAX_QUESTIONS);
   /** By their `hash`. */
   readonly buttons: BoundedMap<SentButton> = new BoundedMap<SentButton>(MAX_BUTTONS);
-  /** Writes the file. Never rejects. */
-  readonly save: () => Promise<void> = coalesced(() => this.#write());
-  readonly #path: string;
+  readonly #state: State<Saved>;
   readonly #log: Log;
 
-  constructor(data: string, log: Log) {
-    this.#path = join(data, FILE);
+  private constructor(state: State<Saved>, log: Log) {
+    this.#state = state;
     this.#log = log;
+    const { since = Infinity, questions = [], buttons = [] } = state.value ?? {};
+    for (const id of questions) this.questions.set(id, true);
+    for (const button of buttons) this.buttons.set(button.hash, button);
+    // The clock may have been ahead.
+    this.since = Math.min(this.since, since);
   }
 
-  /** Reads the file. If it is missing or broken, the log starts now. */
-  async load(): Promise<void> {
-    const text = await readFile(this.#path, 'utf8').catch(() => '');
-    ignoreErrors(() => {
-      const { since, questions, buttons } = JSON.parse(text) as FileContent;
-      for (const id of questions) this.questions.set(id, true);
-      for (const button of buttons) this.buttons.set(button.hash, button);
-      // The clock may have been ahead.
-      if (since < this.since) this.since = since;
-    });
+  /** Continues the saved log, or starts one now. */
+  static async load({ state, log }: Pick<Host, 'state' | 'log'>): Promise<SentLog> {
+    return new SentLog(await state.open(SAVED), log);
   }
 
   /** Returns the buttons that have not expired. */
@@ -76,13 +92,14 @@ export class SentLog {
     return [...this.buttons.values()].filter(({ expiresAt }) => expiresAt > Date.now());
   }
 
-  async #write(): Promise<void> {
-    const content: FileContent = {
+  /** Never rejects. */
+  async save(): Promise<void> {
+    const content: Saved = {
       since: this.since,
       questions: [...this.questions.keys()],
       buttons: this.listButtons(),
     };
-    await replaceFile(this.#path, JSON.stringify(content)).catch((error: unknown) => {
+    await this.#state.save(content).catch((error: unknown) => {
       this.#log.warn(
         { err: error },
         'cannot save which notifications were sent: a restart may repeat them',

@@ -319,7 +319,7 @@ it('a question is announced once across restarts, also if it was still delayed, 
   const { json } = await server.next();
   expect(json.session).toBe('restart');
   await expect
-    .poll(() => readFile(home.file('data/notifications.json'), 'utf8'), PATIENCE)
+    .poll(() => readFile(home.file('data/plugin-state/notifications.json'), 'utf8'), PATIENCE)
     .toContain(key);
 
   await restart();

@@ -170,7 +170,7 @@ it.each<[string, (response: ServerResponse) => unknown, RegExp]>([
   expect(await t.doctor()).toMatchObject([{ level: 'problem' }]);
 
   vi.setSystemTime(Date.now() + 3 * 86_400_000);
-  const pruning = t.api().call('POST /api/prune', { body: {} });
+  const pruning = t.api().call('POST /api/prune', { trustClock: true });
   expect(await pruning.finally(() => vi.useRealTimers())).toMatchObject({ events: 0 });
 
   t.receiver.respond = (response) => response.end();

@@ -2,19 +2,20 @@ import { localUrl } from '@aepkit/access/owner-token';
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
 import { definePlugin, type Finding, RouteError, SETTINGS } from '@aepkit/plugin';
+import { readState } from '@aepkit/plugin/state-files';
 import { API } from '@aepkit/plugin-core';
-import { DATA_FOLDER } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
 
 import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
-import { closeTunnel, readTunnel, writeTunnel } from './tunnel-file.js';
+import { closeTunnel, TUNNEL } from './tunnel-file.js';
 
 /** Serves the collector in the tailnet of its owner, with the routes at `/api/tailscale`. */
 export const tailscalePlugin = definePlugin({
   name: 'tailscale',
-  needs: { api: API, data: DATA_FOLDER, settings: SETTINGS },
+  needs: { api: API, settings: SETTINGS },
   doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
-  setup(_host, values, { api, data, settings }) {
+  async setup(host, values, { api, settings }) {
+    const saved = await host.state.open(TUNNEL);
     const inOrder = serial();
     let publicUrls = values['public-url'];
     let target = '';
@@ -28,20 +29,23 @@ export const tailscalePlugin = definePlugin({
     }
 
     async function close(): Promise<void> {
+      const tunnel = saved.value;
+      if (tunnel === undefined) return;
       // Without the setting, the collector rejects the tunnel, even if Tailscale cannot end it now.
-      await replaceUrl((await readTunnel(data))?.url);
-      await closeTunnel(data);
+      await replaceUrl(tunnel.url);
+      await closeTunnel(tunnel);
+      await saved.save(undefined);
     }
 
     async function open(): Promise<void> {
-      const old = await readTunnel(data);
+      const old = saved.value;
       if (old?.target === target && (await isServed(old))) return replaceUrl(undefined, old.url);
 
       await close();
       const tunnel = { url: await findFreeUrl(), target };
       // The setting comes first. It makes every caller need a key, before others can connect.
       await replaceUrl(undefined, tunnel.url);
-      await writeTunnel(data, tunnel);
+      await saved.save(tunnel);
       try {
         await serve(tunnel);
       } catch (error) {
@@ -51,7 +55,7 @@ export const tailscalePlugin = definePlugin({
     }
 
     async function describe(): Promise<{ installed: boolean; url: string | null }> {
-      return { installed: await isInstalled(), url: (await readTunnel(data))?.url ?? null };
+      return { installed: await isInstalled(), url: saved.value?.url ?? null };
     }
 
     api(ROUTES['GET /api/tailscale'], describe);
@@ -75,7 +79,7 @@ function throwForCaller(error: unknown): never {
 }
 
 async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerator<Finding> {
-  const tunnel = data === undefined ? undefined : await readTunnel(data);
+  const tunnel = data === undefined ? undefined : (await readState(data, TUNNEL)).value;
   if (tunnel === undefined || collectorUrl === undefined) return;
   const target = new URL(collectorUrl).origin;
   if (await isServed({ url: tunnel.url, target }).catch(() => false)) {

@@ -6,7 +6,6 @@ import { list } from '@aepkit/config';
 import { definePlugin, RouteError } from '@aepkit/plugin';
 import { API, OWNER_BROWSERS } from '@aepkit/plugin-core';
 import { type Channel, CHANNELS, createMessage, SendError } from '@aepkit/plugin-notify';
-import { DATA_FOLDER } from '@aepkit/storage';
 import type { PushSubscription } from 'web-push';
 
 import { checkPushServices, isPushService, PUSH_SERVICES } from './push-services.js';
@@ -24,12 +23,11 @@ export const webPushPlugin = definePlugin({
       help: 'Origins of the push services that may get notifications for your phone, such as `https://*.push.example`.',
     }),
   },
-  needs: { api: API, data: DATA_FOLDER, browsers: OWNER_BROWSERS, channels: CHANNELS },
+  needs: { api: API, browsers: OWNER_BROWSERS, channels: CHANNELS },
   check: (values) => checkPushServices(values['push-services']),
-  async setup({ log }, { 'push-services': services }, { api, data, browsers, channels }) {
-    const subscriptions = new Subscriptions(data);
+  async setup({ state }, { 'push-services': services }, { api, browsers, channels }) {
+    const subscriptions = await Subscriptions.load(state);
     const { all } = subscriptions;
-    await subscriptions.load(log);
 
     function createChannel(browser: BrowserKeyInfo, subscription: PushSubscription): Channel {
       const send: Channel['send'] = async (message, signal) => {

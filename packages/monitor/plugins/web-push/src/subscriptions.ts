@@ -1,42 +1,44 @@
-import { join } from 'node:path';
-
-import type { Log } from '@aepkit/plugin';
-import { serial } from '@aepkit/utils';
-import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import { standardSchema } from '@aepkit/api/server';
+import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
+import * as Type from 'typebox';
 import type { PushSubscription, VapidKeys } from 'web-push';
 
-interface FileContent {
+interface Saved {
   readonly vapid: VapidKeys;
   readonly subscriptions: Readonly<Record<string, PushSubscription>>;
 }
 
-/** The push subscriptions, and the key of the collector (RFC 8292), in a private file. */
+const SUBSCRIPTION = Type.Object({
+  endpoint: Type.String(),
+  keys: Type.Object({ p256dh: Type.String(), auth: Type.String() }),
+});
+
+const SAVED: StateDefinition<Saved> = {
+  name: 'web-push',
+  schema: standardSchema(
+    Type.Object({
+      vapid: Type.Object({ publicKey: Type.String(), privateKey: Type.String() }),
+      subscriptions: Type.Record(Type.String(), SUBSCRIPTION),
+    }),
+  ),
+  ifLost: 'Open the page on your phone to get notifications again.',
+};
+
+/** The push subscriptions, and the key of the collector (RFC 8292). */
 export class Subscriptions {
   /** By the id of the browser key. */
-  readonly all: Map<string, PushSubscription> = new Map<string, PushSubscription>();
-  readonly #file: string;
-  readonly #inOrder = serial();
+  readonly all: Map<string, PushSubscription>;
+  readonly #state: State<Saved>;
   #vapid: VapidKeys | undefined;
 
-  constructor(data: string) {
-    this.#file = join(data, 'web-push.json');
+  private constructor(state: State<Saved>) {
+    this.#state = state;
+    this.all = new Map(Object.entries(state.value?.subscriptions ?? {}));
+    this.#vapid = state.value?.vapid;
   }
 
-  /** Reads the file. If it is unusable, each phone subscribes again when it opens the page. */
-  async load(log: Log): Promise<void> {
-    try {
-      const text = await orMissing(readPrivateFile(this.#file));
-      if (text === undefined) return;
-      const { vapid, subscriptions } = JSON.parse(text) as FileContent;
-      for (const [id, each] of Object.entries(subscriptions)) this.all.set(id, each);
-      this.#vapid = vapid;
-    } catch {
-      // The message of `JSON.parse` would quote the private key.
-      log.warn(
-        { file: this.#file },
-        'cannot read the push subscriptions. Open the page on your phone',
-      );
-    }
+  static async load(store: StateStore): Promise<Subscriptions> {
+    return new Subscriptions(await store.open(SAVED));
   }
 
   /** Returns the key of the collector. It is created at its first use. */
@@ -46,12 +48,8 @@ export class Subscriptions {
     return this.#vapid;
   }
 
-  /** Writes the file. */
-  save(): Promise<void> {
-    return this.#inOrder(async () => {
-      const vapid = await this.findVapid();
-      const content: FileContent = { vapid, subscriptions: Object.fromEntries(this.all) };
-      await replaceFile(this.#file, `${JSON.stringify(content)}\n`);
-    });
+  async save(): Promise<void> {
+    const vapid = await this.findVapid();
+    await this.#state.save({ vapid, subscriptions: Object.fromEntries(this.all) });
   }
 }

@@ -14,6 +14,7 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
   'POST /api/delete': (_input, { sessions }) => `Deleted ${countSessions(sessions)}`,
   'POST /api/prune': (_input, { sessions }) => `Deleted ${countSessions(sessions)} by age or size`,
+  'DELETE /api/notices/{id}': ({ id }) => `Dismissed the notice ${id}`,
   'PUT /api/settings': ({ body }, { settings }) => {
     const changes = Object.entries(body).map(([key, value]) => {
       if (value === null) return `${key} to its default`;

@@ -4,10 +4,11 @@
 import { createPublicKey, verify } from 'node:crypto';
 
 import { Secrets } from '@aepkit/access';
-import { EndpointError } from '@aepkit/endpoint';
+import { standardSchema } from '@aepkit/api/server';
 import { createId } from '@aepkit/envelope';
-import { ignoreErrors, serial } from '@aepkit/utils';
-import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
+import { ignoreErrors } from '@aepkit/utils';
+import * as Type from 'typebox';
 
 /** How long an address with a code works, in milliseconds. */
 const CODE_MS = 3_600_000;
@@ -24,7 +25,6 @@ const MAX_NONCES = 10_000;
 const MAX_TOKENS = 1000;
 /** Maximum number of browsers with a key. */
 const MAX_KEYS = 100;
-const MAX_FILE_BYTES = 1_048_576;
 
 /** Key with which a browser signs in. Its private part never leaves the browser. */
 export interface BrowserKey {
@@ -43,6 +43,24 @@ export interface BrowserKey {
   readonly createdAt: number;
   readonly usedAt: number;
 }
+
+const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
+  name: 'browser-keys',
+  schema: standardSchema(
+    Type.Array(
+      Type.Object({
+        id: Type.String(),
+        name: Type.String(),
+        origin: Type.String(),
+        publicKey: Type.String(),
+        token: Type.Union([Type.String(), Type.Null()]),
+        createdAt: Type.Number(),
+        usedAt: Type.Number(),
+      }),
+    ),
+  ),
+  ifLost: 'Let your browsers and phones in again with: aep access pair',
+};
 
 /** Rights and limits of a code. */
 export interface Grant extends Pick<BrowserKey, 'token'> {
@@ -67,28 +85,20 @@ export interface SignIn {
  * still works.
  */
 export class BrowserKeys {
-  readonly #file: string;
+  readonly #state: State<readonly BrowserKey[]>;
   readonly #keys: Map<string, BrowserKey>;
   readonly #codes = new Secrets<Grant>(MAX_CODES, CODE_MS);
   readonly #phoneCodes = new Secrets<Grant>(MAX_CODES, PHONE_CODE_MS);
   readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
   readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity);
-  readonly #inOrder = serial();
 
-  private constructor(file: string, keys: readonly BrowserKey[]) {
-    this.#file = file;
-    this.#keys = new Map(keys.map((browserKey) => [browserKey.id, browserKey]));
+  private constructor(state: State<readonly BrowserKey[]>) {
+    this.#state = state;
+    this.#keys = new Map(state.value?.map((browserKey) => [browserKey.id, browserKey]));
   }
 
-  /** Reads the keys. Rejects if other users can read or change the file, or if it is damaged. */
-  static async load(file: string): Promise<BrowserKeys> {
-    const text = (await orMissing(readPrivateFile(file, MAX_FILE_BYTES))) ?? '[]';
-    const keys = ignoreErrors((): unknown => JSON.parse(text));
-    if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
-    throw new EndpointError(
-      'data-unusable',
-      `${file} is damaged. Delete it, and let your browsers in again with: aep access pair`,
-    );
+  static async load(store: StateStore): Promise<BrowserKeys> {
+    return new BrowserKeys(await store.open(BROWSER_KEYS));
   }
 
   /** Returns all keys, the oldest first. */
@@ -147,7 +157,8 @@ export class BrowserKeys {
     const now = Date.now();
     if (now - browserKey.usedAt >= USED_MS) {
       this.#keys.set(id, { ...browserKey, usedAt: now });
-      await this.#save();
+      // The owner needs the page most when the disk is full.
+      await this.#save().catch(() => undefined);
     }
     return this.#tokens.create(id);
   }
@@ -187,9 +198,8 @@ export class BrowserKeys {
     this.#keys.delete(first?.id ?? '');
   }
 
-  /** One write after the other, so that the last one has the latest keys. */
   #save(): Promise<void> {
-    return this.#inOrder(() => replaceFile(this.#file, `${JSON.stringify(this.list())}\n`));
+    return this.#state.save(this.list());
   }
 }
 

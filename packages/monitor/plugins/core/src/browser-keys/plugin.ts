@@ -11,10 +11,7 @@ import {
 import { localUrl } from '@aepkit/access/owner-token';
 import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import { wrapErrors } from '@aepkit/endpoint';
 import { definePlugin, defineService, SERVICE_WORKERS } from '@aepkit/plugin';
-import { DATA_FOLDER } from '@aepkit/storage';
-import { browserKeyFile } from '@aepkit/storage/data-folder';
 import { resolveBelow, RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
@@ -39,14 +36,11 @@ export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/
 /** Lets browsers sign in, with the routes under `/api/browser-keys`. */
 export const browserKeysPlugin = definePlugin({
   name: 'browser-keys',
-  needs: { api: API, data: DATA_FOLDER, workers: SERVICE_WORKERS },
+  needs: { api: API, workers: SERVICE_WORKERS },
   provides: [OWNER_BROWSERS],
-  async check({ data }) {
-    if (data !== undefined) await loadBrowserKeys(data);
-  },
-  async setup(host, { 'public-url': publicUrls }, { api, data, workers }) {
+  async setup(host, { 'public-url': publicUrls }, { api, workers }) {
     const { access, log } = host;
-    const browserKeys = await loadBrowserKeys(data);
+    const browserKeys = await BrowserKeys.load(host.state);
     const origins = new PageOrigins(publicUrls);
 
     function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
@@ -92,11 +86,6 @@ export const browserKeysPlugin = definePlugin({
     };
   },
 });
-
-function loadBrowserKeys(data: string): Promise<BrowserKeys> {
-  const load = () => BrowserKeys.load(browserKeyFile(data));
-  return wrapErrors('data-unusable', `cannot use the data folder ${data}`, load);
-}
 
 /** The origins at which this collector serves its page. */
 class PageOrigins {

@@ -1,10 +1,11 @@
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { type History, HistoryError } from '@aepkit/history';
+import type { StateStore } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 
 /** Adds `POST /api/delete`. */
-export function deletionRoutes(api: AddRoute, history: History): void {
+export function deletionRoutes(api: AddRoute, history: History, state: StateStore): void {
   api(ROUTES['POST /api/delete'], async ({ body }) => {
     try {
       return await history.delete(body.sessionIds);
@@ -15,6 +16,16 @@ export function deletionRoutes(api: AddRoute, history: History): void {
         throw new RouteError(503, 'unavailable', error.message);
       }
       throw error;
+    } finally {
+      // A deletion that fails halfway has still removed the sessions.
+      await forgetDeleted(history, state);
     }
   });
+}
+
+/** Removes the sessions that the history no longer has from the state of all plugins. */
+export function forgetDeleted(history: History, state: StateStore): Promise<void> {
+  return state.forgetSessions(async ({ agent, session }) =>
+    (await history.sessions({ session })).some((summary) => summary.agent === agent),
+  );
 }

@@ -67,7 +67,7 @@ export const historyApiPlugin = definePlugin({
     });
     sendersRoute(api, history, readPeople);
 
-    deletionRoutes(api, history);
+    deletionRoutes(api, history, host.state);
     markSeenRoute(api, history);
     moveRoute(api, history, readPeople);
     importRoutes(host, { api, history, limits: toBatchLimits(values) });

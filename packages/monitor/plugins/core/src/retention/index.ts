@@ -3,12 +3,16 @@ import { integer } from '@aepkit/config';
 import type { Deleted } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { HISTORY } from '@aepkit/storage';
+import { serial } from '@aepkit/utils';
 
 import { API } from '../api/index.js';
+import { forgetDeleted } from '../history/deletion-routes.js';
+import { findLastUse, readClock } from './clock.js';
 
 const DAY_MS = 86_400_000;
 const MB = 1024 ** 2;
 const INTERVAL_MS = 3_600_000;
+const NOTICE_ID = 'clock-jumped';
 
 /** Lets a plugin protect Events that it has not sent yet. */
 export interface Retention {
@@ -47,33 +51,63 @@ export const retentionPlugin = definePlugin({
   },
   needs: { api: API, history: HISTORY },
   provides: [RETENTION],
-  setup(host, values, { api, history }) {
-    const { log } = host;
+  async setup(host, values, { api, history }) {
+    const { log, notices, state } = host;
     let { 'keep-days': days, 'keep-mb': megabytes } = values;
     const hasLimit = (): boolean => days !== 0 || megabytes !== 0;
     const offsetReaders: (() => Promise<number>)[] = [];
     let timer: NodeJS.Timeout | undefined;
 
-    async function prune(): Promise<Deleted> {
+    const lastUse = await findLastUse(history);
+    const inOrder = serial();
+
+    /** Returns the time before which sessions have expired. Undefined without a limit. */
+    async function findCutoff(isConfirmed = false): Promise<number | undefined> {
+      const keepMs = days === 0 ? Infinity : days * DAY_MS;
+      const { now, trusted, hasJumped } = await readClock(history, {
+        keepMs,
+        lastUse,
+        isConfirmed,
+      });
+      if (now - trusted <= keepMs) await notices.remove(NOTICE_ID);
+      else if (hasJumped) {
+        await notices.add({
+          id: NOTICE_ID,
+          text: `The date has jumped from ${toDate(trusted)} to ${toDate(now)}, so aepkit is holding off on deleting old sessions.`,
+          remedy: 'If the date is right, delete them now with: aep history prune --trust-clock',
+        });
+      }
+      return days === 0 ? undefined : trusted - keepMs;
+    }
+
+    async function prune(isConfirmed = false): Promise<Deleted> {
+      // On a full disk the clock can't be saved, and `keep-mb` is needed most.
+      const before = await inOrder(() => findCutoff(isConfirmed)).catch((error: unknown) => {
+        if (megabytes === 0) throw error;
+        return undefined;
+      });
       const offsets = await Promise.all(offsetReaders.map((read) => read()));
       const deleted = await history.prune({
         keepAfter: offsets.length === 0 ? undefined : Math.min(...offsets),
-        before: days === 0 ? undefined : Date.now() - days * DAY_MS,
+        before,
         maxBytes: megabytes === 0 ? undefined : megabytes * MB,
       });
       if (deleted.events > 0) {
         log.info({ ...deleted }, 'old sessions were deleted, as the settings say');
+        await forgetDeleted(history, state);
       }
       return deleted;
     }
 
-    function pruneInBackground(): void {
-      prune().catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
+    /** The clock is read even without a limit, since one can be set at any time. */
+    function tick(): void {
+      const done = hasLimit() ? prune() : inOrder(() => findCutoff());
+      done.catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
     }
 
     function restartTimer(): void {
       clearInterval(timer);
-      if (hasLimit()) timer = setInterval(pruneInBackground, INTERVAL_MS).unref();
+      timer = setInterval(tick, INTERVAL_MS).unref();
     }
 
     host.provide(RETENTION, {
@@ -85,15 +119,19 @@ export const retentionPlugin = definePlugin({
       const { databaseBytes, walBytes, sessions, events } = await history.stats();
       return { bytes: databaseBytes + walBytes, sessions, events };
     });
-    api(ROUTES['POST /api/prune'], async () => {
-      if (hasLimit()) return await prune();
+    api(ROUTES['POST /api/prune'], async ({ trustClock }) => {
+      if (hasLimit()) return await prune(trustClock);
       throw new RouteError(409, 'no-limit', 'no limit is set. Set `keep-days` or `keep-mb`');
     });
 
     return {
       // Not in `start`: a start that fails later must not have deleted anything.
       ready() {
-        if (hasLimit()) pruneInBackground();
+        tick();
+        // A crash can come between a deletion and this step, and a restore skips it.
+        inOrder(() => forgetDeleted(history, state)).catch((error: unknown) => {
+          log.warn({ err: error }, 'cannot remove deleted sessions from the state of plugins');
+        });
         restartTimer();
       },
       // A new limit deletes nothing for an hour, so that a typing error can be corrected.
@@ -101,7 +139,14 @@ export const retentionPlugin = definePlugin({
         ({ 'keep-days': days, 'keep-mb': megabytes } = changed);
         restartTimer();
       },
-      stop: () => clearInterval(timer),
+      async stop() {
+        clearInterval(timer);
+        await inOrder(() => undefined);
+      },
     };
   },
 });
+
+function toDate(time: number): string {
+  return new Date(time).toISOString().slice(0, 10);
+}

@@ -2,7 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
-import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
+import { stateFile } from '@aepkit/plugin/state-files';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it } from 'vitest';
@@ -47,7 +48,7 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
   const again = await browser.signIn(url);
   expect((await call(url, 'GET', 'browser-keys', { token: again.body.token })).status).toBe(200);
   expect((await browser.signIn(url, { nonce: again.nonce })).status).toBe(403);
-  expect(await readFile(browserKeyFile(dir.path), 'utf8')).not.toMatch(
+  expect(await readFile(stateFile(dir.path, 'browser-keys'), 'utf8')).not.toMatch(
     new RegExp([code, first, again.body.token].join('|')),
   );
   const headers = { authorization: `Bearer ${again.body.token ?? ''}` };
@@ -135,12 +136,4 @@ it('a phone that the owner lets in can read, but is not the owner, even if a pro
     (await call(url, 'GET', 'browser-keys', { token })).status,
   ]).toEqual([200, 403]);
   await collector.close();
-});
-
-it('a collector with a damaged file of keys names it and says what to do', async () => {
-  await using folder = await tempDir();
-  await writeFile(browserKeyFile(folder.path), '[{', { mode: 0o600 });
-  await expect(startCollector({ port: 0, data: folder.path })).rejects.toThrow(
-    'browser-keys.json is damaged. Delete it',
-  );
 });

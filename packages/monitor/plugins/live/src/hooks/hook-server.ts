@@ -61,7 +61,7 @@ const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 51
 
 /** What a {@link HookServer} needs. */
 export interface HookServerDeps {
-  readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log' | 'ignored'>;
+  readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log' | 'ignored' | 'state'>;
   readonly history: History;
   readonly data: string;
   readonly limits: BatchLimits;
@@ -105,8 +105,8 @@ export class HookServer {
   #socketClosers: readonly (() => Promise<void>)[] = [];
 
   constructor(deps: HookServerDeps, values: HookValues) {
-    const { history, data, limits, agents } = deps;
-    const { id, hub, access, log } = deps.host;
+    const { history, limits, agents } = deps;
+    const { id, hub, access, log, state } = deps.host;
     const adapters = this.#adapters;
     this.#deps = deps;
     this.values = values;
@@ -179,7 +179,7 @@ export class HookServer {
       hookAdapters: adapters,
       flushSpools,
     });
-    this.imports = new Imports(data, {
+    this.imports = new Imports(state, {
       thread: new Thread<ReadTasks>(threadUrl('transcript-thread', import.meta.url), {
         name: 'aepkit transcripts',
         resourceLimits: READER_MEMORY,
@@ -205,7 +205,7 @@ export class HookServer {
       flushSpools,
       agents,
       adapters,
-      data,
+      state,
       log,
     });
 
@@ -288,8 +288,8 @@ export class HookServer {
   }
 
   /** Takes over the live sessions of the previous collector. Call it before the first hook call. */
-  load(): Promise<void> {
-    return this.#reconciler.load();
+  async load(): Promise<void> {
+    await Promise.all([this.#reconciler.load(), this.imports.loaded]);
   }
 
   /** Returns the hook calls that were lost in the last week. */

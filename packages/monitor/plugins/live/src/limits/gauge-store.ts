@@ -71,6 +71,10 @@ export class GaugeStore {
     return true;
   }
 
+  forget(name: SessionName): void {
+    this.#sessions.delete(toSessionKey(name));
+  }
+
   #setLimits(agent: string, { limits, time = Infinity }: Gauges): void {
     const known = this.#agents.get(agent)?.limits ?? [];
     const reported = limits.map((limit) => this.#checkThresholds(agent, limit, known));

@@ -3,12 +3,11 @@ import type { Gauges } from '@aepkit/adapter-kit';
 import { ROUTES } from '@aepkit/api';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
-import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
-import { coalesced } from '@aepkit/utils';
+import { HISTORY } from '@aepkit/storage';
 
 import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
-import { loadGauges, saveGauges } from './gauge-file.js';
 import { GaugeStore } from './gauge-store.js';
+import { SAVED_GAUGES } from './saved-gauges.js';
 import { statusLineRoute } from './status-line.js';
 import { createWarning, viewLimits } from './views.js';
 
@@ -21,29 +20,25 @@ export const limitsPlugin = definePlugin({
   needs: {
     api: API,
     history: HISTORY,
-    data: DATA_FOLDER,
     live: LIVE_SESSIONS,
     addToSocket: HOOK_SOCKET,
     notify: optional(NOTIFY),
     prices: optional(PRICES),
   },
-  async setup(
-    host,
-    _values,
-    { api, history, data, live, addToSocket, notify, prices = createPrices() },
-  ) {
-    const store = new GaugeStore(await loadGauges(data), (agent, limit) => {
+  async setup(host, _values, { api, history, live, addToSocket, notify, prices = createPrices() }) {
+    const saved = await host.state.open(SAVED_GAUGES);
+    const store = new GaugeStore(saved.value ?? { agents: [], sessions: [] }, (agent, limit) => {
       void createWarning(agent, limit).then(notify);
     });
+    saved.onForget((name) => store.forget(name));
 
-    const save = coalesced(async () => {
+    const save = async (): Promise<void> => {
       const { agents, sessions: all } = store.state;
-      // A person may delete a session that has ended, so its id stays out of the file.
       const sessions = all.filter((name) => live.find(name) !== undefined);
-      await saveGauges(data, { agents, sessions }).catch((error: unknown) => {
+      await saved.save({ agents, sessions }).catch((error: unknown) => {
         host.log.warn({ err: error }, 'cannot save the limits: a restart will lose them');
       });
-    });
+    };
     const add = (name: SessionName, gauges: Gauges): void => {
       if (store.add(name, gauges)) void save();
     };

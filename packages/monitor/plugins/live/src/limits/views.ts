@@ -3,7 +3,7 @@ import { formatReset, formatWindow, roundPercent } from '@aepkit/activity';
 import type { PromptCache, UsageLimit } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
 import type { AgentLimits, Limits, SessionGauges } from '@aepkit/api';
-import type { Notice, Prices } from '@aepkit/plugin-core';
+import type { Announcement, Prices } from '@aepkit/plugin-core';
 
 import type { AgentEntry, GaugeState, SessionEntry } from './gauge-store.js';
 
@@ -53,7 +53,7 @@ async function viewCache(cache: PromptCache, prices: Prices): Promise<SessionGau
 }
 
 /** Returns the notification for a limit that is nearly or fully used. */
-export async function createWarning(agent: string, limit: UsageLimit): Promise<Notice> {
+export async function createWarning(agent: string, limit: UsageLimit): Promise<Announcement> {
   const title = await findTitle(agent);
   const percent = roundPercent(limit.usedPercent);
   const window = formatWindow(limit.windowMs);

@@ -3,7 +3,7 @@ import { ROUTES } from '@aepkit/api';
 import { boolean } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { HISTORY } from '@aepkit/storage';
 import { defined } from '@aepkit/utils';
 
 import { AGENT_PLUGINS, LIVE_SESSIONS } from '../hooks/index.js';
@@ -11,7 +11,7 @@ import { checkSharedStore } from '../shared-store.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findChannel } from './channels.js';
 import { type Entry, ReplyQueue } from './queue.js';
-import { loadEntries, saveEntries } from './reply-file.js';
+import { fromSaved, SAVED_REPLIES, toSaved } from './saved-replies.js';
 import { readSession } from './sessions.js';
 
 const settings = {
@@ -34,16 +34,15 @@ export const repliesPlugin = definePlugin({
   needs: {
     api: API,
     history: HISTORY,
-    data: DATA_FOLDER,
     live: LIVE_SESSIONS,
     plugins: AGENT_PLUGINS,
     findTerminal: FIND_TERMINAL,
   },
   check: (values) => checkSharedStore(settings, values),
-  async setup({ access, log }, values, { api, history, data, ...services }) {
+  async setup({ access, log, state }, values, { api, history, ...services }) {
     const { live } = services;
     let isOn = values.replies;
-    // A person may delete a session that has ended, so it stays out of the file.
+    const saved = await state.open(SAVED_REPLIES);
     const isLive = ({ name }: Entry): boolean => live.find(name) !== undefined;
     const queue = new ReplyQueue(
       {
@@ -52,11 +51,12 @@ export const repliesPlugin = definePlugin({
         readSession: (sessionId) => readSession(history, sessionId),
         findChannel: (session, kind) => findChannel({ ...services, log }, session, kind),
         lowerPrompt: (name, text) => live.find(name)?.lowerPrompt(text),
-        save: (entries) => saveEntries(data, entries.filter(isLive)),
+        save: (entries) => saved.save(toSaved(entries.filter(isLive))),
         log,
       },
-      await loadEntries(data),
+      fromSaved(saved.value),
     );
+    saved.onForget((name) => queue.forget(name));
 
     api(ROUTES['GET /api/sessions/{sessionId}/replies'], ({ sessionId }) => queue.read(sessionId));
     api(

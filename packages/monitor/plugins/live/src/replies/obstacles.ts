@@ -22,6 +22,8 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
     `aepkit could not pass it to ${title}. Look at its terminal, and at the log of aepkit.`,
 };
 
+export const OBSTACLE_CODES = Object.keys(MESSAGES) as readonly ObstacleCode[];
+
 /** Returns an obstacle with its sentence for people. `title` is the name of the agent. */
 export function describeObstacle(code: ObstacleCode, title: string): ReplyObstacle {
   return { code, message: MESSAGES[code](title) };

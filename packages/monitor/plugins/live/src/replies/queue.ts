@@ -36,7 +36,7 @@ export interface Entry extends Omit<Reply, 'obstacle'> {
   readonly awaitsTurn: boolean;
   /** Start of its state, in milliseconds since 1970. */
   readonly since: number;
-  readonly obstacle?: ObstacleCode;
+  readonly obstacle?: ObstacleCode | undefined;
   /** Since when the agent is idle, and has no channel for it. */
   readonly blockedAt?: number | undefined;
 }
@@ -154,6 +154,13 @@ export class ReplyQueue {
     this.#replace(entry, { state: 'taken-back', text: null });
     await this.#save();
     return entry.text;
+  }
+
+  /** Drops the reply to a session that was deleted. */
+  forget({ agent, session }: SessionName): void {
+    for (const { name, sessionId } of [...this.#entries.values()]) {
+      if (name.agent === agent && name.session === session) this.#entries.delete(String(sessionId));
+    }
   }
 
   /** Settles when no reply is half sent. Never rejects. */

@@ -1,6 +1,7 @@
 import { computeStatus } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { SILENT_LOG } from '@aepkit/endpoint';
+import { createStateStore } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
@@ -32,7 +33,7 @@ async function machine(agent: string, variable: string, folder: string) {
   const adapters = new Map([[agent, live]]);
   const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
   const parts = createDeps({ adapter, history, hookIngest });
-  const place = { data: dir.path, log: SILENT_LOG };
+  const place = { state: createStateStore(dir.path), log: SILENT_LOG };
   const reconciler = new Reconciler({ ...parts, ...place, agents: [loaded], adapters });
   await reconciler.load();
   onTestFinished(async () => {
@@ -44,7 +45,7 @@ async function machine(agent: string, variable: string, folder: string) {
   return {
     history,
     reconciler,
-    imports: new Imports(dir.path, parts),
+    imports: new Imports(createStateStore(dir.path), parts),
     /** Stores the hook calls of a scenario, or of all. */
     async play(only?: string) {
       const lines = readRecording(new URL('sessions.jsonl', recordings)).filter(

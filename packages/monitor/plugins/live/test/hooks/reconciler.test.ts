@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from '
 
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAgentProcess, processScope } from '@aepkit/agents/process';
+import { createStateStore } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
@@ -78,7 +79,7 @@ async function follow(agent = 'claude-code') {
     const reconciler: Reconciler = new Reconciler({
       agents: [loaded],
       adapters,
-      data,
+      state: createStateStore(data),
       ...createDeps({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
     });
     await reconciler.load();
@@ -97,7 +98,7 @@ async function follow(agent = 'claude-code') {
   return {
     session,
     transcript,
-    saved: `${data}/live-sessions.json`,
+    saved: `${data}/plugin-state/live-sessions.json`,
     hook,
     reconciler: () => collector.reconciler,
     /** Starts a turn that asks, and returns its request. */
@@ -247,7 +248,7 @@ describe('the reconciler, with /proc of Linux', () => {
   it.each([
     ['this machine has started again', /@[^/@]+\//, '@earlier/', true],
     ['another machine has the same data folder', /"host":"/, '"host":"other-', false],
-    ['the file of sessions is broken', /.$/, '', false],
+    ['the file of sessions is broken', /.\n$/, '', false],
   ])('knows what a saved process means if %s', async (_name, old, changed, isGone) => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
     await live.ask(process.name);

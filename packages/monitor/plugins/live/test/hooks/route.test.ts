@@ -102,7 +102,7 @@ describe('a call', () => {
       await session.hook(name, { transcript_path: dir.file('secret.jsonl') }, { as: LAPTOP });
     }
     await own.close();
-    const saved = await readFile(dir.file('live-sessions.json'), 'utf8');
+    const saved = await readFile(dir.file('plugin-state/live-sessions.json'), 'utf8');
     expect([saved.includes('mine'), saved.includes('secret')]).toEqual([true, false]);
   });
 });

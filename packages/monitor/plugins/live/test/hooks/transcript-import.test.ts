@@ -14,6 +14,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 import { findTranscripts } from '@aepkit/agents/transcripts';
+import { createStateStore } from '@aepkit/endpoint/testing';
 import { CAPTURES } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { HubError } from '@aepkit/hub';
@@ -279,7 +280,7 @@ it('an import of a file that has grown compares only its new calls, also after a
 
     appendFileSync(join(past, 'blog/s.jsonl'), lines.slice(6).join(''));
     const has = vi.spyOn(history, 'has');
-    const restarted = new Imports(data, deps);
+    const restarted = new Imports(createStateStore(data), deps);
     restarted.start(ALL);
     await untilEnd(restarted);
     const stored = await events();
@@ -471,7 +472,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     expect(imports.progress()).toMatchObject({ error: 'the disk is almost full', filesDone: 1 });
 
     storeOneBatch();
-    const restarted = new Imports(data, deps);
+    const restarted = new Imports(createStateStore(data), deps);
     void restarted.watch(() => false);
     await untilEnd(restarted, 'failed');
     expect(restarted.progress()).toMatchObject({ sessions: 1, filesDone: 2 });
@@ -479,7 +480,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     await restarted.close();
 
     storeOneBatch();
-    const afterStop = new Imports(data, deps);
+    const afterStop = new Imports(createStateStore(data), deps);
     const isWanted = vi.fn(() => true);
     void afterStop.watch(isWanted);
     await expect.poll(() => isWanted).toHaveBeenCalled();
@@ -491,9 +492,11 @@ it('an import that a full disk has ended continues by itself, unless a person st
 it('an import reads all files again if the history has lost its last commits', async () => {
   await withMachine(async ({ runImport, deps, history, data }) => {
     await runImport();
-    expect(await new Imports(data, deps).find(ALL)).toMatchObject([{ newFiles: 0 }]);
+    expect(await new Imports(createStateStore(data), deps).find(ALL)).toMatchObject([
+      { newFiles: 0 },
+    ]);
     vi.spyOn(history, 'offset').mockReturnValueOnce(1);
-    const [found] = await new Imports(data, deps).find(ALL);
+    const [found] = await new Imports(createStateStore(data), deps).find(ALL);
     expect(found?.newFiles).toBe(found?.files);
   });
 });
@@ -535,7 +538,7 @@ it('if the thread dies in a file, the import says so in one line, and reads the 
         return result;
       },
     };
-    const imports = new Imports(data, { ...deps, thread: dying });
+    const imports = new Imports(createStateStore(data), { ...deps, thread: dying });
     imports.start(ALL);
     await untilEnd(imports);
     expect(imports.progress()).toMatchObject({

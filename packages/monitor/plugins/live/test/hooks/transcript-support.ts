@@ -9,6 +9,7 @@ import { adapter as gemini } from '@aepkit/adapters/gemini-cli';
 import { loadAgent } from '@aepkit/agents';
 import type { ImportProgress } from '@aepkit/api';
 import { SILENT_LOG } from '@aepkit/endpoint';
+import { createStateStore } from '@aepkit/endpoint/testing';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
@@ -123,13 +124,13 @@ export async function withMachine<T>(
   const adapters = new Map([[adapter.agent, adapter.create(options)]]);
   const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
   const deps = createDeps({ adapter, history, hookIngest, ceiling });
-  const imports = new Imports(dir.path, deps);
+  const imports = new Imports(createStateStore(dir.path), deps);
   const agents = [await loadAgent(adapter.agent)];
   const reconciler = new Reconciler({
     ...deps,
     agents,
     adapters,
-    data: dir.path,
+    state: createStateStore(dir.path),
     log: SILENT_LOG,
   });
   await reconciler.load();

@@ -51,10 +51,10 @@ it('an import does not bring deleted sessions back', async () => {
   await withMachine(async ({ runImport, history }) => {
     await runImport();
     await history.delete((await history.sessions()).map(({ sessionId }) => sessionId));
-    expect(readFileSync(join(history.path, '../transcripts.json'), 'utf8')).not.toContain(
-      'home-dev-shop',
-    );
-    rmSync(join(history.path, '../transcripts.json'));
+    expect(
+      readFileSync(join(history.path, '../plugin-state/transcripts.json'), 'utf8'),
+    ).not.toContain('home-dev-shop');
+    rmSync(join(history.path, '../plugin-state/transcripts.json'));
     expect(await runImport()).toMatchObject({ state: 'done', events: 0, sessions: 0, turns: 0 });
     expect(await history.stats()).toMatchObject({ events: 0 });
   });
@@ -75,7 +75,7 @@ it.each([
     expect((await history.sessions()).map(({ activity }) => activity?.folder)).toEqual(
       Array(totals.sessions).fill('~/shop'),
     );
-    rmSync(join(history.path, '../transcripts.json'));
+    rmSync(join(history.path, '../plugin-state/transcripts.json'));
     expect(await runImport()).toMatchObject({ events: 0 });
   }, agent);
 });
@@ -409,7 +409,7 @@ it.each([
         const rows = await history.rows('calls');
         expect(rows).toHaveLength(calls);
         expect(rows.filter(({ outcome }) => outcome === 'running')).toEqual([]);
-        rmSync(join(history.path, '../transcripts.json'));
+        rmSync(join(history.path, '../plugin-state/transcripts.json'));
         expect(await runImport()).toMatchObject({ events: 0 });
       },
       GEMINI,

@@ -1,5 +1,3 @@
-import { writeFile } from 'node:fs/promises';
-
 import { ANONYMOUS, OWNER } from '@aepkit/access';
 import { emptyActivity } from '@aepkit/activity';
 import type { Limits } from '@aepkit/api';
@@ -7,13 +5,15 @@ import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing
 import type { History } from '@aepkit/history';
 import { definePlugin } from '@aepkit/plugin';
 import { apiPlugin, NOTIFY } from '@aepkit/plugin-core';
-import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { writeState } from '@aepkit/plugin/state-files';
+import { HISTORY } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../../src/hooks/index.js';
 import { limitsPlugin } from '../../src/limits/index.js';
+import { SAVED_GAUGES } from '../../src/limits/saved-gauges.js';
 import { fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
 const NAME = { agent: 'claude-code', session: 's' };
@@ -46,15 +46,17 @@ async function start(asking: () => readonly FakeSummary[] = () => []) {
   const notify = vi.fn();
   const history = { sessions: fakeSessions(asking), rows: asking } as unknown as History;
   const startEndpoint = () =>
-    startPlugins([
-      apiPlugin,
-      socketPlugin,
-      fakeService(HISTORY, history),
-      fakeService(DATA_FOLDER, dir.path),
-      fakeService(LIVE_SESSIONS, live),
-      fakeService(NOTIFY, notify),
-      limitsPlugin,
-    ]);
+    startPlugins(
+      [
+        apiPlugin,
+        socketPlugin,
+        fakeService(HISTORY, history),
+        fakeService(LIVE_SESSIONS, live),
+        fakeService(NOTIFY, notify),
+        limitsPlugin,
+      ],
+      { settings: { data: dir.path } },
+    );
   live.set(NAME);
   let endpoint = await startEndpoint();
   onTestFinished(async () => {
@@ -111,7 +113,7 @@ it('broken input, unknown sessions and the capture level none leave no figure', 
 
 it('a damaged file of limits counts as empty', async () => {
   const { dir, read, restart } = await start();
-  await restart(() => writeFile(dir.file('limits.json'), '{"agents":[{"agent":"a"}]}'));
+  await restart(() => writeState(dir.path, SAVED_GAUGES, { agents: [{ agent: 'a' }] } as never));
   expect(await read()).toMatchObject(EMPTY);
 });
 

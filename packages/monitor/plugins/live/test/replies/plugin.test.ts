@@ -9,15 +9,16 @@ import { adapter as opencode } from '@aepkit/adapters/opencode';
 import type { ReplyState } from '@aepkit/api';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { readState } from '@aepkit/plugin/state-files';
 import { apiPlugin } from '@aepkit/plugin-core';
-import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { HISTORY } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { AGENT_PLUGINS, LIVE_SESSIONS } from '../../src/hooks/index.js';
 import { repliesPlugin } from '../../src/replies/index.js';
-import { loadEntries } from '../../src/replies/reply-file.js';
+import { SAVED_REPLIES } from '../../src/replies/saved-replies.js';
 import { readSession } from '../../src/replies/sessions.js';
 import { FIND_TERMINAL } from '../../src/terminal/index.js';
 import { fakeAgentPlugins, fakeLiveSessions, fakeSessions } from '../fakes.js';
@@ -63,7 +64,6 @@ async function start(settings: object = { replies: true }) {
       [
         apiPlugin,
         fakeService(HISTORY, session.history),
-        fakeService(DATA_FOLDER, dir.path),
         fakeService(LIVE_SESSIONS, live),
         fakeService(AGENT_PLUGINS, plugins),
         fakeService(FIND_TERMINAL, () => Promise.resolve(undefined)),
@@ -147,7 +147,9 @@ it('a reply that is taken back returns its text, and is not sent after a restart
   const takeBack = (id: string) => stage.endpoint.call(`DELETE ${PATH}/${id}`);
   expect((await takeBack('reply-two')).body).toMatchObject({ error: 'changed' });
   expect((await takeBack(REPLY.id)).body).toEqual({ text: 'Ship it' });
-  expect(await readFile(stage.dir.file('replies.json'), 'utf8')).not.toContain('Ship it');
+  expect(await readFile(stage.dir.file('plugin-state/replies.json'), 'utf8')).not.toContain(
+    'Ship it',
+  );
   await stage.restart();
   expect([await stage.endTurn(), stage.plugins.sent]).toMatchObject([{ state: 'taken-back' }, []]);
 });
@@ -156,29 +158,21 @@ it('the file has no text that the history would not store, and no session that h
   const { dir, live, endpoint, send } = await start();
   live.set(NAME, { lowerPrompt: () => undefined });
   await send();
-  expect(await loadEntries(dir.path)).toMatchObject([{ id: REPLY.id, text: null }]);
+  const { value } = await readState(dir.path, SAVED_REPLIES);
+  expect(value?.sessions).toMatchObject([{ id: REPLY.id, text: null }]);
   live.end(NAME);
   await endpoint.close();
-  expect(existsSync(dir.file('replies.json'))).toBe(false);
+  expect(existsSync(dir.file('plugin-state/replies.json'))).toBe(false);
 });
 
-it('entries of the file that are damaged are ignored', async () => {
-  const { dir, endpoint, send } = await start();
+it('a reply whose session was deleted leaves the file, and is never sent', async () => {
+  const { dir, endpoint, send, endTurn, plugins } = await start();
   await send();
+  await endpoint.host.state.forgetSessions(() => Promise.resolve(false));
+  await endTurn();
   await endpoint.close();
-  const [entry] = await loadEntries(dir.path);
-  const changes = [
-    ...['sessionId', 'turn', 'since', 'id', 'kind', 'state', 'name', 'authors', 'text'].map(
-      (member) => ({ [member]: false }),
-    ),
-    { authors: [{}] },
-    { name: { agent: 'a' } },
-  ];
-  const entries = [...changes.map((change) => ({ ...entry, ...change })), entry];
-  await writeFile(dir.file('replies.json'), JSON.stringify(entries));
-  expect(await loadEntries(dir.path)).toEqual([entry]);
-  await writeFile(dir.file('replies.json'), '[{');
-  expect(await loadEntries(dir.path)).toEqual([]);
+  expect((await readState(dir.path, SAVED_REPLIES)).value?.sessions ?? []).toEqual([]);
+  expect(plugins.sent).toEqual([]);
 });
 
 it('a session that the history does not have is unknown', async () => {

@@ -1,6 +1,8 @@
 // Hooks are fast, but agents call none for Esc, "No" or a crash. The reconciler looks at each live
 // session twice a second, and stores what differs from its Events. It keeps no list of changes, so
 // a restart loses nothing. The rules are in `reconcile.ts` of `@aepkit/adapter-kit`.
+import { hostname } from 'node:os';
+
 import {
   findRequestEnd,
   type HookAdapter,
@@ -14,7 +16,7 @@ import { createObserver } from '@aepkit/agents/observe';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
 import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
-import type { Log } from '@aepkit/plugin';
+import type { Log, State, StateStore } from '@aepkit/plugin';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepkit/utils';
 
 import { reopenIfAnswerIsLost } from '../held-requests.js';
@@ -23,7 +25,7 @@ import type { GaugeListener, LiveSessionInfo, LiveSessions } from '../services.j
 import { type SessionName, toSessionKey } from '../session-name.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { type AgentSources, isStart, LiveSession } from './live-session.js';
-import { loadSessions, type SavedSession, saveSessions } from './saved-sessions.js';
+import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
 import {
   storeBranch,
   storeMissedCalls,
@@ -45,8 +47,7 @@ export interface ReconcilerDeps extends TranscriptDeps {
   readonly agents: readonly Agent[];
   /** The adapters that take hook calls, by name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
-  /** The data folder. */
-  readonly data: string;
+  readonly state: StateStore;
   readonly log: Log;
 }
 
@@ -61,6 +62,7 @@ export class Reconciler implements LiveSessions {
   readonly #gaugeListeners: GaugeListener[] = [];
   readonly #closing = new AbortController();
   readonly #save = coalesced(() => this.#writeSessions());
+  #state: State<SavedSessions> | undefined;
   /** The sessions in the file, as JSON. */
   #savedText = '[]';
 
@@ -76,7 +78,10 @@ export class Reconciler implements LiveSessions {
       const followed = format?.lacksIds === true ? undefined : format;
       this.#sources.set(name, { observer: createObserver(agent), format: followed });
     }
-    const { savedAt, sessions } = await loadSessions(this.#deps.data);
+    this.#state = await this.#deps.state.open(SAVED_SESSIONS);
+    this.#state.onForget((name) => this.#forget(name));
+    const { host, savedAt, sessions } = this.#state.value ?? { sessions: [] };
+    if (host !== hostname()) return;
     this.#savedText = JSON.stringify(sessions);
     for (const saved of sessions) this.#follow(saved, savedAt);
   }
@@ -238,6 +243,13 @@ export class Reconciler implements LiveSessions {
     return live;
   }
 
+  /** Stops following a deleted session until its next hook call. */
+  #forget(name: SessionName): void {
+    this.#sessions.get(toSessionKey(name))?.end();
+    this.#sessions.delete(toSessionKey(name));
+    this.#savedText = '';
+  }
+
   /**
    * An agent can start a session in place of another one without ending that. If its process has
    * several, as a shared server does, nothing says which one it was.
@@ -341,7 +353,8 @@ export class Reconciler implements LiveSessions {
     const isLast = this.#closing.signal.aborted && sessions.length > 0;
     if (text === this.#savedText && !isLast) return;
     this.#savedText = text;
-    await saveSessions(this.#deps.data, sessions).catch((error: unknown) => {
+    const saved = { host: hostname(), savedAt: Date.now(), sessions };
+    await this.#state?.save(saved).catch((error: unknown) => {
       this.#deps.log.warn(
         { err: error },
         'cannot save the live sessions: after a restart, they are followed from their next hook call',

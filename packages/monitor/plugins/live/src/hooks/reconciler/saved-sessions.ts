@@ -1,14 +1,10 @@
-// The file in which a collector tells its successor where the live sessions can be observed.
-// Processes and paths mean nothing on other machines, so they are in no Event.
-import { readFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
-import { join } from 'node:path';
-
-import { type Ceilings, resolveCeilings } from '@aepkit/adapter-kit';
-import { elementsOf, ignoreErrors, isCount, isObject, own, ownString } from '@aepkit/utils';
-import { replaceFile } from '@aepkit/utils/files';
-
-const FILE = 'live-sessions.json';
+// What a collector tells its successor about where the live sessions can be observed. Processes
+// and paths mean nothing on other machines, so they are in no Event.
+import type { Ceilings } from '@aepkit/adapter-kit';
+import { standardSchema } from '@aepkit/api/server';
+import { CAPTURES } from '@aepkit/envelope';
+import type { StateDefinition } from '@aepkit/plugin';
+import * as Type from 'typebox';
 
 /** What the hook calls of a session have said about it. */
 export interface SavedSession {
@@ -28,44 +24,31 @@ export interface SavedSession {
   isAgentProcess: boolean;
 }
 
-/** Content of the file. */
 export interface SavedSessions {
+  /** Name of the machine. */
+  readonly host: string;
   /** Milliseconds since 1970. */
   readonly savedAt: number;
   readonly sessions: readonly SavedSession[];
 }
 
-/** Writes the file. Rejects with the error of the file system. */
-export function saveSessions(data: string, sessions: readonly SavedSession[]): Promise<void> {
-  const saved = { host: hostname(), savedAt: Date.now(), sessions };
-  return replaceFile(join(data, FILE), JSON.stringify(saved));
-}
+const LEVEL = Type.Enum(CAPTURES);
 
-/** Reads the file. It counts as empty if it is missing, broken, or from another machine. */
-export async function loadSessions(data: string): Promise<SavedSessions> {
-  const text = await readFile(join(data, FILE), 'utf8').catch(() => '');
-  const file = ignoreErrors<unknown>(() => JSON.parse(text));
-  const savedAt = own(file, 'savedAt');
-  if (own(file, 'host') !== hostname() || !isCount(savedAt)) return { savedAt: 0, sessions: [] };
-  return { savedAt, sessions: elementsOf(own(file, 'sessions')).flatMap(parseSession) };
-}
+const SESSION = Type.Object({
+  agent: Type.String(),
+  session: Type.String(),
+  levels: Type.Object({ ceiling: LEVEL, ceilings: Type.Record(Type.String(), LEVEL) }),
+  run: Type.Optional(Type.String()),
+  transcript: Type.Optional(Type.String()),
+  folder: Type.Optional(Type.String()),
+  process: Type.Optional(Type.String()),
+  isAgentProcess: Type.Boolean(),
+});
 
-function parseSession(value: unknown): SavedSession[] {
-  const agent = ownString(value, 'agent');
-  const session = ownString(value, 'session');
-  const given = own(value, 'levels');
-  const levels = isObject(given) ? ignoreErrors(() => resolveCeilings(given)) : undefined;
-  if (agent === undefined || session === undefined || levels === undefined) return [];
-  return [
-    {
-      agent,
-      session,
-      levels,
-      run: ownString(value, 'run'),
-      transcript: ownString(value, 'transcript'),
-      folder: ownString(value, 'folder'),
-      process: ownString(value, 'process'),
-      isAgentProcess: own(value, 'isAgentProcess') === true,
-    },
-  ];
-}
+export const SAVED_SESSIONS: StateDefinition<SavedSessions> = {
+  name: 'live-sessions',
+  schema: standardSchema(
+    Type.Object({ host: Type.String(), savedAt: Type.Number(), sessions: Type.Array(SESSION) }),
+  ),
+  ifLost: 'Running sessions are picked up again at their next step.',
+};

@@ -2,6 +2,7 @@
 // import that broke off, and adds the sessions that ran without hooks.
 import type { FoundTranscripts, ImportProgress } from '@aepkit/api';
 import { HubError } from '@aepkit/hub';
+import type { StateStore } from '@aepkit/plugin';
 import { backgroundTimers, delay, ownString, serial } from '@aepkit/utils';
 
 import { type ImportDeps, ImportRun, saveImported } from './import-run.js';
@@ -27,9 +28,10 @@ interface Job {
 
 /** Imports the past of agents. One import runs at a time. */
 export class Imports {
+  /** Settles when the saved state is read. */
+  readonly loaded: Promise<void>;
   readonly #deps: ImportDeps;
-  readonly #imported: ImportedFiles;
-  readonly #loaded: Promise<void>;
+  readonly #imported = new ImportedFiles();
   readonly #inOrder = serial();
   readonly #closing = new AbortController();
   #progress: ImportProgress | undefined;
@@ -38,15 +40,14 @@ export class Imports {
   #automatic: Job | undefined;
 
   /** Create it before the collector stores Events. */
-  constructor(folder: string, deps: ImportDeps) {
+  constructor(state: StateStore, deps: ImportDeps) {
     this.#deps = deps;
-    this.#imported = new ImportedFiles(folder);
-    this.#loaded = this.#imported.load(deps.history.offset());
+    this.loaded = this.#imported.load(state, deps.history.offset());
   }
 
   /** Returns what an import would read. */
   async find(query: ImportQuery): Promise<readonly FoundTranscripts[]> {
-    await this.#loaded;
+    await this.loaded;
     const agents = query.from ?? IMPORTABLE;
     return await Promise.all(
       agents.map((agent) => describeTranscripts(agent, query, this.#imported)),
@@ -72,7 +73,7 @@ export class Imports {
   async stop(): Promise<void> {
     this.#started?.stopping.abort();
     await this.#started?.done;
-    await this.#loaded;
+    await this.loaded;
     if (this.#imported.unfinished === undefined || this.#progress?.state === 'running') return;
     this.#imported.unfinished = undefined;
     await saveImported(this.#imported, this.#deps);
@@ -84,7 +85,7 @@ export class Imports {
    */
   async watch(isWanted: () => boolean): Promise<void> {
     const { signal } = this.#closing;
-    await this.#loaded;
+    await this.loaded;
     while (!signal.aborted) {
       const startedAt = performance.now();
       const isFine = await this.#poll(isWanted);
@@ -125,7 +126,7 @@ export class Imports {
       // The thread may be in the middle of a line of gigabytes.
       const stopThread = (): void => void this.#deps.thread.stop();
       signal.addEventListener('abort', stopThread);
-      await this.#loaded;
+      await this.loaded;
       return await work(signal).finally(() => signal.removeEventListener('abort', stopThread));
     });
     return { stopping, done };

@@ -1,13 +1,14 @@
 // The state of imports across restarts: the sessions that a person has asked for, and the files
 // that were read.
 import { hash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 
 import type { Transcript } from '@aepkit/agents/transcripts';
-import type { Capture } from '@aepkit/envelope';
-import { importedFile } from '@aepkit/storage/data-folder';
-import { defined, serial } from '@aepkit/utils';
-import { replaceFile } from '@aepkit/utils/files';
+import { standardSchema } from '@aepkit/api/server';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
+import { IMPORTS_STATE } from '@aepkit/storage/data-folder';
+import { defined } from '@aepkit/utils';
+import * as Type from 'typebox';
 
 import { type Checkpoint, READER_VERSION } from './checkpoint.js';
 
@@ -34,7 +35,8 @@ export interface ImportQuery {
  * - `recent`: it is stored, but the agent may not have written its end yet.
  * - `unreadable`: the file system or the history has rejected it.
  */
-type FileState = 'done' | 'recent' | 'open' | 'hooked' | 'orphan' | 'unreadable';
+type FileState = (typeof FILE_STATES)[number];
+const FILE_STATES = ['done', 'recent', 'open', 'hooked', 'orphan', 'unreadable'] as const;
 
 /** Result of the reading of a file. */
 export interface FileResult {
@@ -60,73 +62,87 @@ type Timing = Pick<Reading, 'endedAt' | 'ms'>;
 interface Entry extends FileResult {
   /** Digest of the size and the time of the file. */
   readonly stamp: string;
-  readonly capture?: Capture;
+  readonly capture?: Capture | undefined;
 }
 
 interface Saved {
   /** Offset of the history that has all that `files` promise. */
   readonly offset: number;
   readonly queries: readonly ImportQuery[];
-  readonly unfinished?: ImportQuery;
+  readonly unfinished?: ImportQuery | undefined;
   readonly files: readonly (readonly [key: string, entry: Entry])[];
   readonly sessions: readonly string[];
 }
 
+const QUERY = Type.Object({
+  from: Type.Optional(Type.Array(Type.String())),
+  since: Type.Optional(Type.Number()),
+  project: Type.Optional(Type.String()),
+  capture: Type.Optional(Type.Enum(CAPTURES)),
+});
+
+const ENTRY = Type.Object({
+  state: Type.Enum(FILE_STATES),
+  stamp: Type.String(),
+  checkpoint: Type.Optional(Type.Object({ lines: Type.Number(), checksum: Type.Number() })),
+  capture: Type.Optional(Type.Enum(CAPTURES)),
+});
+
+const SAVED: StateDefinition<Saved> = {
+  name: IMPORTS_STATE,
+  schema: standardSchema(
+    Type.Object({
+      offset: Type.Number(),
+      queries: Type.Array(QUERY),
+      unfinished: Type.Optional(QUERY),
+      files: Type.Array(Type.Tuple([Type.String(), ENTRY])),
+      sessions: Type.Array(Type.String()),
+    }),
+  ),
+  ifLost: 'New transcripts are no longer imported. To resume, run: aep history import',
+};
+
 /**
- * The file `transcripts.json` in a data folder. It has only digests of files and sessions, because
- * their names must not remain after a session is deleted. If it is lost, the next import takes
- * longer.
+ * What was imported. It has only digests of files and sessions, because their names must not remain
+ * after a session is deleted.
  */
 export class ImportedFiles {
   /** The import that a person has started, until it is done or they stop it. */
   unfinished: ImportQuery | undefined;
-  readonly #path: string;
-  readonly #inOrder = serial();
+  #state: State<Saved> | undefined;
   #queries: readonly ImportQuery[] = [];
   #files = new Map<string, Entry>();
   #sessions = new Set<string>();
   readonly #timings = new WeakMap<Entry, Timing>();
-
-  constructor(folder: string) {
-    this.#path = importedFile(folder);
-  }
 
   /** The imports that have finished. The collector keeps them up. */
   get queries(): readonly ImportQuery[] {
     return this.#queries;
   }
 
-  /**
-   * Reads the file. Never rejects.
-   *
-   * @param offset offset of the history before this collector has added to it
-   */
-  async load(offset: number): Promise<void> {
-    try {
-      const saved = JSON.parse(await readFile(this.#path, 'utf8')) as Saved;
-      // A person who has removed the history does not want it back.
-      if (offset === 0 && saved.offset > 0) return;
-      this.#queries = [...saved.queries];
-      this.unfinished = saved.unfinished;
-      // After a power failure, the history can lack its last commits.
-      if (saved.offset > offset) return;
-      this.#files = new Map(saved.files);
-      this.#sessions = new Set(saved.sessions);
-    } catch {
-      // The file is missing or damaged, or has the form of an earlier version.
-    }
+  /** @param offset offset of the history before this collector has added to it */
+  async load(store: StateStore, offset: number): Promise<void> {
+    this.#state = await store.open(SAVED);
+    const saved = this.#state.value;
+    // A person who has removed the history does not want it back.
+    if (saved === undefined || (offset === 0 && saved.offset > 0)) return;
+    this.#queries = saved.queries;
+    this.unfinished = saved.unfinished;
+    // After a power failure, the history can lack its last commits.
+    if (saved.offset > offset) return;
+    this.#files = new Map(saved.files);
+    this.#sessions = new Set(saved.sessions);
   }
 
   /** @param offset offset of the history now */
-  save(offset: number): Promise<void> {
-    const text = JSON.stringify({
+  async save(offset: number): Promise<void> {
+    await this.#state?.save({
       offset,
       queries: this.#queries,
-      ...defined({ unfinished: this.unfinished }),
+      unfinished: this.unfinished,
       files: [...this.#files],
       sessions: [...this.#sessions],
-    } satisfies Saved);
-    return this.#inOrder(() => replaceFile(this.#path, text));
+    });
   }
 
   /** Adds a query to {@link queries}, unless one of them includes it. */

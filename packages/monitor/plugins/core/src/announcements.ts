@@ -1,7 +1,7 @@
 import { defineService } from '@aepkit/plugin';
 
 /** A notification that is not about a session. Its text must not contain content. */
-export interface Notice {
+export interface Announcement {
   /** `limit`: a usage limit is nearly or fully used. The `notify-on` setting selects by it. */
   readonly reason: 'limit';
   readonly title: string;
@@ -13,4 +13,6 @@ export interface Notice {
  * Sends a notification on every channel, unless the settings suppress it. Never throws.
  * `@aepkit/plugin-notify` provides it and can be turned off, so ask for it with `optional`.
  */
-export const NOTIFY = defineService<(notice: Notice) => void>('@aepkit/plugin-core/notify');
+export const NOTIFY = defineService<(announcement: Announcement) => void>(
+  '@aepkit/plugin-core/notify',
+);

@@ -1,0 +1,61 @@
+// The time by which sessions age. It follows the system clock in small steps and stands still
+// across a jump, which can be a holiday as well as a wrong date. So it may delete late, but never
+// much too early. It is kept in the history, where all collectors of a database share it.
+import type { History } from '@aepkit/history';
+
+const DAY_MS = 86_400_000;
+/** A longer time between two readings is a jump. */
+const MAX_STEP_MS = 7 * DAY_MS;
+
+/** The system time at the last reading. */
+const SEEN_AT = 'clock seen at';
+/** The trusted time at the last reading. */
+const TRUSTED_AT = 'clock trusted at';
+/** The trusted time at the last jump. */
+const JUMPED_AT = 'clock jumped at';
+
+/** Times in milliseconds since 1970. */
+export interface Reading {
+  readonly now: number;
+  /** At most `now`. */
+  readonly trusted: number;
+  readonly hasJumped: boolean;
+}
+
+/** Returns the best evidence of when a history was last used, if it has no reading yet. */
+export async function findLastUse(history: History): Promise<number> {
+  const seenAt = await history.checkpoint(SEEN_AT);
+  if (seenAt !== undefined) return seenAt;
+  const arrivals = (await history.senders()).map(({ arrivedAt }) => arrivedAt);
+  return arrivals.length === 0 ? Date.now() : Math.max(...arrivals);
+}
+
+interface ReadOptions {
+  /** How long sessions are kept, or Infinity. */
+  readonly keepMs: number;
+  /** Result of {@link findLastUse}, from before this collector stored anything. */
+  readonly lastUse: number;
+  /** Whether a person has confirmed the date. */
+  readonly isConfirmed: boolean;
+}
+
+/** Advances the trusted time. Call it regularly, and one call at a time. */
+export async function readClock(
+  history: History,
+  { keepMs, lastUse, isConfirmed }: ReadOptions,
+): Promise<Reading> {
+  const now = Date.now();
+  // `SEEN_AT` is read first and written last, so another collector can't see a jump as settled.
+  const seenAt = (await history.checkpoint(SEEN_AT)) ?? lastUse;
+  const before = (await history.checkpoint(TRUSTED_AT)) ?? seenAt;
+  const hasJumped = Math.abs(now - seenAt) > Math.min(keepMs, MAX_STEP_MS);
+  const advanced = Math.min(now, hasJumped ? before : before + now - seenAt);
+  if (hasJumped) await history.setCheckpoint(JUMPED_AT, advanced);
+
+  // By then, all sessions from before the jump have expired whichever date was right.
+  const isSettled = advanced - ((await history.checkpoint(JUMPED_AT)) ?? 0) > keepMs;
+  const trusted = isConfirmed || isSettled ? now : advanced;
+  await history.setCheckpoint(TRUSTED_AT, trusted);
+  await history.setCheckpoint(SEEN_AT, now);
+  return { now, trusted, hasJumped };
+}
