@@ -110,7 +110,10 @@ function readDocument(text: string, url: string): Discovery {
   // The size was limited while the response was read.
   const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
   if (!isObject(document)) throw invalid('is not a JSON object');
-  const { aep, endpoints, role, capabilities } = document;
+  const { aep, endpoints } = document;
+  // Many serializers write an absent member as null.
+  const role = document.role ?? undefined;
+  const capabilities = document.capabilities ?? undefined;
   if (
     !Array.isArray(aep) ||
     !aep.every((version): version is string => typeof version === 'string')
@@ -142,14 +145,25 @@ function resolve(
   url: string,
 ): string | undefined {
   const reference = own(endpoints, name);
-  if (reference === undefined) return undefined;
+  if (reference === undefined || reference === null) return undefined;
   if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
     throw invalid(`needs a URL reference as endpoints.${name}`);
   }
-  const { href, protocol } = new URL(reference, url);
+  const { href, protocol } = new URL(withPrefix(reference, endpoints, url), url);
   const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
   if (!allowed.test(protocol)) throw invalid(`has an endpoints.${name} with another scheme`);
   return href;
+}
+
+/**
+ * An endpoint behind a proxy may not know its path prefix. That shows if it calls itself `/events`
+ * although the document came from a longer path (O-30).
+ */
+function withPrefix(reference: string, { events }: JsonObject, url: string): string {
+  const { pathname } = new URL(url);
+  const isUnaware = events === '/events' && pathname.endsWith(events);
+  const isFromRoot = /^\/(?!\/)/.test(reference);
+  return isUnaware && isFromRoot ? pathname.slice(0, -events.length) + reference : reference;
 }
 
 function invalid(problem: string): ClientError {

@@ -93,8 +93,8 @@ export interface Receipt {
  * Sends Events in requests, one at a time, in the order of the calls.
  *
  * If there is no response, or its status is 408, 429 or 5xx, the same bytes are sent again, with
- * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch that
- * is too large (413) is split in two.
+ * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch is
+ * split in two if it is too large, or if the response doesn't say which Event is invalid.
  */
 export class BatchUploader {
   readonly #settings: UploaderSettings;
@@ -119,7 +119,7 @@ export class BatchUploader {
    * validated and serialised first.
    *
    * Throws {@link ClientError}. Its `accepted` is the number of Events that were accepted before
-   * the error. Later Events were not sent. Throws `EnvelopeError` for an invalid Event, and sends
+   * the error. Send the later ones again. Throws `EnvelopeError` for an invalid Event, and sends
    * nothing. After an error, later calls continue.
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
@@ -169,7 +169,7 @@ export class BatchUploader {
         this.#post(batch, attempt, deadline),
       );
       if (error === undefined) return attempt;
-      if (error.status === 413 && batch.lines.length > 1) {
+      if (batch.lines.length > 1 && needsSplitting(error)) {
         return attempt + (await this.#sendBatches(halve(batch), signal));
       }
       if (isAborted()) break;
@@ -216,7 +216,9 @@ export class BatchUploader {
     const problem = [reason, detail].filter((text) => text !== undefined).join(': ');
     // If the request had only one Event, that one is invalid.
     const onlyEvent = lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
-    const index = isCount(body.index) ? offset + body.index : onlyEvent;
+    const named =
+      isCount(body.index) && body.index < lines.length ? offset + body.index : undefined;
+    const index = onlyEvent ?? named;
     const versions = Array.isArray(body.versions)
       ? body.versions.filter((version) => typeof version === 'string')
       : undefined;
@@ -232,6 +234,15 @@ export class BatchUploader {
       retryAfterMs,
     });
   }
+}
+
+/**
+ * AEP-0003 §3.2 defines neither the report of a 207 nor the member that names an invalid line, so
+ * smaller requests are the only portable way to find that line. Resending the others is harmless.
+ */
+function needsSplitting({ status, reason, index }: ClientError): boolean {
+  if (status === 400) return reason === 'invalid-event' && index === undefined;
+  return status === 207 || status === 413;
 }
 
 /** Returns a short form of a string from the endpoint, without the token. */

@@ -7,7 +7,8 @@ import type { ResumeMode } from './resume-plan.js';
  * Reason why Events may be missing. `after` is the position in the {@link GapItem}.
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
- * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one.
+ * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one,
+ *   or the endpoint has no replay buffer.
  * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
  *   of other sessions may be missing.
  */

@@ -15,6 +15,9 @@ const BACKOFF = {
 /** Longest `Retry-After` that a client obeys. */
 const MAX_RETRY_AFTER_MS = 300_000;
 
+/** After an attempt that lasted this long, the delay starts over, even if nothing arrived. */
+const STABLE_MS = 30_000;
+
 /** Options of a {@link Reconnector}. */
 export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
@@ -28,6 +31,7 @@ export class Reconnector {
   readonly #options: Required<ReconnectOptions>;
   readonly #connect: () => void;
   #failures = 0;
+  #attemptStartedAt = performance.now();
   #cancel: (() => void) | undefined;
 
   /** Throws `RangeError` for invalid options. */
@@ -53,6 +57,7 @@ export class Reconnector {
    */
   schedule(retryAfterMs?: number): number {
     const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;
+    if (performance.now() - this.#attemptStartedAt >= STABLE_MS) this.reset();
     const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
     // Add a random delay. Otherwise all rejected clients would return at the same time.
     const requestedMs =
@@ -61,6 +66,7 @@ export class Reconnector {
         : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
     const delayMs = Math.max(requestedMs, backoffMs(this.#failures, { minMs, maxMs }));
     this.#failures += 1;
+    this.#attemptStartedAt = performance.now() + delayMs;
     this.#cancel = after(systemTimers, delayMs, this.#connect);
     return delayMs;
   }

@@ -91,8 +91,10 @@ function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOpt
   // A saved position also has a source, which must not be sent.
   const bare = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
   if (!resuming) {
+    // For an endpoint without `all`. No position lies before 0:0, so the Event there is missed.
+    const starts = Array.from(sessions ?? [], (session) => ({ session, epoch: 0, seq: 0 }));
     return from === 'all'
-      ? { positions: [], isComplete: false }
+      ? { positions: starts, isComplete: false }
       : { positions: from.map(bare), isComplete: true };
   }
   if (sessions === undefined) return { positions: positions.map(bare), isComplete: false };

@@ -36,8 +36,11 @@ export const STREAM_LIMITS = {
    * of our endpoints.
    */
   idleTimeoutMs: 45_000,
-  /** Time for a response, in milliseconds. Default: 15 s. */
-  connectTimeoutMs: 15_000,
+  /**
+   * Time for a response, in milliseconds. An endpoint may hold back the headers of an idle stream
+   * until its first heartbeat, up to 30 s (AEP-0003 §3.3). Default: 45 s.
+   */
+  connectTimeoutMs: 45_000,
   /** Maximum size of a message in bytes. Default: 4 MiB. */
   maxMessageBytes: 4_194_304,
 };

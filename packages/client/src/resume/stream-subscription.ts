@@ -17,7 +17,7 @@ import {
 import { Subscription, type SubscriptionStats } from './subscription.js';
 
 /** Statuses for a request that is malformed or too long. Only then can another request help. */
-const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 431]);
+const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 422, 431]);
 
 /**
  * A subscription that sends one request for each connection, and reads its response as a stream. It
@@ -105,7 +105,10 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     const result = await this.open(request, abort.signal).finally(cancelTimer);
     const isLate =
       abort.signal.aborted && result.type === 'closed' && result.reason === 'no-response';
-    return isLate ? { ...result, detail: 'no answer in time' } : result;
+    if (!isLate) return result;
+    // Heartbeats are optional, so this may have been an accepted stream with nothing to say.
+    this.markStarted();
+    return { ...result, detail: 'no answer in time' };
   }
 
   /** Reports the end of an attempt, and plans the next one. */

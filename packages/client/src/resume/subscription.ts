@@ -258,10 +258,15 @@ export abstract class Subscription<
   protected accept({ resume, unlisted }: ResumeRequest): void {
     // Only now is it clear that `all` was the problem, and not the filter.
     if (this.#isAllRejected) this.#isAllSupported = false;
-    this.#isResuming = true;
+    this.markStarted();
     this.#firstOpen.resolve(true);
     this.push({ type: 'open', resume });
     if (unlisted) this.push({ type: 'gap', reason: 'not-listed' });
+  }
+
+  /** From now on, a new connection has to make up for the break before it, or report a gap. */
+  protected markStarted(): void {
+    this.#isResuming = true;
   }
 
   /** Queues an Event, unless it is a duplicate. Returns whether it was new. */

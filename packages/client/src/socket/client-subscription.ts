@@ -136,6 +136,13 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     return true;
   }
 
+  /** A replay buffer is optional. Without one, `from` has no effect and no marker (AEP-0003 §5). */
+  #isReplayIgnored({ resume, unlisted }: ResumeRequest): boolean {
+    const hasBuffer = this.#connection.endpoint?.capabilities?.replay !== undefined;
+    // An `unlisted` request reports its own gap.
+    return !hasBuffer && resume !== 'live' && !unlisted;
+  }
+
   #handleFrame(frame: Frame): void {
     if (frame.type === 'replay-exhausted' && frame.sub === SUBSCRIPTION_ID) {
       this.receiveGapMarker({ session: frame.session, ...frame.earliest });
@@ -143,6 +150,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     if (this.#request === undefined) return;
     if (frame.type === 'subscribed' && frame.id === SUBSCRIPTION_ID) {
       this.accept(this.#request);
+      if (this.#isReplayIgnored(this.#request)) this.push({ type: 'gap', reason: 'not-stored' });
       if (frame.withheld === true) this.push({ type: 'withheld' });
       this.#request = undefined;
     } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {

@@ -8,7 +8,7 @@ const DOCUMENT = { aep: ['0.1'], endpoints: { events: '/events' } };
 
 async function read(
   document: unknown,
-  url = 'http://h:1/p/events',
+  url = 'http://h:1/events',
   options: DiscoverOptions = {},
 ): ReturnType<typeof discover> {
   const body = typeof document === 'string' ? document : JSON.stringify(document);
@@ -25,6 +25,16 @@ async function failure(promise: Promise<unknown>): Promise<ClientError> {
 }
 
 describe('discover', () => {
+  it('discover adds the prefix of a proxy that the endpoint does not know about', async () => {
+    const behindProxy = async (endpoints: object) =>
+      (await read({ aep: ['0.1'], endpoints, role: null }, 'http://h/p')).endpoints;
+    const expected = { events: 'http://h/p/events', socket: 'ws://h/p/socket' };
+    expect(await behindProxy({ events: '/events', socket: '/socket', stream: null })).toEqual(
+      expected,
+    );
+    expect(await behindProxy({ events: '/p/events', socket: '/p/socket' })).toEqual(expected);
+  });
+
   it('discover reads a whole document', async () => {
     const document = {
       aep: ['0.1', '0.2'],
@@ -33,7 +43,7 @@ describe('discover', () => {
       capabilities: { filters: ['attr-match'], replay: { buffer: 10, all: true } },
     };
     expect(await read(document)).toEqual({
-      url: 'http://h:1/p/events',
+      url: 'http://h:1/events',
       versions: ['0.1', '0.2'],
       role: 'collector',
       endpoints: {
@@ -60,7 +70,7 @@ describe('discover', () => {
       await discover('http://h/events', { fetch: () => Promise.resolve(moved) }),
     ).toMatchObject({
       url: 'https://elsewhere/x/events',
-      endpoints: { events: 'https://elsewhere/events' },
+      endpoints: { events: 'https://elsewhere/x/events' },
     });
     expect((await read({ aep: [], endpoints: { socket: 'https://h/socket' } })).endpoints).toEqual({
       socket: 'wss://h/socket',

@@ -263,6 +263,30 @@ describe('SseSubscription', () => {
       consumer.close();
     });
 
+    it('SseSubscription waits for headers that only come with the first heartbeat', async () => {
+      const { next, clock, items, consumer } = scripted();
+      const request = await next();
+      await clock.advance(31_000);
+      request.open();
+      await settle();
+      expect(items).toEqual([{ type: 'open', resume: 'live' }]);
+      consumer.close();
+    });
+
+    it('SseSubscription soon retries a stream that never answered, and reports the gap', async () => {
+      const { next, again, clock, of, consumer } = scripted();
+      let request = await next();
+      for (let attempt = 0; attempt < 3; attempt += 1) {
+        await clock.advance(45_000);
+        request = await again();
+      }
+      request.open();
+      await settle();
+      expect(of('closed').map(({ retryInMs }) => retryInMs)).toEqual([375, 375, 375]);
+      expect(of('gap')).toEqual([{ type: 'gap', reason: 'not-listed' }]);
+      consumer.close();
+    });
+
     it('SseSubscription repeats its first request if it never had a stream', async () => {
       const { next, again, consumer } = scripted({ filter: { agent: 'a1' } });
       (await next()).answer(503);

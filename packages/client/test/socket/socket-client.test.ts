@@ -414,13 +414,14 @@ describe('a subscription', () => {
     sockets[0]!.say(
       { type: 'error', id: 'events', code: 'invalid-filter', detail: 'first' },
       { type: 'error', id: 'events', code: 'limit-exceeded', detail: 'second' },
+      { type: 'error', id: 'events', code: 'invalid-filter', detail: 'third' },
     );
     sockets[1]!.say({ type: 'subscribed', id: 'events' }, s1(0));
     await bad.done;
     expect(bad.items).toEqual([{ type: 'rejected', code: 'invalid-filter', detail: 'first' }]);
     expect(good.types()).toEqual(['open', 'event']);
     expect(sockets.map((socket) => socket.frames('subscribe').map(({ from }) => from))).toEqual([
-      ['all', undefined],
+      ['all', [{ session: 's2', epoch: 0, seq: 0 }], undefined],
       [undefined],
     ]);
     await client.close();

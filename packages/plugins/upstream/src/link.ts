@@ -224,7 +224,11 @@ export class Link {
     this.#counts.gaps += 1;
     const count = this.#counts.gaps;
     if (count <= MAX_LOGGED_GAPS) {
-      this.#log('warn', 'Events are missing, because the upstream has dropped them', {
+      const message =
+        session === undefined
+          ? 'Events may be missing, because the upstream cannot replay all its sessions'
+          : 'Events are missing, because the upstream has dropped them';
+      this.#log('warn', message, {
         reason,
         session: session?.slice(0, MAX_LOGGED_CHARS),
         earliest,
