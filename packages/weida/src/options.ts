@@ -106,11 +106,6 @@ export interface ConnectOptions extends CommonOptions {
   readonly ordering?: 'detect' | 'reassemble' | undefined;
   /** The user that the server of a Unix socket must run as. Default: any user. */
   readonly serverUid?: number | undefined;
-  /**
-   * `plain` is for old servers that do not mark the end of a payload. It cannot always tell a cut
-   * payload from a whole one. Default: `chunks`.
-   */
-  readonly framing?: 'chunks' | 'plain' | undefined;
   /** Called when a connection starts or ends. It must not throw. */
   readonly onStatus?: ((status: Status) => void) | undefined;
 }

@@ -71,9 +71,6 @@ interface Call {
  *   an invalid option
  */
 export function connect(address: string, options: ConnectOptions = {}): Peer {
-  if (![undefined, 'chunks', 'plain'].includes(options.framing)) {
-    throw new RangeError('framing must be chunks or plain');
-  }
   const guarantees = toGuarantees(options, options.ordering);
   const settings = resolveSettings(options, { offered: guarantees, required: guarantees });
   return new Peer(createConnector(address, settings));

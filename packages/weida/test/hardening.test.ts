@@ -254,7 +254,7 @@ describe('hostile clients after HELLO', () => {
 
 describe('bytes of the server', () => {
   it('server sends one reply per connection in the form of the client, whatever length was announced [W-013, W-211, W-351, W-356]', async () => {
-    const { path, client } = await pair();
+    const { path } = await pair();
     const reply = { kind: 'DATA', contentLen: 1 } as const;
     const request = data('/echo', { contentLen: 2n ** 60n });
     expect(
@@ -264,7 +264,6 @@ describe('bytes of the server', () => {
     const transfer = old.open(request, 'a');
     transfer.socket.end();
     expect([await transfer.ended(), old.control.bytes[16]]).toEqual([plain(reply, 'a'), 0x57]);
-    expect(await textOf(client({ framing: 'plain' }).request('/echo', 'x'))).toBe('x');
   });
 
   it('one-way paths write nothing back, and read a rejected payload to its end [W-017, W-019, W-058, W-059, W-391]', async () => {

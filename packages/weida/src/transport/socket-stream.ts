@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 
+import { after, backgroundTimers } from '@aepkit/utils';
 import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, type WeidaError } from '../errors.js';
@@ -22,7 +23,26 @@ const FIN = encodePipeChunk({ type: 'fin' });
  * Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream
  * with 0x57.
  */
-const detectFraming = (bytes: Uint8Array): Framing => ((bytes[0] ?? 0) > 2 ? 'plain' : 'chunks');
+export const detectFraming = (bytes: Uint8Array): Framing =>
+  (bytes[0] ?? 0) > 2 ? 'plain' : 'chunks';
+
+/** Interval between checks that a peer with a half-closed control socket is still there. */
+const PROBE_INTERVAL_MS = 1000;
+
+/**
+ * Calls back when the peer at a control socket is gone. In plain framing, a peer may shut down its
+ * direction just to finish its HELLO (weida §2.2). After that, only a failing write shows its end.
+ */
+export function onPeerGone(socket: Socket, mayBeFin: () => boolean, callback: () => void): void {
+  const probe = (): void => {
+    if (socket.destroyed) return;
+    socket.write(NOTHING);
+    after(backgroundTimers, PROBE_INTERVAL_MS, probe);
+  };
+  const onEnd = (): void => (mayBeFin() ? probe() : callback());
+  socket.on('end', onEnd).on('error', callback);
+  if (socket.readableEnded) onEnd();
+}
 
 /** Returns the bytes for one write. Unlike `encodePipeChunk`, it copies the payload only once. */
 export function toWire(

@@ -11,12 +11,19 @@ import { createConnection, type Socket } from 'node:net';
 import { backgroundTimers, delay } from '@aepkit/utils';
 import { encodeLocalPreamble, GROUP_TOKEN_BYTES, type StreamRole } from '@aepkit/weida-codec';
 
-import { ignoreError, WeidaError } from '../errors.js';
+import { ignoreError, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type UnixPeer } from './link.js';
 import { endOfBurst, nextReplacementTick } from './pacing.js';
-import { type Framing, SocketStream, toWire } from './socket-stream.js';
+import {
+  detectFraming,
+  type Framing,
+  NOTHING,
+  onPeerGone,
+  SocketStream,
+  toWire,
+} from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 
@@ -110,10 +117,11 @@ class ClientLink extends Link {
   readonly wrapsReports = false;
   /** Only servers use `tryOpen`. A client uses `open`. */
   readonly canOpen = false;
-  readonly #control: Connection;
-  readonly #helloStream: SocketStream;
+  #control: Connection;
+  /** Set when the framing is known. */
+  #helloStream: SocketStream | undefined;
   readonly #openSocket: () => Promise<Connection>;
-  readonly #framing: Framing = this.settings.options.framing ?? 'chunks';
+  #framing: Framing = 'chunks';
   readonly #parked = new Set<Socket>();
   /**
    * Limits parked and used reverse connections, so that unread messages leave slots for the CREDIT
@@ -121,12 +129,11 @@ class ClientLink extends Link {
    */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
-  #token = Buffer.alloc(0);
+  #token: Uint8Array = NOTHING;
 
   constructor(control: Connection, open: () => Promise<Connection>, settings: Settings) {
     super(settings, control.identity);
     this.#control = control;
-    this.#helloStream = new SocketStream(control.socket, 'control', settings, this.#framing);
     this.#openSocket = open;
     this.#reverseSlots = new Semaphore(
       Math.max(settings.maxParkedReverse, Math.floor(settings.maxLocalStreams / 2)),
@@ -134,24 +141,68 @@ class ClientLink extends Link {
   }
 
   start(handler: LinkHandler, hello: Uint8Array): void {
-    const { socket } = this.#control;
-    // Wait a tick, because the last messages of the server may be ready on parked connections.
-    const onGone = (): unknown => setImmediate(() => this.end(new WeidaError('connection-lost')));
     this.handler = handler;
-    this.#control.onBytes = (bytes) => {
-      // The server sends the token and then its HELLO. We send ours when the token is complete.
-      const missing = GROUP_TOKEN_BYTES - this.#token.length;
-      this.#token = Buffer.concat([this.#token, bytes.subarray(0, missing)]);
-      if (missing > 0 && bytes.length >= missing) {
-        socket.write(toWire(this.#framing, [hello], 'fin'));
-      }
-      this.#helloStream.push(bytes.subarray(missing));
+    this.#greet(hello, 'chunks');
+  }
+
+  /**
+   * Exchanges HELLO in the framing of the server. If its HELLO doesn't come with the token, it may
+   * be waiting for ours, as our own server does. So we guess, and redial if chunks were wrong.
+   */
+  #greet(hello: Uint8Array, guess: Framing): void {
+    const control = this.#control;
+    const { socket } = control;
+    let received = Buffer.alloc(0);
+    let sent: Framing | undefined;
+    let isAbandoned = false;
+    const redial = (): void => {
+      if (isAbandoned) return;
+      isAbandoned = true;
+      void this.#redial(hello);
     };
-    socket
-      .on('end', onGone)
-      .on('error', onGone)
-      .write(encodeLocalPreamble({ role: 'control' }));
-    handler.onStream(this.#helloStream);
+
+    control.onBytes = (bytes) => {
+      received = Buffer.concat([received, bytes]);
+      if (received.length < GROUP_TOKEN_BYTES) return;
+      const rest = received.subarray(GROUP_TOKEN_BYTES);
+      const theirs = rest.length === 0 ? undefined : detectFraming(rest);
+      if (sent === undefined) {
+        sent = theirs ?? guess;
+        socket.write(toWire(sent, [hello], 'fin'));
+      }
+      if (theirs === 'plain' && sent === 'chunks') redial();
+      else if (theirs !== undefined) this.#readHello(received, sent);
+    };
+
+    const onGone = (): void => {
+      // A plain server that reads first hangs up on chunks.
+      if (sent === 'chunks' && this.#helloStream === undefined) redial();
+      // Wait a tick, because the last messages of the server may be ready on parked connections.
+      else setImmediate(() => this.end(new WeidaError('connection-lost')));
+    };
+    onPeerGone(socket, () => this.#helloStream?.framing === 'plain', onGone);
+    socket.write(encodeLocalPreamble({ role: 'control' }));
+  }
+
+  async #redial(hello: Uint8Array): Promise<void> {
+    this.#control.socket.destroy();
+    try {
+      this.#control = await this.#openSocket();
+      if (this.endReason === undefined) this.#greet(hello, 'plain');
+      else this.#control.socket.destroy();
+    } catch (error) {
+      this.end(toWeidaError(error));
+    }
+  }
+
+  /** `received` is the token and the start of the server's HELLO. */
+  #readHello(received: Buffer, framing: Framing): void {
+    this.#token = received.subarray(0, GROUP_TOKEN_BYTES);
+    this.#framing = framing;
+    const stream = this.#createSocketStream(this.#control, 'control');
+    this.#helloStream = stream;
+    stream.push(received.subarray(GROUP_TOKEN_BYTES));
+    this.handler?.onStream(stream);
   }
 
   override async expectStreams(): Promise<void> {
@@ -181,7 +232,8 @@ class ClientLink extends Link {
   }
 
   protected disconnect(reason: WeidaError): void {
-    this.#helloStream.disconnect(this.#parked, reason);
+    this.#control.socket.destroy();
+    this.#helloStream?.disconnect(this.#parked, reason);
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {

@@ -29,7 +29,7 @@ import { Link, type LinkHandler, type StopListening, type UnixPeer } from './lin
 import { OpenQueue } from './open-queue.js';
 import { endOfBurst } from './pacing.js';
 import { bindSocketFile } from './socket-file.js';
-import { NOTHING, SocketStream, toWire } from './socket-stream.js';
+import { NOTHING, onPeerGone, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify } from './system-calls.js';
 
@@ -268,6 +268,8 @@ class ServerLink extends Link implements LocalGroup {
    * only one socket waits, since each keeps a file descriptor.
    */
   #hasDelayedClose = false;
+  /** Once the client has sent a transfer, a half-close is a goodbye and not the end of HELLO. */
+  #isUsed = false;
 
   constructor(control: PendingSocket, settings: Settings, identity: UnixPeer) {
     super(settings, identity);
@@ -290,16 +292,17 @@ class ServerLink extends Link implements LocalGroup {
     // error (OPEN-20).
     const onGone = (): void => this.end(new WeidaError('shutdown'));
     this.handler = handler;
-    socket.on('end', onGone).on('error', onGone).write(this.token);
+    socket.write(this.token);
     // Our HELLO must have the framing of the client, so wait for its first bytes.
     this.#helloStream.onFirstBytes = (framing) => socket.write(toWire(framing, [hello], 'fin'));
     feed(this.#helloStream, this.#control);
     handler.onStream(this.#helloStream);
-    if (socket.readableEnded) onGone();
+    onPeerGone(socket, () => this.#helloStream.framing === 'plain' && !this.#isUsed, onGone);
   }
 
   /** Takes a transfer connection that has a slot. */
   add(pending: PendingSocket): void {
+    this.#isUsed = true;
     const stream = this.releaseSlotOnClose(
       new SocketStream(pending.socket, 'transfer', this.settings),
     );
