@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
-import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
+import { canonicalJson, createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
+import { BoundedMap, defined, ignoreErrors, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
 import {
@@ -17,9 +17,17 @@ import {
 } from './consumer-subscription.js';
 import { ConsumerError, MessageError, readWireError, type WireError, wireError } from './errors.js';
 import type { FilterSource } from './filter.js';
-import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION } from './message.js';
 import {
-  agreedHeartbeat,
+  isControlType,
+  isDeliveryMode,
+  type Message,
+  MESSAGE_VERSION,
+  SPEC_VERSION,
+  type Version,
+  versionOf,
+} from './message.js';
+import {
+  answeredId,
   createMessage,
   createMessageId,
   type Heartbeat,
@@ -30,7 +38,13 @@ import {
   rejectionMessage,
   type SessionState,
   startHeartbeat,
+  statedHeartbeat,
 } from './peer.js';
+
+/** Until the producer has stated its version, we state both. It ignores the unknown member (C8). */
+const BOTH_VERSIONS: Version = { aep_version: MESSAGE_VERSION, spec_version: SPEC_VERSION };
+/** A producer cannot make us send heartbeats more often than this. */
+const MIN_HEARTBEAT_MS = 100;
 
 /**
  * Result of a control message: an item to report, `handled` if none is left to report, or
@@ -63,6 +77,7 @@ export class SubscriptionConsumer {
   readonly #subscriptions = new Set<TrackedSubscription>();
   #state: SessionState = 'closed';
   #sessionId: string | undefined;
+  #version = BOTH_VERSIONS;
   #heartbeat: Heartbeat | undefined;
   readonly #sessionEnd = new Wakeup();
 
@@ -100,6 +115,7 @@ export class SubscriptionConsumer {
     const { heartbeatIntervalMs } = this.#settings;
     this.#sessionId = `sess_${createId()}`;
     this.#state = 'opened';
+    this.#version = BOTH_VERSIONS;
     const capabilities =
       heartbeatIntervalMs > 0
         ? { capabilities: { heartbeat_interval_ms: heartbeatIntervalMs } }
@@ -218,6 +234,7 @@ export class SubscriptionConsumer {
       return { type: 'bad', error: parsed, detail: parsed.message };
     }
     this.#heartbeat?.heard();
+    if (parsed.type === 'session.ready') this.#version = versionOf(parsed) ?? this.#version;
     // An event can name the session in which it occurred, so its session id is not checked (S-O27).
     if (!isControlType(parsed.type)) return this.#handleEvent(parsed, input);
     const isForThisSession =
@@ -322,10 +339,13 @@ export class SubscriptionConsumer {
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
       case 'event.dead_lettered':
-        subscription?.giveUp(eventId);
+        // Naming the subscription is only recommended.
+        for (const each of subscription === undefined ? this.#subscriptions : [subscription]) {
+          each.giveUp(eventId);
+        }
         return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
-        const messageId = ownString(payload, 'acknowledged_event_id');
+        const messageId = answeredId(message);
         const request = this.#find(
           ({ requestId, state }) => requestId === messageId && state === 'requested',
         );
@@ -359,12 +379,16 @@ export class SubscriptionConsumer {
     this.#state = 'ready';
     const { heartbeatIntervalMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
-    const intervalMs = agreedHeartbeat(heartbeatIntervalMs, payload);
+    const statedMs = statedHeartbeat(payload);
     const beat = (): void =>
       this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
-    if (intervalMs > 0) {
-      this.#heartbeat = startHeartbeat(intervalMs, beat, (error) =>
-        this.#endSession('error', { error }),
+    // The producer may drop us without heartbeats, but we only expect its own if we asked for them.
+    if (statedMs > 0) {
+      this.#heartbeat = startHeartbeat(
+        Math.max(statedMs, MIN_HEARTBEAT_MS),
+        beat,
+        (error) => this.#endSession('error', { error }),
+        heartbeatIntervalMs > 0 ? Math.max(statedMs, heartbeatIntervalMs) : Infinity,
       );
     }
     onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });
@@ -378,14 +402,16 @@ export class SubscriptionConsumer {
 
   #request(subscription: TrackedSubscription): void {
     if (this.#state !== 'ready') return;
-    const { cursor, filter } = subscription;
     subscription.resumed = subscription.state === 'ended';
-    subscription.isReplaying = cursor !== undefined;
+    subscription.isReplaying = subscription.cursor !== undefined;
     subscription.state = 'requested';
-    const payload = { ...filter.source, ...defined({ from_cursor: cursor }) } as Message['payload'];
     // Store the id first: a transport in the same process can answer before `send` returns.
     subscription.requestId = createMessageId();
-    this.#send({ id: subscription.requestId, type: 'subscription.requested', payload });
+    this.#send({
+      id: subscription.requestId,
+      type: 'subscription.requested',
+      payload: requestOf(subscription),
+    });
   }
 
   #handleCreated(message: Message): Outcome {
@@ -427,11 +453,17 @@ export class SubscriptionConsumer {
     return item;
   }
 
-  /** Returns the subscription whose request a message answers (S-O20). */
-  #findRequester({ causation_id: cause }: Message): TrackedSubscription | undefined {
-    return this.#find(
-      ({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined,
+  /**
+   * Returns the subscription whose request a message answers. `causation_id` is only recommended
+   * (S-O20), so the fallbacks are the echoed filter, and then the oldest request.
+   */
+  #findRequester({ causation_id: cause, payload }: Message): TrackedSubscription | undefined {
+    const waiting = [...this.#subscriptions].filter(
+      ({ id, requestId }) => requestId !== undefined && id === undefined,
     );
+    if (cause !== undefined) return waiting.find(({ requestId }) => requestId === cause);
+    const echoed = ignoreErrors(() => canonicalJson(own(payload, 'filter') ?? null));
+    return waiting.find((each) => canonicalJson(requestOf(each)) === echoed) ?? waiting[0];
   }
 
   #find(test: (subscription: TrackedSubscription) => boolean): TrackedSubscription | undefined {
@@ -474,13 +506,17 @@ export class SubscriptionConsumer {
   /** Sends a message in the session, unless it has ended. */
   #send(outgoing: Outgoing): void {
     if (isFinal(this.#state)) return;
-    const message = createMessage(this.#settings, {
+    const message = createMessage(this.#settings, this.#version, {
       target: this.#settings.target,
       session_id: this.#sessionId,
       ...outgoing,
     });
     this.#settings.send(JSON.stringify(message));
   }
+}
+
+function requestOf({ filter, cursor }: ConsumerSubscription): JsonValue {
+  return { ...filter.source, ...defined({ from_cursor: cursor }) } as JsonValue;
 }
 
 function ownNumber(payload: JsonValue, name: string): number | undefined {

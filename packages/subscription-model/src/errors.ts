@@ -55,7 +55,7 @@ export class FilterError extends CodedError<FilterErrorCode> {
  * - `invalid-json`: the text is not valid JSON or UTF-8, is nested too deeply, or has duplicate
  *   members or half a surrogate pair.
  * - `not-an-object`: the JSON value is not an object.
- * - `unsupported-version`: `aep_version` is another version.
+ * - `unsupported-version`: `aep_version` or `spec_version` is another version.
  * - `missing-field`: a required field is missing.
  * - `invalid-field`: the value of a field is not allowed.
  * - `invalid-type`: `type` does not consist of at least two lower-case segments with dots between
@@ -68,7 +68,9 @@ export type MessageErrorCode = keyof typeof MESSAGE_WIRE_CODES;
  * message.
  */
 export type MessageParts = Readonly<
-  Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>
+  Partial<
+    Record<'aep_version' | 'spec_version' | 'id' | 'type' | 'session_id' | 'correlation_id', string>
+  >
 >;
 
 /** Thrown if a string or value is not a message of this draft. */

@@ -4,7 +4,7 @@
 import { JsonEditor } from '@aepkit/utils';
 
 import type { StreamEntry } from './event-stream.js';
-import type { DeliveryMode } from './message.js';
+import type { DeliveryMode, Version } from './message.js';
 
 /**
  * Encodes deliveries. It caches the results for the latest event, because all its consumers get it
@@ -16,25 +16,40 @@ export class DeliveryEncoder {
 
   /**
    * Returns the text of an event with `mode`, `sequence` and `cursor` of this delivery. Other
-   * members of a published `delivery` stay (S-O36).
+   * members of a published `delivery` stay (S-O36). The version becomes that of the consumer.
    */
-  encode(entry: StreamEntry, mode: DeliveryMode, cursor: string | undefined): string {
+  encode(
+    entry: StreamEntry,
+    mode: DeliveryMode,
+    cursor: string | undefined,
+    version: Version,
+  ): string {
     if (this.#entry !== entry) this.#texts.clear();
     this.#entry = entry;
     // An entry has only one cursor, so the key needs only its presence.
-    const key = cursor === undefined ? `${mode} without cursor` : mode;
+    const key = `${mode} ${String(cursor === undefined)} ${version.spec_version ?? ''}`;
     const cached = this.#texts.get(key);
     if (cached !== undefined) return cached;
     const { message, text, sequence } = entry;
     const { mode: _mode, sequence: _sequence, cursor: _cursor, ...others } = message.delivery ?? {};
     const delivery = { ...others, mode, sequence, cursor };
-    const encoded =
+    const json =
       text === undefined
         ? JSON.stringify({ ...message, delivery })
         : withMember(text(), 'delivery', JSON.stringify(delivery));
+    const hasVersion =
+      message.aep_version === version.aep_version && message.spec_version === version.spec_version;
+    const encoded = hasVersion ? json : withVersion(json, version);
     this.#texts.set(key, encoded);
     return encoded;
   }
+}
+
+function withVersion(text: string, version: Version): string {
+  const editor = new JsonEditor(text);
+  editor.filter('{', (member) => member !== 'aep_version' && member !== 'spec_version');
+  for (const [name, value] of Object.entries(version)) editor.append(name, JSON.stringify(value));
+  return editor.result();
 }
 
 /**

@@ -42,8 +42,32 @@ export function strongestMode(
   return DELIVERY_MODES.findLast(isUsed) ?? 'best_effort';
 }
 
-/** Value of `aep_version` in all messages of this draft (C1). */
+/** Value of `aep_version` (C1). */
 export const MESSAGE_VERSION = '0.1';
+/** Latest value of `spec_version`, which replaced `aep_version` in Harmovela (C8). */
+export const SPEC_VERSION = '0.2';
+
+/** The member in which a peer states its version, ready to be spread into a message (C8). */
+export type Version = Pick<Message, 'aep_version' | 'spec_version'>;
+
+/** The version of peers that haven't stated one. */
+export const DEFAULT_VERSION: Version = { aep_version: MESSAGE_VERSION };
+
+/** Returns the versions that we accept in the same member as this one. */
+export function supportedVersions({ spec_version }: Version): readonly string[] {
+  return spec_version === undefined ? [MESSAGE_VERSION] : [MESSAGE_VERSION, SPEC_VERSION];
+}
+
+/** Returns the version in which to answer a message, even an invalid one, if it states any. */
+export function versionOf(message: object): Version | undefined {
+  if (own(message, 'aep_version') !== undefined) return DEFAULT_VERSION;
+  const stated = own(message, 'spec_version');
+  if (stated === undefined) return undefined;
+  return { spec_version: stated === MESSAGE_VERSION ? stated : SPEC_VERSION };
+}
+
+/** Our name in `capabilities.features` for always ending a replay with `event.replayed` (C4). */
+export const REPLAY_REPORT = 'replay_report';
 
 /** `delivery` of a message (C1). Other members, such as `retry`, are kept. */
 export interface Delivery {
@@ -56,9 +80,11 @@ export interface Delivery {
   readonly [other: string]: JsonValue | undefined;
 }
 
-/** A message of the draft with `aep_version` (C1). Not an Event of `@aepkit/envelope`. */
+/** A message of the draft (C1). Not an Event of `@aepkit/envelope`. */
 export interface Message {
-  readonly aep_version: typeof MESSAGE_VERSION;
+  /** A message has this member or `spec_version`. If it has both, this one counts. */
+  readonly aep_version?: typeof MESSAGE_VERSION;
+  readonly spec_version?: typeof MESSAGE_VERSION | typeof SPEC_VERSION;
   readonly id: string;
   readonly type: string;
   readonly source: string;
@@ -186,8 +212,11 @@ export function checkMessage(value: unknown): Message {
   };
 
   // Check the version first, because another one can have other fields.
-  if (requireString('aep_version') !== MESSAGE_VERSION) {
-    reject('unsupported-version', 'aep_version', `aep_version must be ${MESSAGE_VERSION}`);
+  const version = versionOf(value) ?? DEFAULT_VERSION;
+  const member = version.spec_version === undefined ? 'aep_version' : 'spec_version';
+  const supported = supportedVersions(version);
+  if (!supported.includes(requireString(member))) {
+    reject('unsupported-version', member, `${member} must be ${supported.join(' or ')}`);
   }
   requireString('id');
   if (!TYPE.test(requireString('type'))) {
@@ -234,5 +263,5 @@ function readableParts(value: JsonObject): MessageParts {
   const names = ['id', 'type', 'session_id', 'correlation_id'].filter(
     (name) => (ownString(value, name) ?? '') !== '',
   );
-  return Object.fromEntries(names.map((name) => [name, value[name]]));
+  return { ...versionOf(value), ...Object.fromEntries(names.map((name) => [name, value[name]])) };
 }

@@ -10,15 +10,11 @@ import {
   defined,
   MAX_TIMER_MS,
   own,
+  ownString,
 } from '@aepkit/utils';
 
 import { MessageError, type WireError, wireError } from './errors.js';
-import {
-  DEFAULT_MAX_MESSAGE_BYTES,
-  type Message,
-  MESSAGE_VERSION,
-  parseMessage,
-} from './message.js';
+import { DEFAULT_MAX_MESSAGE_BYTES, type Message, parseMessage, type Version } from './message.js';
 
 /** Options of both producers and consumers. */
 export interface PeerOptions {
@@ -26,7 +22,7 @@ export interface PeerOptions {
   readonly source: string;
   /**
    * Time between heartbeats in milliseconds. They are only sent if the other side wants them too.
-   * Default: 0, which turns them off.
+   * Default: 0, for none. A consumer still sends them to a producer that asks for them.
    */
   readonly heartbeatIntervalMs?: number;
   /**
@@ -81,10 +77,11 @@ export const createMessageId = (): string => `evt_${createId()}`;
  */
 export function createMessage(
   { source }: PeerOptions,
+  version: Version,
   outgoing: Outgoing,
-): Pick<Message, 'aep_version' | 'id' | 'source' | 'created_at'> & Outgoing {
+): Version & Pick<Message, 'id' | 'source' | 'created_at'> & Outgoing {
   return {
-    aep_version: MESSAGE_VERSION,
+    ...version,
     id: createMessageId(),
     source,
     created_at: new Date().toISOString(),
@@ -102,6 +99,11 @@ export function rejectionMessage(id: string | undefined, error: WireError): Outg
     payload: defined({ acknowledged_event_id: id, error: { ...error } }),
     causation_id: id,
   };
+}
+
+/** Returns the id of the message that an `event.acknowledged` or `event.rejected` answers (C4). */
+export function answeredId({ payload, causation_id }: Message): string | undefined {
+  return ownString(payload, 'acknowledged_event_id') ?? causation_id;
 }
 
 /** Received data: the text or bytes of one message, or a description of a transport error. */
@@ -138,14 +140,19 @@ export function schedule(ms: number, callback: () => void): () => void {
   return () => cancel();
 }
 
+/** Returns the heartbeat interval in the payload of a peer in milliseconds, or 0 for none (C2). */
+export function statedHeartbeat(payload: JsonValue): number {
+  const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
+  return typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0 ? theirs : 0;
+}
+
 /**
  * Returns the slower of our heartbeat interval and the one in the payload of a peer, or 0 if one
  * side has none (C2).
  */
 export function agreedHeartbeat(ours: number, payload: JsonValue): number {
-  const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
-  const isValid = typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0;
-  return ours > 0 && isValid ? Math.max(ours, theirs) : 0;
+  const theirs = statedHeartbeat(payload);
+  return ours > 0 && theirs > 0 ? Math.max(ours, theirs) : 0;
 }
 
 /** The heartbeats of a session. */
@@ -156,15 +163,16 @@ export interface Heartbeat {
 }
 
 /**
- * Calls `send` after each interval, and `onSilence` if the peer was silent for three of them (C2).
+ * Calls `send` after each interval, and `onSilence` if the peer has missed three of its own (C2).
  */
 export function startHeartbeat(
   intervalMs: number,
   send: () => void,
   onSilence: (error: WireError) => void,
+  peerIntervalMs: number = intervalMs,
 ): Heartbeat {
   const watch = (): (() => void) =>
-    schedule(intervalMs * MISSED_HEARTBEATS, () =>
+    schedule(peerIntervalMs * MISSED_HEARTBEATS, () =>
       onSilence(wireError('session_timeout', 'three heartbeats are missing')),
     );
   const beat = (): void => {

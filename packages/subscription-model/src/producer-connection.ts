@@ -3,7 +3,14 @@ import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';
-import { isControlType, type Message, MESSAGE_VERSION } from './message.js';
+import {
+  DEFAULT_VERSION,
+  isControlType,
+  type Message,
+  supportedVersions,
+  type Version,
+  versionOf,
+} from './message.js';
 import {
   createMessage,
   type Incoming,
@@ -57,6 +64,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   readonly replay: boolean;
   /** Its sessions. Ended ones stay, so that their ids cannot be used again. */
   readonly sessions: Map<string, ProducerSession> = new Map<string, ProducerSession>();
+  version: Version = DEFAULT_VERSION;
   closed = false;
   /** Total size of the filters of its subscriptions and pending requests. */
   filterBytes = 0;
@@ -86,10 +94,12 @@ export class ConnectionCore implements ProducerConnection, Link {
       return;
     }
     const parsed = parseIncoming(input, this.#core.settings);
+    this.version =
+      versionOf(parsed instanceof MessageError ? parsed.parts : parsed) ?? this.version;
     if (parsed instanceof MessageError) {
       const details =
         parsed.wireCode === 'unsupported_version'
-          ? { supported: [MESSAGE_VERSION] }
+          ? { supported: supportedVersions(this.version) }
           : { reason: parsed.code, path: parsed.path };
       this.reject(parsed.parts, wireError(parsed.wireCode, parsed.message, details));
     } else {
@@ -128,7 +138,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   send(outgoing: Outgoing): void {
     if (this.#isFull) this.#backlog += 1;
     if (this.#backlog > this.#core.settings.maxControlBacklog) this.fail({ type: 'overloaded' });
-    else this.sendText(JSON.stringify(createMessage(this.#core.settings, outgoing)));
+    else this.sendText(JSON.stringify(createMessage(this.#core.settings, this.version, outgoing)));
   }
 
   sendText(text: string): void {
@@ -161,7 +171,7 @@ export class ConnectionCore implements ProducerConnection, Link {
     const id =
       message.session_id ??
       (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
-    const session = id === undefined ? undefined : this.sessions.get(id);
+    const session = id === undefined ? this.#onlySession() : this.sessions.get(id);
     // An event may come without a session. A control message needs one.
     const isControl = isControlType(message.type);
     if (session === undefined && (isControl || id !== undefined)) {
@@ -178,6 +188,12 @@ export class ConnectionCore implements ProducerConnection, Link {
     return undefined;
   }
 
+  /** `session_id` is optional (C1), and a consumer with a single session has no need for it. */
+  #onlySession(): ProducerSession | undefined {
+    const open = [...this.sessions.values()].filter(({ ended }) => !ended);
+    return open.length === 1 ? open[0] : undefined;
+  }
+
   /** Opens a session, or returns why it cannot. */
   #open(message: Message): WireError | undefined {
     const id = ownString(message.payload, 'session_id') ?? '';
@@ -189,9 +205,10 @@ export class ConnectionCore implements ProducerConnection, Link {
         'the payload must have version and the session_id of the message',
       );
     }
-    if (version !== MESSAGE_VERSION) {
-      return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, {
-        supported: [MESSAGE_VERSION],
+    const supported = supportedVersions(this.version);
+    if (!supported.includes(version)) {
+      return wireError('unsupported_version', `version must be ${supported.join(' or ')}`, {
+        supported,
       });
     }
     // The id and the source are stored for as long as the connection exists.

@@ -6,9 +6,16 @@ import { compileFilter } from './compile-filter.js';
 import { FilterError, readWireError, type WireError, wireError } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import type { Filter } from './filter.js';
-import { type DeliveryMode, effectiveMode, type Message, MESSAGE_VERSION } from './message.js';
+import {
+  type DeliveryMode,
+  effectiveMode,
+  type Message,
+  REPLAY_REPORT,
+  SPEC_VERSION,
+} from './message.js';
 import {
   agreedHeartbeat,
+  answeredId,
   type Heartbeat,
   type Outgoing,
   schedule,
@@ -152,6 +159,8 @@ export class ProducerSession implements Session {
         this.#checkReady(message);
         break;
       case 'session.heartbeat':
+      case 'capabilities.declared':
+      case 'capabilities.changed':
         break;
       case 'session.closed':
       case 'session.error':
@@ -179,8 +188,9 @@ export class ProducerSession implements Session {
   }
 
   /** Handles `event.acknowledged` and `event.rejected` (C4). */
-  #settleEvent({ type, payload }: Message): void {
-    const id = ownString(payload, 'acknowledged_event_id');
+  #settleEvent(message: Message): void {
+    const { type, payload } = message;
+    const id = answeredId(message);
     if (id === undefined) this.core.counts.ignored += 1;
     else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
     else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
@@ -207,19 +217,20 @@ export class ProducerSession implements Session {
   }
 
   #capabilities(heartbeatIntervalMs: number): JsonObject {
+    const { version } = this.link;
     return {
-      protocol: 'aep',
-      aep_version: MESSAGE_VERSION,
+      protocol: version.spec_version === SPEC_VERSION ? 'harmovela' : 'aep',
+      ...version,
       transports: [this.link.options.transport],
       delivery_modes: this.#modes(),
-      features: this.link.replay ? ['replay'] : [],
+      features: this.link.replay ? ['replay', REPLAY_REPORT] : [],
       heartbeat_interval_ms: heartbeatIntervalMs,
     };
   }
 
   sendEvent(entry: StreamEntry, mode: DeliveryMode): void {
     const cursor = this.link.replay && entry.stored ? entry.cursor : undefined;
-    this.link.sendText(this.core.encoder.encode(entry, mode, cursor));
+    this.link.sendText(this.core.encoder.encode(entry, mode, cursor, this.link.version));
   }
 
   send(outgoing: Outgoing): void {

@@ -4,7 +4,7 @@
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
-import type { DeliveryMode, Message } from './message.js';
+import type { DeliveryMode, Message, Version } from './message.js';
 import type { DeliveryEncoder } from './message-text.js';
 import type { Outgoing } from './peer.js';
 import type { ProducerIncident, ProducerSettings } from './producer-options.js';
@@ -28,6 +28,8 @@ export interface Link {
   readonly options: { readonly transport: string; readonly identity?: unknown };
   /** Whether the transport supports cursors. */
   readonly replay: boolean;
+  /** The version that the consumer stated last. All messages to it carry the same. */
+  readonly version: Version;
   /** Whether events can be sent now. */
   readonly canSend: boolean;
   /** Total size of the filters of its subscriptions and of pending requests, in bytes. */

@@ -1,7 +1,7 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
-import { isControlType, type Message, parseMessage } from './message.js';
+import { DEFAULT_VERSION, isControlType, type Message, parseMessage } from './message.js';
 import { DeliveryEncoder, onOneLine } from './message-text.js';
 import { createMessage } from './peer.js';
 import {
@@ -86,14 +86,17 @@ export class SubscriptionProducer<I = unknown> {
    * position after it.
    *
    * Pass the JSON text of a whole message to keep numbers above 2^53 exact: it is delivered
-   * unchanged except for `delivery`.
+   * unchanged except for `delivery` and the version.
    *
    * @throws `MessageError` for an invalid message; {@link StreamError} `reserved-type` for a
    *   control event (S-O29), or `not-appendable` if the stream reads from an event log
    */
   publish(event: Publication | string): StreamPosition {
     const { settings } = this.#core;
-    const text = typeof event === 'string' ? event : JSON.stringify(createMessage(settings, event));
+    const text =
+      typeof event === 'string'
+        ? event
+        : JSON.stringify(createMessage(settings, DEFAULT_VERSION, event));
     // Parse the text, so that a published event is checked like a received one and later changes
     // have no effect.
     const message = parseMessage(text, settings);

@@ -11,8 +11,8 @@ import type { TextDuplex } from './duplex.js';
 import { DEFAULT_MAX_DELIVERY_BYTES } from './message.js';
 import { SocketDuplex } from './socket-duplex.js';
 
-/** Subprotocol of the draft (C6). */
-export const SUBPROTOCOL = 'aep-0.1';
+/** Subprotocols of the draft, under its first and its current name (C6, C8). */
+const SUBPROTOCOLS = ['aep-0.1', 'harmovela-0.2'];
 
 /** Options of both sides. `Infinity` means no limit. */
 export interface WebSocketOptions {
@@ -46,8 +46,8 @@ export type AcceptWebSocket = (
 ) => void;
 
 /**
- * Returns a function that turns upgrades into transports. It closes a client without the
- * subprotocol with 1002. **It checks neither path nor `Origin` nor token**, so do that first.
+ * Returns a function that turns upgrades into transports. It closes a client without a
+ * subprotocol of the draft with 1002. **It checks neither path nor `Origin` nor token**, so do that first.
  *
  * @throws RangeError for an invalid limit
  * @example
@@ -64,16 +64,16 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
     ...toSocketOptions(maxMessageBytes),
     noServer: true,
     clientTracking: false,
-    handleProtocols: (offered) => offered.has(SUBPROTOCOL) && SUBPROTOCOL,
+    handleProtocols: (offered) => SUBPROTOCOLS.find((name) => offered.has(name)) ?? false,
   });
   return (request, socket, head, onOpen) => {
     server.handleUpgrade(request, socket, head, (webSocket) => {
       const duplex = new SocketDuplex(webSocket, idleTimeoutMs);
-      if (webSocket.protocol === SUBPROTOCOL) {
+      if (SUBPROTOCOLS.includes(webSocket.protocol)) {
         onOpen(duplex);
         return;
       }
-      webSocket.close(1002, `the subprotocol must be ${SUBPROTOCOL}`);
+      webSocket.close(1002, `the subprotocol must be ${SUBPROTOCOLS.join(' or ')}`);
       duplex.close();
     });
   };
@@ -93,7 +93,7 @@ export async function openWebSocket(
 ): Promise<TextDuplex> {
   const { maxMessageBytes, idleTimeoutMs } = resolveLimits(options, LIMITS);
   signal?.throwIfAborted();
-  const socket = new WebSocket(url, SUBPROTOCOL, {
+  const socket = new WebSocket(url, SUBPROTOCOLS, {
     ...toSocketOptions(maxMessageBytes),
     headers: { ...headers, ...bearer(token) },
   });

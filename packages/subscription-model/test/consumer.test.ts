@@ -169,7 +169,6 @@ describe('a consumer', () => {
       { subscription_id: 'sub_0002', filter: {} },
       { causation_id: 'somebody else' },
     );
-    say('subscription.created', { subscription_id: 'sub_0002', filter: {} });
     expect([other.state, items.at(-1)?.type]).toEqual(['requested', 'ignored']);
   });
 
@@ -615,7 +614,7 @@ describe('a consumer', () => {
     quiet.consumer.open();
     quiet.say('session.ready', {
       session_id: quiet.consumer.sessionId,
-      capabilities: { heartbeat_interval_ms: 100 },
+      capabilities: { heartbeat_interval_ms: 0 },
     });
     await quiet.clock.advance(1e6);
     expect(quiet.sent().map(({ type }) => type)).toEqual(['session.opened']);

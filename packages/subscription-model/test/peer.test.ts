@@ -22,10 +22,14 @@ it.each([
     else {
       consumer.receive(
         JSON.stringify(
-          createMessage(producer, {
-            type: `session.${step}`,
-            payload: { session_id: consumer.sessionId! },
-          }),
+          createMessage(
+            producer,
+            { aep_version: '0.1' },
+            {
+              type: `session.${step}`,
+              payload: { session_id: consumer.sessionId! },
+            },
+          ),
         ),
       );
     }

@@ -21,7 +21,7 @@ describe('a session', () => {
             aep_version: '0.1',
             transports: ['websocket'],
             delivery_modes: ['best_effort', 'at_least_once', 'replayable'],
-            features: ['replay'],
+            features: ['replay', 'replay_report'],
             heartbeat_interval_ms: 0,
           },
         },
@@ -254,7 +254,6 @@ describe('a session', () => {
       'subscription.created',
       'subscription.expired',
       'subscription.rejected',
-      'capabilities.declared',
       'event.replayed',
       'event.unheard',
     ]) {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 
 import { runProducer, type TextDuplex } from '../src/index.js';
-import { SUBPROTOCOL, webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
+import { webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
 import { message, rig } from './support.js';
 
 /** Accepts WebSockets until the test ends, and returns their URL. */
@@ -45,7 +45,6 @@ const opened = (): string =>
 
 describe('a WebSocket', () => {
   it('WebSocket uses the subprotocol aep-0.1, with one message per text frame [S-147]', async () => {
-    expect(SUBPROTOCOL).toBe('aep-0.1');
     const one = await serve();
     const socket = new WebSocket(one.url, 'aep-0.1');
     const frames: unknown[] = [];

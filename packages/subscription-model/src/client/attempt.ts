@@ -1,6 +1,14 @@
 // One connection of a subscription. Marks such as C4 refer to spec/subscription-model.md.
 import type { Closed, Rejected } from '@aepkit/client/resume';
-import { after, defined, ownString, systemTimers, withDeadline } from '@aepkit/utils';
+import {
+  after,
+  defined,
+  elementsOf,
+  own,
+  ownString,
+  systemTimers,
+  withDeadline,
+} from '@aepkit/utils';
 import { isTemporaryStatus, RouteError } from '@aepkit/utils/http';
 
 import { SubscriptionConsumer } from '../consumer.js';
@@ -8,6 +16,7 @@ import type { ConsumerItem } from '../consumer-options.js';
 import type { TextDuplex } from '../duplex.js';
 import type { WireError } from '../errors.js';
 import type { FilterSource } from '../filter.js';
+import { REPLAY_REPORT } from '../message.js';
 import { openWebSocket } from '../websocket.js';
 import type { ClientItem, ClientOptions, ClosedReason, LIMITS } from './options.js';
 import type { SavedCursor } from './saved-cursor.js';
@@ -22,8 +31,45 @@ export type AttemptSettings = ClientOptions &
     readonly signal: AbortSignal;
   };
 
-/** Why a connection has ended. `lost`: the producer no longer has all events after the cursor. */
-export type Ending = Closed<ClosedReason> | Rejected | { readonly type: 'lost' };
+/**
+ * Why a connection has ended. `lost`: the producer no longer has all events after the cursor.
+ * `no-replay`: it doesn't support cursors at all.
+ */
+export type Ending =
+  Closed<ClosedReason> | Rejected | { readonly type: 'lost' } | { readonly type: 'no-replay' };
+
+const COMPLETE: Ending = { type: 'closed', reason: 'complete' };
+
+/** Where a subscription stands. */
+interface Progress {
+  readonly cursor: SavedCursor;
+  /** The cursor to ask for, if the producer can replay. */
+  readonly from: string | undefined;
+  /** Whether an earlier connection was open. Without a replay, events may then be missing. */
+  readonly wasOpen: boolean;
+  readonly onOpen: () => void;
+}
+
+/** Closes the connection unless it is restarted or canceled within `connectTimeoutMs`. */
+class Watchdog {
+  hasFired = false;
+  cancel: () => void = () => undefined;
+  readonly #timeoutMs: number;
+  readonly #duplex: TextDuplex;
+
+  constructor(timeoutMs: number, duplex: TextDuplex) {
+    this.#timeoutMs = timeoutMs;
+    this.#duplex = duplex;
+  }
+
+  start(): void {
+    this.cancel();
+    this.cancel = after(systemTimers, this.#timeoutMs, () => {
+      this.hasFired = true;
+      this.#duplex.close();
+    });
+  }
+}
 
 /**
  * Connects, subscribes at the cursor, and yields what happens. It reads a message only after the
@@ -31,8 +77,7 @@ export type Ending = Closed<ClosedReason> | Rejected | { readonly type: 'lost' }
  */
 export async function* attempt(
   settings: AttemptSettings,
-  cursor: SavedCursor,
-  onOpen: () => void,
+  progress: Progress,
 ): AsyncGenerator<ClientItem, Ending> {
   const { url, connectTimeoutMs, signal } = settings;
   let duplex: TextDuplex;
@@ -46,16 +91,13 @@ export async function* attempt(
 
   const close = (): void => duplex.close();
   signal.addEventListener('abort', close);
-  const cancelTimer = after(systemTimers, connectTimeoutMs, close);
+  const watchdog = new Watchdog(connectTimeoutMs, duplex);
   try {
+    watchdog.start();
     if (signal.aborted) close();
-    const onCreated = (): void => {
-      cancelTimer();
-      onOpen();
-    };
-    return yield* consume(duplex, settings, { cursor, onCreated });
+    return yield* consume(duplex, settings, progress, watchdog);
   } finally {
-    cancelTimer();
+    watchdog.cancel();
     signal.removeEventListener('abort', close);
     close();
   }
@@ -64,7 +106,8 @@ export async function* attempt(
 async function* consume(
   duplex: TextDuplex,
   { request, live, maxMessageBytes }: AttemptSettings,
-  { cursor, onCreated }: { readonly cursor: SavedCursor; readonly onCreated: () => void },
+  progress: Progress,
+  watchdog: Watchdog,
 ): AsyncGenerator<ClientItem, Ending> {
   const items: ConsumerItem[] = [];
   const consumer = new SubscriptionConsumer({
@@ -73,46 +116,67 @@ async function* consume(
     send: (text) => duplex.send(text),
     onItem: (item) => items.push(item),
   });
-  const replays = cursor.value !== undefined;
-  const subscription = consumer.subscribe({
-    ...request,
-    ...defined({ from_cursor: cursor.value }),
-  });
+  const { from, cursor } = progress;
+  const subscription = consumer.subscribe({ ...request, ...defined({ from_cursor: from }) });
   // Without a replay, there is nothing that `live: false` could wait for.
-  const last = replays ? 'replayed' : 'created';
+  const last = from === undefined ? 'created' : 'replayed';
+  // `event.replayed` is optional (C4). Unless a producer promises it, silence ends the replay too.
+  let endsInSilence = !live;
   consumer.open();
 
   for await (const input of duplex.incoming) {
     consumer.receive(input);
     for (const item of items.splice(0)) {
-      const ending = findEnding(item);
+      const ending = findEnding(item, subscription.state === 'waiting');
       if (ending !== undefined) return ending;
-      if (item.type === 'created') {
-        onCreated();
-        yield { type: 'open', resume: replays ? 'positions' : 'live' };
+      if (item.type === 'ready') endsInSilence &&= !reportsReplays(item.capabilities);
+      if (item.type === 'created' || item.type === 'event') {
+        watchdog.cancel();
+        yield* announce(item, progress);
+        if (endsInSilence) watchdog.start();
       }
-      if (item.type === 'event') {
-        yield { type: 'message', message: item.message, text: item.text };
-        consumer.processed(item);
-      }
+      if (item.type === 'event') consumer.processed(item);
       cursor.move(subscription.cursor);
-      if (!live && item.type === last) return { type: 'closed', reason: 'complete' };
+      if (!live && item.type === last) return COMPLETE;
     }
     // Acknowledgements for a producer that does not read must not pile up.
     await duplex.drained();
   }
-  return { type: 'closed', reason: subscription.state === 'active' ? 'cut' : 'no-response' };
+  if (subscription.state !== 'active') return { type: 'closed', reason: 'no-response' };
+  return watchdog.hasFired ? COMPLETE : { type: 'closed', reason: 'cut' };
 }
 
-function findEnding(item: ConsumerItem): Ending | undefined {
+function reportsReplays(capabilities: unknown): boolean {
+  return elementsOf(own(capabilities, 'features')).includes(REPLAY_REPORT);
+}
+
+function* announce(
+  item: Extract<ConsumerItem, { type: 'created' | 'event' }>,
+  { from, wasOpen, onOpen }: Progress,
+): Generator<ClientItem, void> {
+  if (item.type === 'event') {
+    yield { type: 'message', message: item.message, text: item.text };
+    return;
+  }
+  onOpen();
+  yield { type: 'open', resume: from === undefined ? 'live' : 'positions' };
+  if (wasOpen && from === undefined) yield { type: 'gap', reason: 'not-stored' };
+}
+
+/** `isOpening`: the session isn't ready yet, so an error refuses the session itself. */
+function findEnding(item: ConsumerItem, isOpening: boolean): Ending | undefined {
   switch (item.type) {
     case 'rejected':
       return describeRejection(item.error);
+    case 'message-rejected':
+      return isOpening ? describeRejection(item.error) : undefined;
     case 'expired':
       // If events were lost, the next attempt learns that from the rejection of its cursor.
       return ended(item.reason);
     case 'session-ended':
-      return ended(item.reason ?? item.error?.code);
+      return isOpening && item.error !== undefined
+        ? describeRejection(item.error)
+        : ended(item.reason ?? item.error?.code);
     case 'bad':
       // It may have been an event, and the cursor must not pass that.
       return { type: 'rejected', code: 'invalid-message', detail: item.detail };
@@ -127,6 +191,10 @@ function ended(detail: string | undefined): Ending {
 
 function describeRejection({ code, message, retryable, details }: WireError): Ending {
   if (ownString(details, 'reason') === 'cursor not available') return { type: 'lost' };
+  // §5 fixes these words, but not where they go (S-O19).
+  if (JSON.stringify([message, details]).includes('replay not supported')) {
+    return { type: 'no-replay' };
+  }
   return retryable
     ? { type: 'closed', reason: 'unavailable', detail: code }
     : { type: 'rejected', code, detail: message };

@@ -4,7 +4,7 @@ import { backoffMs } from '@aepkit/utils/http';
 
 import { compileFilter } from '../compile-filter.js';
 import type { Message } from '../message.js';
-import { attempt, type AttemptSettings } from './attempt.js';
+import { attempt, type AttemptSettings, type Ending } from './attempt.js';
 import type { ClientItem, SubscribeOptions } from './options.js';
 import { SavedCursor } from './saved-cursor.js';
 
@@ -30,6 +30,7 @@ export class ClientSubscription implements AsyncIterable<Message> {
   readonly #items: AsyncGenerator<ClientItem, void>;
   /** The first item. Asking for it connects, so that no event is missed before the loop starts. */
   #first: Promise<IteratorResult<ClientItem, void>> | undefined;
+  #wasOpen = false;
 
   constructor(options: Options) {
     const { filter = { types: '*' }, delivery = 'replayable', from, live = true } = options;
@@ -100,9 +101,7 @@ export class ClientSubscription implements AsyncIterable<Message> {
       await this.#cursor.load();
       for (let failures = 0; !signal.aborted; failures += 1) {
         const before = this.#cursor.value;
-        const ending = yield* attempt(this.#settings, this.#cursor, () =>
-          this.#opened.resolve(true),
-        );
+        const ending = yield* this.#attempt();
         if (this.#cursor.value !== before) failures = 0;
 
         if (ending.type === 'lost') {
@@ -120,6 +119,23 @@ export class ClientSubscription implements AsyncIterable<Message> {
     } finally {
       this.#opened.resolve(false);
     }
+  }
+
+  /** A producer may hand out cursors and still refuse to replay (§5). Then we go on without. */
+  async *#attempt(): AsyncGenerator<ClientItem, Exclude<Ending, { type: 'no-replay' }>> {
+    const wasOpen = this.#wasOpen;
+    const onOpen = (): void => {
+      this.#wasOpen = true;
+      this.#opened.resolve(true);
+    };
+    const progress = { cursor: this.#cursor, from: this.#cursor.value, wasOpen, onOpen };
+    let ending = yield* attempt(this.#settings, progress);
+    if (ending.type === 'no-replay' && wasOpen) {
+      ending = yield* attempt(this.#settings, { ...progress, from: undefined });
+    }
+    return ending.type === 'no-replay'
+      ? { type: 'rejected', code: 'subscription_rejected', detail: 'replay not supported' }
+      : ending;
   }
 
   /** The cursor moves only after the reader has seen the gap. */

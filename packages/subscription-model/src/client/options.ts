@@ -49,7 +49,10 @@ export interface SubscribeOptions {
   readonly from?: 'all' | { readonly cursor: string };
   /** Highest capture level that an aepkit collector may send. Default: as stored. */
   readonly capture?: Capture;
-  /** `false` ends the subscription after the replay. Default: `true`. */
+  /**
+   * `false` ends the subscription after the replay. If the producer doesn't mark that end, it is
+   * after `connectTimeoutMs` without an event. Default: `true`.
+   */
   readonly live?: boolean;
   /** Default: the cursor is only in memory. */
   readonly cursorStore?: CursorStore;
