@@ -445,6 +445,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../packages/envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../packages/redaction
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../packages/taxonomy

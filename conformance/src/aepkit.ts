@@ -9,6 +9,7 @@ import {
   positionOf,
 } from '@aepkit/envelope';
 import { formatEventId, parseEventId } from '@aepkit/envelope/wire';
+import { createRedactor } from '@aepkit/redaction';
 import {
   checkEmission,
   gate,
@@ -62,6 +63,8 @@ export const aepkit: Implementation = {
     return parseFilter(text).matches(given) ? 'match' : 'no-match';
   },
   capture: (event, ceiling) => gate(parseEvent(event), ceiling).json,
+  redaction: (text, { home, ...settings }) =>
+    createRedactor({ ...settings, homes: home === undefined ? [] : [home] }).text(text),
   stream: (events) => {
     const validator = new StreamValidator();
     const issues = events.flatMap((event) => validator.push(parseEvent(event).event));

@@ -74,6 +74,24 @@ export type StreamCase = CaseBase & {
 /** What is the digest of the JSON value? */
 export type DigestCase = CaseBase & { readonly text: string; readonly expected: string };
 
+/** What an operator has configured for the redaction pipeline (AEP-0003 §9.4). */
+export interface RedactionSettings {
+  /** Values of the variables and keys that are listed as secret. Default: none. */
+  readonly secretValues?: readonly string[];
+  /** The user's home directory. */
+  readonly home?: string;
+  /** `false` turns off the rule for personal data. */
+  readonly pii?: false;
+}
+
+/** What becomes of free text at the level `redacted`? A pipeline may remove more than it must. */
+export type RedactionCase = CaseBase & {
+  readonly text: string;
+  readonly settings?: RedactionSettings;
+  /** Strings that the result must lack, and strings that it must contain. */
+  readonly expected: { readonly lacks: readonly string[]; readonly contains: readonly string[] };
+};
+
 /** A position in a session. */
 export interface Position {
   readonly epoch: number;
@@ -104,6 +122,7 @@ export interface Areas {
   readonly extensions: ExtensionsCase;
   readonly 'attr-match': AttrMatchCase;
   readonly capture: CaptureCase;
+  readonly redaction: RedactionCase;
   readonly stream: StreamCase;
   readonly digest: DigestCase;
   readonly order: OrderCase;
@@ -122,6 +141,7 @@ export const AREAS: readonly Area[] = [
   'extensions',
   'attr-match',
   'capture',
+  'redaction',
   'stream',
   'digest',
   'order',

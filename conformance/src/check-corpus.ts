@@ -7,6 +7,7 @@ type Item = Readonly<Record<string, unknown>>;
 type Check = (value: unknown) => boolean;
 
 const text: Check = (value) => typeof value === 'string';
+const texts: Check = (value) => Array.isArray(value) && value.every(text);
 const anything: Check = (value) => value !== undefined;
 const oneOf =
   (...words: readonly unknown[]): Check =>
@@ -40,6 +41,13 @@ const SHAPES: Readonly<Record<Area, Shape>> = {
     input: event,
     required: { ceiling: levels, expected: text },
     optional: { verbatim: oneOf(true) },
+  },
+  redaction: {
+    required: {
+      text,
+      expected: (value) => isObject(value) && texts(value.lacks) && texts(value.contains),
+    },
+    optional: { settings: isObject },
   },
   stream: { required: { events: Array.isArray, expected: findings } },
   digest: {

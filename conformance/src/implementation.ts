@@ -1,4 +1,4 @@
-import type { Position, StreamFinding } from './case.js';
+import type { Position, RedactionSettings, StreamFinding } from './case.js';
 
 /** Result of a check. */
 export type Verdict = 'accept' | 'reject';
@@ -25,6 +25,8 @@ export interface Implementation {
    * level.
    */
   capture?(event: string, ceiling: 'none' | 'metadata' | 'redacted' | 'full'): Answer<string>;
+  /** Returns free text as it is after the redaction pipeline. */
+  redaction?(text: string, settings: RedactionSettings): Answer<string>;
   /** Returns the issues of a stream of valid Events, in emission order. */
   stream?(events: readonly string[]): Answer<readonly StreamFinding[]>;
   /** Returns the digest of a JSON value, as in `*_digest` members. */

@@ -21,6 +21,8 @@ export type {
   OrderCase,
   PayloadCase,
   Position,
+  RedactionCase,
+  RedactionSettings,
   SseIdCase,
   StreamCase,
   StreamFinding,

@@ -1,4 +1,4 @@
-import type { CorpusCase, EnvelopeCase, EventInput } from './case.js';
+import type { CorpusCase, EnvelopeCase, EventInput, RedactionCase } from './case.js';
 import type { Implementation } from './implementation.js';
 import { loadCorpus } from './load-corpus.js';
 import { sameJson } from './same-json.js';
@@ -89,6 +89,7 @@ const FUNCTIONS: Readonly<Record<CorpusCase['area'], keyof Implementation>> = {
   extensions: 'extensions',
   'attr-match': 'attrMatch',
   capture: 'capture',
+  redaction: 'redaction',
   stream: 'stream',
   digest: 'digest',
   order: 'order',
@@ -110,6 +111,8 @@ function ask(implementation: Implementation, item: CorpusCase): unknown {
       return implementation.attrMatch?.(item.case.filter, toJsonText(item.case));
     case 'capture':
       return implementation.capture?.(toJsonText(item.case), item.case.ceiling);
+    case 'redaction':
+      return implementation.redaction?.(item.case.text, item.case.settings ?? {});
     case 'stream':
       return implementation.stream?.(item.case.events.map((event) => JSON.stringify(event)));
     case 'digest':
@@ -130,6 +133,8 @@ function isRight(item: CorpusCase, actual: unknown): boolean {
       return item.case.verbatim === true
         ? actual === item.case.expected
         : sameJson(actual, item.case.expected);
+    case 'redaction':
+      return typeof actual === 'string' && isRedacted(actual, item.case);
     case 'stream': {
       const found = new Set(actual as Iterable<string>);
       return (
@@ -150,6 +155,11 @@ function isRight(item: CorpusCase, actual: unknown): boolean {
     default:
       return actual === item.case.verdict;
   }
+}
+
+function isRedacted(text: string, { expected }: RedactionCase): boolean {
+  const isInText = (part: string): boolean => text.includes(part);
+  return expected.contains.every(isInText) && !expected.lacks.some(isInText);
 }
 
 function toJsonText(input: EventInput): string {

@@ -1,160 +1,145 @@
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 
 import { startRelay } from '@aepkit/relay';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 
 import { checkEndpoint, type Target } from '../src/endpoint.js';
-import { brokenServer, type Mistake } from './broken-server.js';
+import { TOKEN, toyEndpoint } from './toy/endpoint.js';
+import { BUGS, type Quirk, QUIRKS, type Trait } from './toy/traits.js';
 
-const token = 'conformance-token-0123456789';
-const relay = await startRelay({ port: 0, buffer: 20, token, 'shutdown-ms': 0 });
-afterAll(() => relay.close());
-
-/** Returns the names of the checks, by their result. */
-async function check(url: string, options: Partial<Target> = {}) {
-  const names = { passed: [] as string[], failed: [] as string[], skipped: [] as string[] };
-  for await (const { name, result } of checkEndpoint({
-    url,
-    token,
-    exhaust: true,
-    timeoutMs: 30_000,
-    ...options,
-  })) {
-    names[result].push(name);
-  }
-  return names;
+function check(url: string, options: Partial<Target> = {}) {
+  const target = { url, token: TOKEN, exhaust: true, timeoutMs: 30_000, ...options };
+  return Array.fromAsync(checkEndpoint(target));
 }
 
-const seen = new Set<string>();
+/** Returns the checks that did not pass, with their result. */
+async function findings(url: string, options?: Partial<Target>) {
+  const others = (await check(url, options)).filter(({ result }) => result !== 'passed');
+  return Object.fromEntries(
+    others.map(({ name, result, detail }) => [name, result === 'failed' ? detail : result]),
+  );
+}
 
-const MISTAKES: readonly (readonly [mistake: string, check: string, Mistake])[] = [
+const skipped = (...names: string[]) => Object.fromEntries(names.map((name) => [name, 'skipped']));
+
+it('our relay passes every check, and every check has a bug to catch', async () => {
+  const relay = await startRelay({ port: 0, buffer: 20, token: TOKEN, 'shutdown-ms': 0 });
+  const results = await check(relay.url).finally(() => relay.close());
+  expect(results.map(({ name, result, detail }) => [name, detail ?? result])).toEqual(
+    Object.keys(BUGS).map((name) => [name, 'passed']),
+  );
+});
+
+it('the toy endpoint passes every check if it has no bug', async () => {
+  using toy = await toyEndpoint();
+  expect(await findings(toy.url)).toEqual({});
+});
+
+/** These bugs show only in something that never happens, so the check has to time out. */
+const SILENT: readonly Trait[] = [
+  'serves only the first subscriber',
+  'ignores the defaults of attributes',
+  'has one subscription per connection',
+  'keeps claims after a disconnect',
+  'swallows a retried command',
+];
+
+const PLANTED = Object.entries(BUGS).flatMap(([name, bugs]) => bugs.map((bug) => ({ name, bug })));
+
+it.each(PLANTED.filter(({ bug }) => !SILENT.includes(bug)))(
+  'the check $name fails a server that $bug, and says what it expected',
+  async ({ name, bug }) => {
+    using toy = await toyEndpoint(bug);
+    expect(await check(toy.url, { only: [name] })).toMatchObject([
+      { result: 'failed', detail: expect.not.stringMatching(/^waited/) },
+    ]);
+  },
+);
+
+it('the checks fail servers whose bug is that something never happens', async () => {
+  const runs = PLANTED.filter(({ bug }) => SILENT.includes(bug)).map(async ({ name, bug }) => {
+    using toy = await toyEndpoint(bug);
+    const [first] = await check(toy.url, { only: [name], timeoutMs: 3000 });
+    return [bug, first?.result];
+  });
+  expect(await Promise.all(runs)).toEqual(SILENT.map((bug) => [bug, 'failed']));
+});
+
+const REPLAY_CHECKS = ['resume', 'epochs', 'last-event-id', 'admission', 'replay-limits'];
+const SOCKET_CHECKS = ['hello', 'frames', 'subscriptions', 'roster', 'control-auth', 'control'];
+
+/** Every quirk is in one of these servers, with the results that are not `passed`. */
+const ODD_SERVERS: readonly (readonly [readonly Quirk[], Record<string, string>])[] = [
   [
-    'states its version as a string',
-    'discovery',
-    { line: (line) => line.replace('"aep":["0.1"]', '"aep":"0.1"') },
+    [
+      'sends headers with the first message',
+      'ends SSE lines with CRLF',
+      'delivers everything twice',
+      'answers a mixed batch with 207',
+      'sends unknown frames and pings',
+      'refuses tokens after the upgrade',
+      'sits behind a path prefix',
+    ],
+    {},
   ],
   [
-    'ignores the version header',
-    'versions',
-    { request: ({ headers }) => (headers['aep-version'] = '0.1') },
+    [
+      'answers 202 before it stores',
+      'takes only small batches',
+      'adds an extension attribute',
+      'answers pings late',
+      'stays open after a binary message',
+      'counts its buffer globally',
+      'leaves accepts to the emitter',
+      'lets anyone read and send',
+      'has no replay-all',
+      'has no well-known document',
+    ],
+    { discovery: 'warning', anonymous: 'warning', 'byte-identity': 'warning', accepts: 'warning' },
   ],
   [
-    'answers 400 to a wrong content type',
-    'refusals',
-    { response: (response) => response.statusCode === 415 && (response.statusCode = 400) },
+    ['lowers every Event to none', 'has no WebSocket'],
+    { 'byte-identity': 'warning', ...skipped(...SOCKET_CHECKS, 'accepts') },
   ],
   [
-    'accepts any token',
-    'authentication',
-    { request: ({ headers }) => (headers.authorization = `Bearer ${token}`) },
-  ],
-  [
-    'leaves the epoch out of SSE ids',
-    'fan-out',
-    { line: (line) => line.replace(/^(id: .*):0:/, '$1:') },
-  ],
-  [
-    'parses Events and writes them again',
-    'byte-identity',
-    { write: (text) => JSON.stringify(JSON.parse(text)) },
-  ],
-  ['removes duplicates from a live subscription', 'redelivery', { write: dropDuplicate }],
-  [
-    'ignores the upper bound of a severity',
-    'filters',
-    {
-      request: ({ query }) =>
-        query.set('filter', (query.get('filter') ?? '{}').replace(/,"lte":"\w+"/, '')),
-    },
-  ],
-  ['ignores the ceiling', 'ceilings', { request: ({ query }) => query.delete('capture') }],
-  [
-    'ignores Last-Event-ID',
-    'resume',
-    { request: ({ headers }) => delete headers['last-event-id'] },
-  ],
-  [
-    'ignores from: all on its WebSocket',
-    'replay-all',
-    { read: (text) => text.replace(',"from":"all"', '') },
-  ],
-  [
-    'evicts Events silently',
-    'exhaustion',
-    { line: (line) => line.replace(/^: replay-exhausted.*/, ':') },
-  ],
-  [
-    'accepts any version in hello',
-    'hello',
-    { read: (text) => text.replace(/"versions":\[.*?\]/, '"versions":["0.1"]') },
-  ],
-  [
-    'confirms unsubscribe and goes on sending',
-    'subscriptions',
-    {
-      read: (text) => text.replace('"unsubscribe","id"', '"ping","t"'),
-      write: (text) => text.replace('"pong","t":"', '"unsubscribed","id":"'),
-    },
-  ],
-  [
-    'has an empty roster',
-    'roster',
-    { write: (text) => text.replace(/"entries":\[.*\]/, '"entries":[]') },
-  ],
-  [
-    'gives commands a new id',
-    'control',
-    {
-      write: (text) =>
-        text.includes('"type":"control.cancel"') ? text.replace('"id":"', '"id":"new-') : text,
-    },
+    ['has no buffer', 'has no SSE'],
+    skipped('sse-fields', ...REPLAY_CHECKS, 'replay-all', 'exhaustion'),
   ],
 ];
 
-function dropDuplicate(text: string): string {
-  const isDuplicate = text.includes('"type":"x.') && seen.has(text);
-  seen.add(text);
-  return isDuplicate ? '{"type":"ping"}' : text;
-}
-
-it('the relay passes all checks, and each check has a broken server', async () => {
-  expect(await check(relay.url)).toEqual({
-    passed: MISTAKES.map(([, name]) => name),
-    failed: [],
-    skipped: [],
-  });
+it.each(ODD_SERVERS)('no check fails a server with the quirks %j', async (quirks, expected) => {
+  expect(ODD_SERVERS.flatMap(([each]) => each).sort()).toEqual(QUIRKS.toSorted());
+  using toy = await toyEndpoint(...quirks);
+  expect(await findings(toy.url)).toEqual(expected);
 });
 
-it.each(MISTAKES)('a server that %s fails only the check %s', async (_, name, mistake) => {
-  using server = await brokenServer(relay.url, mistake);
-  expect(await check(server.url)).toMatchObject({ failed: [name], skipped: [] });
-});
-
-it('checks of features that a server does not offer are skipped', async () => {
-  using server = await brokenServer(relay.url, {
-    line: (line) =>
-      line.includes('"endpoints"')
-        ? '{"aep":["0.1"],"endpoints":{"events":"/events","stream":"/stream"}}'
-        : line,
-  });
-  expect(await check(server.url)).toMatchObject({
-    failed: [],
-    skipped: ['resume', 'replay-all', 'exhaustion', 'hello', 'subscriptions', 'roster', 'control'],
+it('without a token, commands are still checked for being refused', async () => {
+  const options = { token: undefined, only: ['authentication', 'control-auth', 'control'] };
+  using open = await toyEndpoint('lets anyone read and send');
+  expect(await findings(open.url, options)).toEqual(skipped('authentication', 'control'));
+  using broken = await toyEndpoint('routes commands without a token');
+  expect(await findings(broken.url, options)).toMatchObject({
+    'control-auth': 'deliveries of a command without a token: expected 0, got 1',
   });
 });
 
 it('the checks follow no server to another address', async () => {
-  using server = await brokenServer(relay.url, {
-    line: (line) => line.replace('"/events"', `"${relay.url}/events"`),
-  });
-  expect((await check(server.url)).failed).toContain('versions');
+  const document = JSON.stringify({ aep: ['0.1'], endpoints: { events: 'http://127.0.0.1:1/e' } });
+  const server = createHttpServer((_, response) => response.end(document));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const result = await findings(url, { only: ['versions'] }).finally(() => server.close());
+  expect(result.versions).toContain('is at another address');
 });
 
-it('a missing token and a silent server are errors, not results', async () => {
-  await expect(check(relay.url, { token: undefined })).rejects.toMatchObject({
+it('a missing token, an unknown check and a silent server are errors, not results', async () => {
+  using toy = await toyEndpoint();
+  await expect(check(toy.url, { token: undefined })).rejects.toMatchObject({
     code: 'not-admitted',
   });
+  await expect(check(toy.url, { only: ['helo'] })).rejects.toMatchObject({ code: 'unknown-check' });
 
   await using silent = createServer((socket) => socket.on('error', () => undefined).resume());
   await once(silent.listen(0, '127.0.0.1'), 'listening');

@@ -99,6 +99,7 @@ describe('runCorpus', () => {
       extensions: () => 'accept',
       attrMatch: () => 'match',
       capture: (event) => event,
+      redaction: (text) => text,
       stream: () => [],
       digest: () => '0'.repeat(32),
       order: () => 'same',
@@ -108,8 +109,16 @@ describe('runCorpus', () => {
     const results = await runCorpus({ implementation: lazy });
     expect(results).toHaveLength(loadCorpus().length);
     const areas = new Set(results.filter(isBad).map((result) => result.area));
-    expect(areas.size).toBe(11);
+    expect(areas.size).toBe(12);
     expect(results.some((result) => result.outcome === 'skipped')).toBe(false);
+  });
+
+  it('runCorpus fails a pipeline that leaves a secret, or omits the placeholder', async () => {
+    const cases = loadCorpus().filter((each) => each.case.id === 'redaction/token-equals');
+    const outcome = (text: string) => outcomes({ name: 'x', redaction: () => text }, cases);
+    expect(await outcome('[REDACTED:secret]')).toEqual(['passed']);
+    expect(await outcome('[REDACTED:secret] w7Kq2zRm')).toEqual(['failed']);
+    expect(await outcome('***')).toEqual(['failed']);
   });
 
   it('runCorpus compares reduced Events as JSON values unless a case requires the exact text', async () => {

@@ -1,15 +1,21 @@
 import { errorCode } from '@aepkit/utils/files';
 
-import { ConformanceError, Skipped } from './errors.js';
-import { EVENT_CHECKS } from './event-checks.js';
+import { CONTROL_CHECKS } from './control-checks.js';
+import { DELIVERY_CHECKS } from './delivery-checks.js';
+import { ConformanceError, Skipped, Warning } from './errors.js';
 import type { Message } from './expect.js';
-import { type Check, Probe, type Target } from './probe.js';
+import { HTTP_CHECKS } from './http-checks.js';
+import { type Check, type Endpoint, Probe, type Target } from './probe.js';
+import { REPLAY_CHECKS } from './replay-checks.js';
 import { SOCKET_CHECKS } from './socket-checks.js';
+
+const CHECKS = [HTTP_CHECKS, DELIVERY_CHECKS, REPLAY_CHECKS, SOCKET_CHECKS, CONTROL_CHECKS].flat();
 
 /** Result of one check. */
 export interface CheckResult extends Omit<Check, 'run'> {
-  readonly result: 'passed' | 'failed' | 'skipped';
-  /** Why it failed or was skipped. It can contain text of the endpoint. */
+  /** `warning`: the endpoint conforms, but does something that isn't recommended. */
+  readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
+  /** The reason for any result but `passed`. It can contain text of the endpoint. */
   readonly detail?: string;
 }
 
@@ -17,13 +23,22 @@ export interface CheckResult extends Omit<Check, 'run'> {
  * Runs all checks, one after the other, and yields their results. The checks store Events of the
  * agent `aep-conformance` at the endpoint.
  *
- * @throws {@link ConformanceError} `unreachable`, `not-admitted`
+ * @throws {@link ConformanceError} `unreachable`, `not-admitted`, `unknown-check`
  */
 export async function* checkEndpoint(target: Target): AsyncGenerator<CheckResult> {
-  const discovery = await discover(target);
-  for (const check of [...EVENT_CHECKS, ...SOCKET_CHECKS]) {
-    yield await runCheck(check, new Probe(target, discovery));
+  const checks = selectChecks(target.only);
+  const endpoint: Endpoint = { target, discovery: await discover(target) };
+  for (const check of checks) yield await runCheck(check, new Probe(endpoint));
+}
+
+function selectChecks(only: readonly string[] | undefined): readonly Check[] {
+  const names = CHECKS.map(({ name }) => name);
+  const unknown = only?.find((name) => !names.includes(name));
+  if (unknown !== undefined) {
+    const message = `there is no check ${unknown}. Choose from: ${names.join(', ')}`;
+    throw new ConformanceError('unknown-check', message);
   }
+  return CHECKS.filter(({ name }) => only?.includes(name) ?? true);
 }
 
 async function runCheck({ run, ...check }: Check, probe: Probe): Promise<CheckResult> {
@@ -31,11 +46,15 @@ async function runCheck({ run, ...check }: Check, probe: Probe): Promise<CheckRe
     await run(probe);
     return { ...check, result: 'passed' };
   } catch (error) {
-    const result = error instanceof Skipped ? 'skipped' : 'failed';
-    return { ...check, result, detail: describeError(error) };
+    return { ...check, result: resultOf(error), detail: describeError(error) };
   } finally {
     probe.close();
   }
+}
+
+function resultOf(error: unknown): CheckResult['result'] {
+  if (error instanceof Skipped) return 'skipped';
+  return error instanceof Warning ? 'warning' : 'failed';
 }
 
 /**
@@ -45,7 +64,7 @@ async function runCheck({ run, ...check }: Check, probe: Probe): Promise<CheckRe
 async function discover(target: Target): Promise<Message | undefined> {
   // A probe takes its routes from the discovery document, which is not loaded yet. So this probe
   // gets a stand-in with the only route that it needs.
-  const probe = new Probe(target, { endpoints: { events: 'events' } });
+  const probe = new Probe({ target, discovery: { endpoints: { events: 'events' } } });
   const [document, post] = await Promise.all([probe.get(probe.url('events')), probe.post([])])
     .catch((cause: unknown) => {
       const message = `cannot reach ${target.url}: ${describeError(cause)}`;

@@ -26,3 +26,13 @@ export function expectVersions(subject: string, versions: unknown): void {
 function formatValue(value: unknown): string {
   return value === undefined ? 'nothing' : JSON.stringify(value);
 }
+
+/** Throws unless the status is a 4xx. For refusals whose exact status the specification leaves open. */
+export function expectRefusal(subject: string, status: number): void {
+  if (!isRefusal(status)) throw new Error(`status for ${subject}: expected 4xx, got ${status}`);
+}
+
+/** Returns whether a status is a 4xx. */
+export function isRefusal(status: number): boolean {
+  return status >= 400 && status < 500;
+}

@@ -1,21 +1,19 @@
-import { on, once } from 'node:events';
-
 import { createId } from '@aepkit/envelope';
-import { own, systemTimers, within } from '@aepkit/utils';
-import { bearer, responseObject } from '@aepkit/utils/http';
-import { createParser, type EventSourceMessage } from 'eventsource-parser';
-import { WebSocket } from 'ws';
+import { delay, own, systemTimers, within } from '@aepkit/utils';
+import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import { Skipped } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
-
-// This file has its own clients. Those of our bindings retry, remove duplicates and forgive
-// mistakes, which would hide what the checks look for.
+import { type Reader, Socket, Stream, wait } from './reader.js';
 
 /** `agent` of the Events that the checks send. */
 export const AGENT = 'aep-conformance';
-/** No check reads more from one stream or WebSocket. */
-const MAX_BYTES = 4_194_304;
+/** Time until we assume that a stream sends its headers only with its first message. */
+const HEADERS_PATIENCE_MS = 500;
+/** Time between the Events that wake up such a stream. */
+const WAKE_INTERVAL_MS = 25;
+/** Requests for one batch while the endpoint says that it is busy. */
+const MAX_ATTEMPTS = 5;
 
 /** An endpoint, and how to check it. */
 export interface Target {
@@ -30,6 +28,8 @@ export interface Target {
    * Default: `false`.
    */
   readonly exhaust?: boolean;
+  /** Names of the checks to run. Default: all. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** One rule of the specification. `run` throws if the endpoint breaks it. */
@@ -40,7 +40,37 @@ export interface Check {
   readonly run: (probe: Probe) => Promise<void>;
 }
 
-type RequestHeaders = Readonly<Record<string, string>>;
+/** What the checks of one run know about the endpoint. */
+export interface Endpoint {
+  readonly target: Target;
+  readonly discovery: Message | undefined;
+  /** Set once a stream has held back its headers. */
+  delaysHeaders?: true;
+}
+
+/** A token for the header or for `access_token`. Neither means anonymous. */
+export interface Credentials {
+  readonly header?: string | undefined;
+  readonly query?: string;
+}
+
+/** Options of a request. */
+export interface RequestOptions {
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Default: the token of the target. */
+  readonly credentials?: Credentials;
+}
+
+/** A subscription, for either binding. */
+export interface SubscribeRequest {
+  /** Default for `session`: that of the probe. */
+  readonly filter?: Message;
+  readonly from?: unknown;
+  readonly capture?: string;
+  readonly live?: 0;
+  /** Members that an Event needs to pass the filter, if the usual one doesn't. */
+  readonly matching?: Message;
+}
 
 /** A response with its JSON body. A stream has no body here. */
 export interface ProbeResponse {
@@ -48,29 +78,7 @@ export interface ProbeResponse {
   /** Media type, without parameters. */
   readonly type: string | undefined;
   readonly body: Message | undefined;
-}
-
-/** A stream or a WebSocket. */
-export interface Reader {
-  /** Returns the next message, or undefined at the end. `subject` names it in errors. */
-  next(subject: string): Promise<Message | undefined>;
-  /** JSON texts of the messages so far. */
-  readonly texts: readonly string[];
-}
-
-/** An SSE stream. */
-export interface Stream extends Reader {
-  /** SSE messages so far, with all their fields. */
-  readonly messages: readonly EventSourceMessage[];
-  /** Comments before the first Event. */
-  readonly comments: readonly string[];
-}
-
-/** A WebSocket. */
-export interface Socket extends Reader {
-  send(message: Message): void;
-  /** Sends a message and returns the next one that arrives. */
-  ask(message: Message): Promise<Message | undefined>;
+  readonly retryAfterMs?: number | undefined;
 }
 
 /**
@@ -79,24 +87,30 @@ export interface Socket extends Reader {
  */
 export class Probe {
   readonly session: string = `conformance-${createId()}`;
+  /** A second session of the check. */
+  readonly other: string = `${this.session}-other`;
   readonly target: Target;
-  readonly #discovery: Message | undefined;
+  /** The session of the Events that wake up streams. Checks ignore them. */
+  readonly #wakeSession = `${this.session}-wake`;
+  readonly #endpoint: Endpoint;
   readonly #end = new AbortController();
-  #seq = 0;
+  readonly #sockets: Socket[] = [];
+  readonly #nextSeq = new Map<unknown, number>();
 
-  constructor(target: Target, discovery?: Message) {
-    this.target = target;
-    this.#discovery = discovery;
+  constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint;
+    this.target = endpoint.target;
   }
 
   /** Closes all connections. */
   close(): void {
     this.#end.abort();
+    for (const socket of this.#sockets) socket.close();
   }
 
   /** Returns a member of the discovery document. */
   stated(...path: readonly string[]): unknown {
-    return path.reduce<unknown>(own, this.#discovery);
+    return path.reduce<unknown>(own, this.#endpoint.discovery) ?? undefined;
   }
 
   /** Like {@link Probe.stated}, but skips the check if the endpoint does not offer it. */
@@ -108,237 +122,260 @@ export class Probe {
     return value;
   }
 
+  /** Returns whether the endpoint has a binding. Each one is optional (AEP-0003 §1). */
+  has(route: 'stream' | 'socket'): boolean {
+    return this.stated('endpoints', route) !== undefined;
+  }
+
   /**
-   * Returns the next Event of the session. It is a `notice`, because an endpoint may drop lower
+   * Returns the next Event of a session. It is a `notice`, because an endpoint may drop lower
    * severities.
    */
   event(members: Message = {}): Message {
-    const { session } = this;
-    const event: Record<string, unknown> = {
+    const { session = this.session } = members;
+    const seq = 'seq' in members ? members.seq : (this.#nextSeq.get(session) ?? 0);
+    if (typeof seq === 'number') {
+      this.#nextSeq.set(session, Math.max(seq + 1, this.#nextSeq.get(session) ?? 0));
+    }
+    return {
       aep: '0.1',
       id: createId(),
-      source: `aep://conformance/agent/${AGENT}/session/${session}`,
+      source: `aep://conformance/agent/${AGENT}/session/${encodeURIComponent(String(session))}`,
       agent: AGENT,
       session,
+      seq,
       type: 'x.aepkit.check.sent',
       time: new Date().toISOString(),
       severity: 'notice',
+      ...members,
     };
-    if (!('seq' in members)) {
-      event.seq = this.#seq;
-      this.#seq += 1;
-    }
-    return { ...event, ...members };
-  }
-
-  /** Sends a GET, and returns the response. */
-  async get(url: URL, headers: RequestHeaders = {}): Promise<ProbeResponse> {
-    return await this.#readResponse(url, await this.#fetch(url, headers));
-  }
-
-  /** Posts Events, and returns the response. A string is sent as it is. */
-  async post(
-    events: readonly (Message | string)[],
-    more: RequestHeaders = {},
-  ): Promise<ProbeResponse> {
-    const url = this.url('events');
-    const lines = events.map((event) =>
-      typeof event === 'string' ? event : JSON.stringify(event),
-    );
-    const headers = {
-      'aep-version': '0.1',
-      'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson',
-      ...more,
-    };
-    return await this.#readResponse(url, await this.#fetch(url, headers, lines.join('\n')));
-  }
-
-  /** Posts Events that the endpoint must accept. */
-  async emit(...events: readonly (Message | string)[]): Promise<void> {
-    const { status } = await this.post(events);
-    // An endpoint may answer a batch line by line, with 207.
-    if (status !== 207 || events.length === 1) expectEqual('status for valid Events', status, 202);
-  }
-
-  /**
-   * Emits a last Event as an end mark, and returns the Events that each reader gets before it. So a
-   * check needs no timeout to see that an Event did not come.
-   */
-  async collect(...readers: readonly Reader[]): Promise<Message[][]> {
-    const last = this.event();
-    await this.emit(last);
-    return await Promise.all(readers.map((reader) => readEventsBefore(last, reader)));
   }
 
   /** Returns the URL of a route. Parameters that are not strings become JSON. */
   url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
     const address = String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:');
-    const url = new URL(address, new URL('events', this.target.url));
+    // Behind a proxy, an endpoint may not know its prefix, and call itself `/events` (O-30).
+    const isRelative = this.stated('endpoints', 'events') === '/events';
+    const url = new URL(isRelative ? address.replace(/^\/(?!\/)/, '') : address, this.target.url);
     // The token is for the address that the user named.
     if (url.origin !== new URL(this.target.url).origin) {
       throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
     }
     for (const [key, value] of Object.entries(parameters)) {
+      if (value === undefined) continue;
       url.searchParams.set(key, typeof value === 'string' ? value : JSON.stringify(value));
     }
     return url;
   }
 
-  /** Opens an SSE stream, by default for the session. */
-  async stream(parameters: Message = {}, headers: RequestHeaders = {}): Promise<Stream> {
-    const url = this.url('stream', { filter: { session: this.session }, ...parameters });
-    const response = await this.#fetch(url, { accept: 'text/event-stream', ...headers });
+  /** Sends a GET, and returns the response. */
+  async get(url: URL, options: RequestOptions = {}): Promise<ProbeResponse> {
+    return await this.#readResponse(url, await this.#fetch(url, options));
+  }
+
+  /** Posts Events, and returns the response. A string is sent as it is. */
+  async post(
+    events: readonly (Message | string)[],
+    options: RequestOptions = {},
+  ): Promise<ProbeResponse> {
+    const url = this.url('events');
+    const lines = events.map((event) =>
+      typeof event === 'string' ? event : JSON.stringify(event),
+    );
+    const isBatch = events.length !== 1;
+    const headers = {
+      'aep-version': '0.1',
+      'content-type': isBatch ? 'application/x-ndjson' : 'application/json',
+      ...options.headers,
+    };
+    const body = lines.map((line) => (isBatch ? `${line}\n` : line)).join('');
+    return await this.#readResponse(url, await this.#fetch(url, { ...options, headers }, body));
+  }
+
+  /** Posts Events that the endpoint must accept, within its own limits for size and rate. */
+  async emit(...events: readonly (Message | string)[]): Promise<void> {
+    let response = await this.post(events);
+    for (let attempt = 1; attempt < MAX_ATTEMPTS && isBusy(response); attempt += 1) {
+      await delay(systemTimers, Math.min(response.retryAfterMs ?? 1000, this.target.timeoutMs));
+      response = await this.post(events);
+    }
+    const { status } = response;
+    if (status === 413 && events.length > 1) {
+      const middle = Math.ceil(events.length / 2);
+      await this.emit(...events.slice(0, middle));
+      await this.emit(...events.slice(middle));
+    } else if (status !== 207 || events.length === 1) {
+      expectEqual('status for valid Events', status, 202);
+    }
+  }
+
+  /** Makes the same subscription on each binding that the endpoint has. */
+  async subscribe(request: SubscribeRequest = {}): Promise<Reader[]> {
+    const readers: Reader[] = [];
+    if (this.has('stream')) readers.push(await this.stream(request));
+    if (this.has('socket')) readers.push(await this.socketSubscription(request));
+    if (readers.length === 0) throw new Skipped('the endpoint has neither SSE nor a WebSocket');
+    return readers;
+  }
+
+  /**
+   * Emits a last Event in each session, and returns a function that lists what a reader got before
+   * those. So a check needs no timeout to see that an Event did not come.
+   */
+  async drain(
+    readers: readonly Reader[],
+    lastEvents: readonly Message[] = [this.event()],
+  ): Promise<(reader: Reader) => Message[]> {
+    await this.emit(...lastEvents);
+    for (const reader of readers) for (const last of lastEvents) await reader.receive(last);
+    const isOurs = ({ id, session }: Message): boolean =>
+      session === this.#wakeSession || lastEvents.some((last) => last.id === id);
+    // Duplicates are legal (AEP-0003 §7), so only the first copy counts.
+    return ({ events }) => {
+      const copies = Map.groupBy(events, ({ source, id }) => JSON.stringify([source, id]));
+      return [...copies.values()].flatMap((all) => all.slice(0, 1)).filter((each) => !isOurs(each));
+    };
+  }
+
+  /** Throws unless each reader gets exactly these Events, in this order within each session. */
+  async expectEvents(
+    subject: string,
+    readers: readonly Reader[],
+    expected: readonly Message[],
+    lastEvents?: readonly Message[],
+  ): Promise<void> {
+    const eventsOf = await this.drain(readers, lastEvents);
+    for (const reader of readers) {
+      const actual = positions(eventsOf(reader));
+      expectEqual(`${subject} (${reader.name})`, actual, positions(expected));
+    }
+  }
+
+  /** Opens an SSE stream. Throws unless the endpoint accepts it. */
+  async stream(request: SubscribeRequest = {}, options: RequestOptions = {}): Promise<Stream> {
+    const response = await this.requestStream(request, options);
     expectEqual(
       'status and type of a stream',
       [response.status, mediaType(response)],
       [200, 'text/event-stream'],
     );
+    return new Stream(response, this.target.timeoutMs);
+  }
 
-    const chunks = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-    const messages: EventSourceMessage[] = [];
-    const comments: string[] = [];
-    const parser = createParser({
-      onEvent(message) {
-        messages.push(message);
-      },
-      onComment(comment) {
-        if (messages.length === 0) comments.push(comment);
-      },
-    });
+  /**
+   * Requests an SSE stream. Many servers send the headers only with the first message, so if they
+   * are late, we ask again for one more session, and emit Events there until they arrive.
+   */
+  async requestStream(
+    { matching, ...request }: SubscribeRequest,
+    options: RequestOptions = {},
+  ): Promise<Response> {
+    const filter: Message = { session: this.session, ...request.filter };
+    const open = (session: unknown, signal?: AbortSignal): Promise<Response> => {
+      const url = this.url('stream', { ...request, filter: { ...filter, session } });
+      const headers = { accept: 'text/event-stream', ...options.headers };
+      return this.#fetch(url, { ...options, headers, signal });
+    };
+    if (request.live === 0) return await open(filter.session);
 
-    let size = 0;
-    const reader = this.#reader(async (index) => {
-      while (index >= messages.length) {
-        const chunk = await chunks?.read();
-        if (chunk?.value === undefined) break;
-        size += chunk.value.length;
-        if (size > MAX_BYTES) throw new Error('the stream contains far more than was asked for');
-        parser.feed(chunk.value);
-      }
-      return messages[index]?.data;
-    });
-    return { ...reader, messages, comments };
+    if (this.#endpoint.delaysHeaders === undefined) {
+      const attempt = new AbortController();
+      const patienceMs = Math.min(HEADERS_PATIENCE_MS, this.target.timeoutMs / 2);
+      const response = await within(systemTimers, patienceMs, open(filter.session, attempt.signal));
+      if (response !== undefined) return response;
+      attempt.abort();
+      this.#endpoint.delaysHeaders = true;
+    }
+
+    const pending = open(
+      filter.session === undefined ? undefined : [filter.session, this.#wakeSession].flat(),
+    );
+    for (;;) {
+      const response = await within(systemTimers, WAKE_INTERVAL_MS, pending);
+      if (response !== undefined) return response;
+      await this.emit(this.event({ ...matching, session: this.#wakeSession }));
+    }
   }
 
   /** Opens a WebSocket and sends nothing. */
-  async socket(): Promise<Socket> {
-    const socket = new WebSocket(this.url('socket'), {
-      headers: bearer(this.target.token),
-      maxPayload: MAX_BYTES,
-    });
-    // Errors reach the check through `once` and `on`. This listener keeps an error after the end of
-    // the check from crashing the process.
-    socket.on('error', () => undefined);
-    this.#end.signal.addEventListener('abort', () => socket.terminate());
-    let size = 0;
-    socket.on('message', (data: Buffer) => {
-      size += data.length;
-      if (size > MAX_BYTES) socket.terminate();
-    });
-
-    const incoming = on(socket, 'message', { close: ['close'] });
-    await this.#wait('the WebSocket to open', once(socket, 'open'));
-
-    const send = (message: Message): void => socket.send(JSON.stringify(message));
-    const reader = this.#reader(async () => {
-      for (;;) {
-        const next = await incoming.next();
-        if (next.done === true) return undefined;
-        const text = String(next.value[0]);
-        const { type, t } = JSON.parse(text) as Message;
-        if (type === 'ping') send({ type: 'pong', t });
-        else if (type !== 'closing') return text;
-      }
-    });
-    const ask: Socket['ask'] = (message) => {
-      send(message);
-      return reader.next(`the answer to ${String(message.type)}`);
-    };
-    return { ...reader, send, ask };
+  async socket({ header, query }: Credentials = { header: this.target.token }): Promise<Socket> {
+    const url = this.url('socket', { access_token: query });
+    const socket = new Socket(url, { headers: bearer(header) }, this.target.timeoutMs);
+    this.#sockets.push(socket);
+    await socket.opened();
+    return socket;
   }
 
   /** Opens a WebSocket and exchanges `hello`. */
-  async hello(role: 'emitter' | 'consumer', capabilities: Message = {}): Promise<Socket> {
-    const socket = await this.socket();
-    const hello = {
-      type: 'hello',
-      versions: ['0.1'],
-      role,
-      identity: { agent: AGENT },
-      capabilities,
-    };
+  async hello(
+    role: 'emitter' | 'consumer' | 'both',
+    capabilities: Message = {},
+    credentials?: Credentials,
+  ): Promise<Socket> {
+    const socket = await this.socket(credentials);
+    const identity = { agent: AGENT, instance: createId() };
+    const hello = { type: 'hello', versions: ['0.1'], role, identity, capabilities };
     expectMembers('answer to hello', await socket.ask(hello), { type: 'hello' });
     return socket;
   }
 
-  /** Opens a WebSocket with the subscription `first`, by default for the session. */
-  async subscribe(request: Message = {}): Promise<Socket> {
-    const socket = await this.hello('consumer');
+  /** Opens a WebSocket with a subscription whose id is `first`. */
+  async socketSubscription(
+    { filter, from, capture }: SubscribeRequest = {},
+    credentials?: Credentials,
+  ): Promise<Socket> {
+    const socket = await this.hello('consumer', {}, credentials);
     const reply = await socket.ask({
       type: 'subscribe',
       id: 'first',
-      filter: { session: this.session },
-      ...request,
+      filter: { session: this.session, ...filter },
+      from,
+      capture,
     });
     expectMembers('answer to subscribe', reply, { type: 'subscribed', id: 'first' });
     return socket;
   }
 
-  #reader(read: (index: number) => Promise<string | undefined>): Reader {
-    const texts: string[] = [];
-    const next: Reader['next'] = async (subject) => {
-      const text = await this.#wait(subject, read(texts.length));
-      if (text === undefined) return undefined;
-      texts.push(text);
-      return JSON.parse(text) as Message;
-    };
-    return { texts, next };
-  }
-
   async #readResponse(url: URL, response: Response): Promise<ProbeResponse> {
-    const { status } = response;
+    const { status, headers } = response;
     const type = mediaType(response);
     if (type === 'text/event-stream') return { status, type, body: undefined };
-    const body = await this.#wait(`the body from ${url.pathname}`, responseObject(response));
-    return { status, type, body };
+    const subject = `the body from ${url.pathname}`;
+    const body = await wait(subject, this.target.timeoutMs, responseObject(response));
+    return { status, type, body, retryAfterMs: parseRetryAfter(headers.get('retry-after')) };
   }
 
   /** Sends a GET, or a POST if there is a body. */
-  #fetch(url: URL, headers: RequestHeaders, body?: string): Promise<Response> {
+  #fetch(
+    url: URL,
+    options: RequestOptions & { readonly signal?: AbortSignal | undefined },
+    body?: string,
+  ): Promise<Response> {
+    const { headers, signal = this.#end.signal, credentials } = options;
+    const { header, query }: Credentials = credentials ?? { header: this.target.token };
+    if (query !== undefined) url.searchParams.set('access_token', query);
     const method = body === undefined ? 'GET' : 'POST';
     const response = fetch(url, {
       method,
       body: body ?? null,
-      headers: { ...bearer(this.target.token), ...headers },
+      headers: { ...bearer(header), ...headers },
       redirect: 'manual',
-      signal: this.#end.signal,
+      signal: AbortSignal.any([signal, this.#end.signal]),
     });
-    return this.#wait(`the headers of the response to ${method} ${url.pathname}`, response);
-  }
-
-  async #wait<T>(subject: string, result: Promise<T>): Promise<T> {
-    // `within` returns undefined for a timeout, and the result itself can be undefined too.
-    const settled = result.then(() => true);
-    const inTime = await within(systemTimers, this.target.timeoutMs, settled);
-    if (inTime === undefined) {
-      throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
-    }
-    return result;
+    const subject = `the headers of the response to ${method} ${url.pathname}`;
+    return wait(subject, this.target.timeoutMs, response);
   }
 }
 
-/** Returns the Events that a reader gets before this one. */
-async function readEventsBefore(last: Message, reader: Reader): Promise<Message[]> {
-  const events: Message[] = [];
-  for (;;) {
-    const message = await reader.next(`the Event with seq ${String(last.seq)}`);
-    if (message === undefined) {
-      throw new Error('the endpoint ended a subscription before its last Event');
-    }
-    if (message.id === last.id) return events;
-    // Types of Events have a dot. Other frames of a WebSocket do not.
-    if (String(message.type).includes('.')) events.push(message);
-  }
+/** Returns `epoch:seq` of Events, session by session. Sessions have no order among each other. */
+function positions(events: readonly Message[]): string[] {
+  return events
+    .toSorted((a, b) => String(a.session).localeCompare(String(b.session)))
+    .map(({ epoch = 0, seq }) => `${Number(epoch)}:${Number(seq)}`);
+}
+
+function isBusy({ status }: ProbeResponse): boolean {
+  return status === 429 || status === 503;
 }
 
 function mediaType({ headers }: Response): string | undefined {

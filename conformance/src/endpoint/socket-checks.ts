@@ -1,12 +1,9 @@
-import { elementsOf, own } from '@aepkit/utils';
+import { own } from '@aepkit/utils';
 
-import { Skipped } from './errors.js';
 import { expectEqual, expectMembers, expectVersions, type Message } from './expect.js';
-import { AGENT, type Check, type Probe, type Socket } from './probe.js';
+import type { Check, Probe } from './probe.js';
 
-const CONTROL = { accepts: ['control.cancel'] };
-
-/** Checks of the WebSocket. */
+/** Checks of the WebSocket and its frames. */
 export const SOCKET_CHECKS: readonly Check[] = [
   {
     name: 'hello',
@@ -15,52 +12,41 @@ export const SOCKET_CHECKS: readonly Check[] = [
     run: checkHello,
   },
   {
+    name: 'frames',
+    rule: 'unknown frames are ignored, binary ones rejected',
+    section: 'AEP-0003 §2, §3.5',
+    run: checkFrames,
+  },
+  {
     name: 'subscriptions',
     rule: 'subscriptions start and end separately',
     section: 'AEP-0003 §6.5',
     run: checkSubscriptions,
   },
-  {
-    name: 'roster',
-    rule: 'the roster lists connected emitters',
-    section: 'AEP-0003 §4.1',
-    run: checkRoster,
-  },
-  {
-    name: 'control',
-    rule: 'a command reaches its emitter, with a token only',
-    section: 'AEP-0004 §4',
-    run: checkControl,
-  },
 ];
 
 async function checkHello(probe: Probe): Promise<void> {
   const socket = await probe.socket();
-  const hello = await socket.ask({
+  // Only emitters need an identity.
+  await socket.ask({
     type: 'hello',
     versions: ['99.0', '0.1'],
     role: 'consumer',
     capabilities: { unknown: true },
   });
-  expectMembers('answer to hello', hello, { type: 'hello', versions: ['0.1'] });
+  const hello = socket.received[0]?.message;
+  expectMembers('first frame of the endpoint', hello, { type: 'hello', versions: ['0.1'] });
   expectEqual(
-    'replay in hello, compared with discovery',
-    own(hello?.capabilities, 'replay'),
-    probe.stated('capabilities', 'replay'),
+    'replay.buffer in hello, compared with discovery',
+    own(own(hello?.capabilities, 'replay'), 'buffer'),
+    probe.stated('capabilities', 'replay', 'buffer'),
   );
 
-  socket.send({ type: 'unknown' });
-  expectMembers('answer to an unknown frame and a ping', await socket.ask({ type: 'ping', t: 7 }), {
-    type: 'pong',
-    t: 7,
-  });
-
-  await expectRejected(probe, { type: 'ping', t: 1 }, 'hello-required');
-  const error = await expectRejected(
-    probe,
-    { type: 'hello', versions: ['99.0'], role: 'consumer' },
-    'version-unsupported',
-  );
+  for (const first of [{ type: 'ping', t: 1 }, probe.event()]) {
+    await expectRejected(probe, first, 'hello-required');
+  }
+  const future = { type: 'hello', versions: ['99.0'], role: 'consumer' };
+  const error = await expectRejected(probe, future, 'version-unsupported');
   expectVersions('versions in version-unsupported', error?.versions);
 }
 
@@ -71,126 +57,66 @@ async function expectRejected(
 ): Promise<Message | undefined> {
   const socket = await probe.socket();
   const error = await socket.ask(first);
-  expectMembers(`answer to the first frame ${JSON.stringify(first)}`, error, {
+  expectMembers(`answer to ${String(first.type)} as the first frame`, error, {
     type: 'error',
     code,
   });
-  expectEqual(
-    `message after ${code}`,
-    await socket.next(`the connection to close after ${code}`),
-    undefined,
-  );
+  await socket.ended(`the connection to close after ${code}`);
   return error;
 }
 
+async function checkFrames(probe: Probe): Promise<void> {
+  const socket = await probe.hello('consumer');
+  socket.send({ type: 'unknown' });
+  const pong = await socket.ask({ type: 'ping', t: 7 });
+  expectMembers('answer to an unknown frame and a ping', pong, { type: 'pong', t: 7 });
+
+  // The form of the rejection is open. It can be an error frame, or the end of the connection.
+  const consumer = await probe.socketSubscription();
+  const emitter = await probe.hello('emitter');
+  emitter.send(Buffer.from(JSON.stringify(probe.event())));
+  const isOpen = await emitter.roundTrip();
+  await probe.expectEvents('Events from a binary message', [consumer], []);
+  if (isOpen)
+    await emitter.find('the rejection of a binary message', ({ type }) => type === 'error');
+
+  // Whatever happens to this connection, the endpoint has to outlive it.
+  const garbler = await probe.hello('consumer');
+  for (const text of ['null', '{"type":7}', '{']) garbler.send(text);
+  await garbler.roundTrip();
+  expectEqual('another connection is open after invalid frames', await socket.roundTrip(), true);
+}
+
 async function checkSubscriptions(probe: Probe): Promise<void> {
-  const socket = await probe.subscribe();
-  const session = `${probe.session}-other`;
-  const countDelivered = async (): Promise<number | undefined> => {
-    await probe.emit(probe.event({ session }));
-    const [events] = await probe.collect(socket);
-    return events?.length;
-  };
+  const { other } = probe;
+  const socket = await probe.socketSubscription();
+  const bystander = await probe.socketSubscription({ filter: { session: other } });
 
-  expectMembers(
-    'answer to an invalid filter',
-    await socket.ask({ type: 'subscribe', id: 'bad', filter: { data: 1 } }),
-    { type: 'error', id: 'bad', code: 'invalid-filter' },
-  );
+  const bad = { type: 'subscribe', id: 'bad', filter: { session: other, data: 1 } };
+  expectMembers('answer to an invalid filter', await socket.ask(bad), { type: 'error', id: 'bad' });
+  await expectOnlyFirst('after a rejected subscription');
 
-  expectMembers(
-    'answer to a second subscribe',
-    await socket.ask({ type: 'subscribe', id: 'second', filter: { session } }),
-    { type: 'subscribed', id: 'second' },
-  );
-  expectEqual('Events of the second subscription', await countDelivered(), 1);
+  const second = { type: 'subscribe', id: 'second', filter: { session: other } };
+  expectMembers('answer to a second subscribe', await socket.ask(second), {
+    type: 'subscribed',
+    id: 'second',
+  });
+  await probe.drain([socket], [probe.event(), probe.event({ session: other })]);
 
   expectMembers('answer to unsubscribe', await socket.ask({ type: 'unsubscribe', id: 'second' }), {
     type: 'unsubscribed',
     id: 'second',
   });
-  expectEqual('Events after unsubscribe', await countDelivered(), 0);
-}
+  await expectOnlyFirst('after unsubscribe');
 
-/** Connects a consumer, and an emitter that has claimed the session. */
-async function claimSession(
-  probe: Probe,
-): Promise<{ readonly emitter: Socket; readonly consumer: Socket }> {
-  const consumer = await probe.subscribe();
-  const emitter = await probe.hello('emitter', { control: CONTROL });
-  const event = probe.event({ type: 'session.started' });
-  emitter.send(event);
-  expectMembers('Event of an emitter', await consumer.next('the Event of an emitter'), {
-    id: event.id,
-  });
-  return { emitter, consumer };
-}
+  // Ids belong to their connection, and the bystander's subscription is also called `first`.
+  await socket.ask({ type: 'unsubscribe', id: 'first' });
+  await probe.drain([bystander], [probe.event({ session: other })]);
 
-async function checkRoster(probe: Probe): Promise<void> {
-  // `need` skips the check if the discovery document of the endpoint does not offer this.
-  probe.need('capabilities', 'roster');
-  const { emitter, consumer } = await claimSession(probe);
-  const request = { type: 'roster', id: 'list' };
-  const roster = await consumer.ask(request);
-  expectMembers('answer to roster', roster, request);
-
-  const entries = elementsOf(roster?.entries).filter(
-    (entry) => own(entry, 'session') === probe.session,
-  );
-  expectEqual('entries for the session', entries.length, 1);
-  expectMembers('entry of the session', entries[0], {
-    agent: AGENT,
-    control: CONTROL,
-    emits: undefined,
-  });
-
-  expectMembers('answer to roster from an emitter', await emitter.ask(request), {
-    type: 'error',
-    id: 'list',
-    code: 'unauthorized',
-  });
-}
-
-async function checkControl(probe: Probe): Promise<void> {
-  const { emitter, consumer } = await claimSession(probe);
-  const sender = await probe.hello('consumer');
-  const createCommand = (session: string): Message =>
-    probe.event({
-      type: 'control.cancel',
-      source: 'aep://conformance/sender',
-      session,
-      seq: undefined,
-      data: {},
-    });
-  const command = createCommand(probe.session);
-
-  if (probe.target.token === undefined) {
-    expectMembers('answer to a command without a token', await sender.ask(command), {
-      type: 'error',
-      cause: command.id,
-    });
-    throw new Skipped('a command without a token is rejected. To check the rest, set AEP_TOKEN');
+  async function expectOnlyFirst(when: string): Promise<void> {
+    const event = probe.event({ session: other });
+    await probe.drain([bystander], [event]);
+    await probe.drain([socket]);
+    expectEqual(`Events of the other session ${when}`, socket.count(event), 0);
   }
-
-  probe.need('capabilities', 'control');
-  const lost = createCommand(`${probe.session}-other`);
-  expectMembers('answer to a command for an unknown session', await sender.ask(lost), {
-    type: 'error',
-    cause: lost.id,
-    code: 'no-route',
-  });
-
-  sender.send(command);
-  // Through JSON, the command loses its `seq: undefined`, as it does on the wire.
-  expectEqual(
-    'command at the emitter',
-    await emitter.next('the command at the emitter'),
-    JSON.parse(JSON.stringify(command)),
-  );
-
-  emitter.send(probe.event({ type: 'control.accepted', cause: command.id }));
-  let ack = await consumer.next('control.accepted');
-  // Consumers may see the command, too.
-  if (ack?.id === command.id) ack = await consumer.next('control.accepted');
-  expectMembers('answer of the emitter', ack, { type: 'control.accepted', cause: command.id });
 }

@@ -4,6 +4,7 @@ import {
   ConformanceError,
   type Target,
 } from '@aepkit/conformance/endpoint';
+import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from './command.js';
@@ -17,6 +18,7 @@ const MAX_DETAIL_COLUMNS = 700;
 const AFTER_HELP = `
 The checks store Events of the agent aep-conformance, so prefer an endpoint that you can throw away.
 The token needs the scopes emit, observe and control. Exit code 1 means that a check failed.
+A warning is about something that the specification allows, but doesn't recommend.
 
 Example: aep conformance http://127.0.0.1:8787`;
 
@@ -30,6 +32,7 @@ export function conformanceCommand(context: Context) {
       'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN',
     )
     .option(...TOKEN_FLAG)
+    .option('--only <checks>', 'Run only these checks, separated by commas')
     .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
     .option(
       '--timeout <seconds>',
@@ -46,7 +49,7 @@ export function conformanceCommand(context: Context) {
 async function conformance(
   context: Context,
   url: string,
-  { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>,
+  { token, json, exhaust, only, timeout, ...flags }: FlagsOf<typeof conformanceCommand>,
 ): Promise<void> {
   if (token !== undefined) {
     context.say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
@@ -58,10 +61,11 @@ async function conformance(
   const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
 
   const checks: CheckResult[] = [];
-  const counts = { passed: 0, failed: 0, skipped: 0 };
+  const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };
   for await (const check of runChecks(context, {
     ...endpoint,
     exhaust: exhaust === true,
+    only: only?.split(','),
     timeoutMs,
   })) {
     checks.push(check);
@@ -72,7 +76,7 @@ async function conformance(
   await context.print(
     json === true
       ? JSON.stringify({ url: endpoint.url, ...counts, checks })
-      : `\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`,
+      : `\n${counts.passed} passed, ${formatCount(counts.warning, 'warning')}, ${counts.failed} failed, ${counts.skipped} skipped`,
   );
   if (counts.failed > 0) context.exitCode = EXIT.failure;
 }
@@ -81,7 +85,9 @@ async function* runChecks(context: Context, target: Target): AsyncGenerator<Chec
   try {
     yield* checkEndpoint(target);
   } catch (error) {
-    if (!(error instanceof ConformanceError) || error.code !== 'unreachable') throw error;
+    if (!(error instanceof ConformanceError)) throw error;
+    if (error.code === 'unknown-check') throw new CliError(error.message, EXIT.usage);
+    if (error.code !== 'unreachable') throw error;
     throw new CliError(notReached(context, target.url, describeCause(error.cause)));
   }
 }
@@ -89,6 +95,7 @@ async function* runChecks(context: Context, target: Target): AsyncGenerator<Chec
 function checkLines({ name, rule, section, result, detail }: CheckResult): string[] {
   const labels = {
     passed: paint.green('ok  '),
+    warning: paint.yellow('warn'),
     failed: paint.red('FAIL'),
     skipped: paint.dim('skip'),
   };

@@ -1,13 +1,8 @@
-import { startRelay } from '@aepkit/relay';
 import { reservePort, tempDir } from '@aepkit/testkit';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 
-import { brokenServer } from '../../../conformance/test/broken-server.js';
+import { TOKEN, toyEndpoint } from '../../../conformance/test/toy/endpoint.js';
 import { aepIn } from './support.js';
-
-const token = 'conformance-token-0123456789';
-const relay = await startRelay({ port: 0, buffer: 20, token, 'shutdown-ms': 0 });
-afterAll(() => relay.close());
 
 async function check(...args: string[]) {
   await using home = await tempDir();
@@ -15,16 +10,22 @@ async function check(...args: string[]) {
 }
 
 it('aep conformance prints what it expected, and exits with 1', async () => {
-  using server = await brokenServer(relay.url, { request: ({ query }) => query.delete('capture') });
-  const { code, stdout, stderr } = await check(server.url, '--token', token);
+  using server = await toyEndpoint('ignores the ceiling', 'has no well-known document');
+  const only = ['--only', 'discovery,versions,ceilings,exhaustion'];
+  const { code, stdout, stderr } = await check(server.url, '--token', TOKEN, ...only);
   expect([code, stderr]).toEqual([1, expect.stringContaining('can see --token')]);
   expect(stdout).toMatch(
-    /FAIL {2}ceilings.*\n.*expected "metadata", got "full"[^]*14 passed, 1 failed, 1 skipped/,
+    /FAIL {2}ceilings.*\n.*expected "none", got "full"[^]*1 passed, 1 warning, 1 failed, 1 skipped/,
   );
 });
 
 it('aep conformance says what to do about a missing token or server', async () => {
-  expect(await check(relay.url)).toMatchObject({
+  using server = await toyEndpoint();
+  expect(await check(server.url, '--only', 'helo')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('Choose from: discovery'),
+  });
+  expect(await check(server.url)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('Set AEP_TOKEN'),
   });
