@@ -101,7 +101,7 @@ const ODD_SERVERS: readonly (readonly [readonly Quirk[], Record<string, string>]
   ],
   [
     ['lowers every Event to none', 'has no WebSocket'],
-    { 'byte-identity': 'warning', ...skipped(...SOCKET_CHECKS, 'accepts') },
+    { 'byte-identity': 'warning', ...skipped(...SOCKET_CHECKS, 'accepts', 'survival') },
   ],
   [
     ['has no buffer', 'has no SSE'],

@@ -1,4 +1,4 @@
-// Our clients and our relay, against endpoints that do what the specification allows and ours don't.
+// Our clients and relay, against endpoints that do what the specification allows and ours don't.
 import { connect as connectSocket, type Subscription } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import { startRelay } from '@aepkit/relay';

@@ -7,9 +7,16 @@ import type { Message } from './expect.js';
 import { HTTP_CHECKS } from './http-checks.js';
 import { type Check, type Endpoint, Probe, type Target } from './probe.js';
 import { REPLAY_CHECKS } from './replay-checks.js';
-import { SOCKET_CHECKS } from './socket-checks.js';
+import { SOCKET_CHECKS, SURVIVAL_CHECK } from './socket-checks.js';
 
-const CHECKS = [HTTP_CHECKS, DELIVERY_CHECKS, REPLAY_CHECKS, SOCKET_CHECKS, CONTROL_CHECKS].flat();
+const CHECKS = [
+  HTTP_CHECKS,
+  DELIVERY_CHECKS,
+  REPLAY_CHECKS,
+  SOCKET_CHECKS,
+  CONTROL_CHECKS,
+  SURVIVAL_CHECK,
+].flat();
 
 /** Result of one check. */
 export interface CheckResult extends Omit<Check, 'run'> {

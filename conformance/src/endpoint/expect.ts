@@ -27,7 +27,7 @@ function formatValue(value: unknown): string {
   return value === undefined ? 'nothing' : JSON.stringify(value);
 }
 
-/** Throws unless the status is a 4xx. For refusals whose exact status the specification leaves open. */
+/** Throws unless the status is a 4xx. For refusals whose exact status is left open. */
 export function expectRefusal(subject: string, status: number): void {
   if (!isRefusal(status)) throw new Error(`status for ${subject}: expected 4xx, got ${status}`);
 }

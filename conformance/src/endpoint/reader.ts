@@ -73,8 +73,9 @@ export abstract class Reader {
   async receive(event: Message): Promise<Received> {
     const subject = `the Event ${String(event.type)}`;
     const found = await this.find(subject, ({ id }) => id === event.id);
-    if (found === undefined)
+    if (found === undefined) {
       throw new Error(`the connection ended before ${subject} (${this.name})`);
+    }
     return found;
   }
 

@@ -138,7 +138,9 @@ async function checkLastEventId(probe: Probe): Promise<void> {
 }
 
 async function checkAdmission(probe: Probe): Promise<void> {
-  const [start, once, twice] = [probe.event(), probe.event(), probe.event()];
+  const start = probe.event();
+  const once = probe.event();
+  const twice = probe.event();
   const namesake = probe.event({ id: twice.id, source: 'aep://conformance/second-source' });
   await store(probe, start, once, twice, twice, namesake, probe.event());
   const readers = await probe.subscribe({ from: [positionOf(start)] });

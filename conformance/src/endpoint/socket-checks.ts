@@ -25,6 +25,14 @@ export const SOCKET_CHECKS: readonly Check[] = [
   },
 ];
 
+/** It runs last, because an endpoint that fails it may have crashed. */
+export const SURVIVAL_CHECK: Check = {
+  name: 'survival',
+  rule: 'invalid frames harm no other connection',
+  section: 'AEP-0003 §2',
+  run: checkSurvival,
+};
+
 async function checkHello(probe: Probe): Promise<void> {
   const socket = await probe.socket();
   // Only emitters need an identity.
@@ -77,14 +85,21 @@ async function checkFrames(probe: Probe): Promise<void> {
   emitter.send(Buffer.from(JSON.stringify(probe.event())));
   const isOpen = await emitter.roundTrip();
   await probe.expectEvents('Events from a binary message', [consumer], []);
-  if (isOpen)
+  if (isOpen) {
     await emitter.find('the rejection of a binary message', ({ type }) => type === 'error');
+  }
+}
 
-  // Whatever happens to this connection, the endpoint has to outlive it.
-  const garbler = await probe.hello('consumer');
-  for (const text of ['null', '{"type":7}', '{']) garbler.send(text);
-  await garbler.roundTrip();
-  expectEqual('another connection is open after invalid frames', await socket.roundTrip(), true);
+async function checkSurvival(probe: Probe): Promise<void> {
+  const bystander = await probe.hello('consumer');
+  const texts = ['null', '{"type":7}', '{', '{"type":"subscribe","id":"a","from":[null]}'];
+  for (const text of texts) {
+    // The specification leaves open what happens to this connection.
+    const garbler = await probe.hello('consumer');
+    garbler.send(text);
+    await garbler.roundTrip();
+    if (!(await bystander.roundTrip())) throw new Error(`${text} ended another connection`);
+  }
 }
 
 async function checkSubscriptions(probe: Probe): Promise<void> {

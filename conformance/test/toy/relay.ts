@@ -53,8 +53,9 @@ export class Relay {
     const lenient = has('accepts any severity') ? text.replace('fatal', 'error') : text;
     const event = ignoreErrors(() => parseEvent(lenient).event);
     if (event === undefined) return undefined;
-    if (has('rejects unusual session names') && /[^\w.-]/.test(event.session ?? ''))
+    if (has('rejects unusual session names') && /[^\w.-]/.test(event.session ?? '')) {
       return undefined;
+    }
     if (has('insists on ULIDs') && event.id.length !== 26) return undefined;
     return { event: JSON.parse(text) as Item['event'], text };
   }
@@ -66,7 +67,7 @@ export class Relay {
     if (has('has no buffer') || from === undefined) return { filter, capture };
     if (from === 'all' && has('takes from=all for live')) return { filter, capture };
     if (from === 'all') return has('has no replay-all') ? undefined : { filter, capture, from };
-    if (Array.isArray(from)) return { filter, capture, from };
+    if (Array.isArray(from) && !from.includes(null)) return { filter, capture, from };
     return has('ignores a malformed from') ? { filter, capture } : undefined;
   }
 

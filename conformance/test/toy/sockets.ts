@@ -1,5 +1,5 @@
 // The WebSocket of the toy endpoint, with its roster and the routing of commands.
-import { ignoreErrors, isObject, own } from '@aepkit/utils';
+import { elementsOf, ignoreErrors, isObject, own } from '@aepkit/utils';
 import type { WebSocket } from 'ws';
 
 import type { Json } from './filter.js';
@@ -63,8 +63,8 @@ export class Sockets {
     if (this.#routed.has(id) && has('swallows a retried command')) return undefined;
     this.#routed.add(id);
 
-    const accepts = [own(controlOf(target), 'accepts')].flat();
-    const isRefused = !accepts.includes(type) && !has('leaves accepts to the emitter');
+    const accepts = elementsOf(own(controlOf(target), 'accepts'));
+    const isRefused = !accepts.includes(String(type)) && !has('leaves accepts to the emitter');
     if (!isRefused || has('refuses a command and delivers it')) {
       const { text } = has('rewrites the source of commands')
         ? toItem({ ...command.event, source: 'aep://toy' })
@@ -79,7 +79,9 @@ export class Sockets {
 
   #read(connection: Connection, text: string): void {
     const message = ignoreErrors((): unknown => JSON.parse(text));
-    if (!isObject(message)) connection.socket.close(1007);
+    if (message === null && this.#has('crashes on the frame null')) {
+      for (const { socket } of this.#connections) socket.terminate();
+    } else if (!isObject(message)) connection.socket.close(1007);
     else if (connection.hello === undefined) this.#greet(connection, message);
     else if (String(message.type).includes('.')) this.#event(connection, message, text);
     else this.#frame(connection, message);

@@ -95,6 +95,7 @@ export const BUGS = {
     'rewrites the source of commands',
   ],
   accepts: ['refuses a command and delivers it', 'refuses with the wrong code'],
+  survival: ['crashes on the frame null'],
 } as const;
 
 /** Behavior that the specification allows, and that our own endpoints don't show. */

@@ -516,7 +516,7 @@ export class SubscriptionConsumer {
 }
 
 function requestOf({ filter, cursor }: ConsumerSubscription): JsonValue {
-  return { ...filter.source, ...defined({ from_cursor: cursor }) } as JsonValue;
+  return { ...filter.source, ...defined({ from_cursor: cursor }) };
 }
 
 function ownNumber(payload: JsonValue, name: string): number | undefined {

@@ -47,7 +47,8 @@ export type AcceptWebSocket = (
 
 /**
  * Returns a function that turns upgrades into transports. It closes a client without a
- * subprotocol of the draft with 1002. **It checks neither path nor `Origin` nor token**, so do that first.
+ * subprotocol of the draft with 1002. **It checks neither path nor `Origin` nor token**, so do that
+ * first.
  *
  * @throws RangeError for an invalid limit
  * @example

@@ -147,8 +147,9 @@ describe('the client, with a Harmovela producer over WebSocket', () => {
         const request = JSON.parse(String(data)) as Message;
         if (request.spec_version !== '0.2') socket.terminate();
         if (request.type === 'session.opened') onOpened(request, say, () => socket.close());
-        if (request.type === 'subscription.requested')
+        if (request.type === 'subscription.requested') {
           onRequest(request, say, () => socket.close());
+        }
       });
     });
     await once(server, 'listening');

@@ -64,6 +64,7 @@ class Watchdog {
 
   start(): void {
     this.cancel();
+    this.hasFired = false;
     this.cancel = after(systemTimers, this.#timeoutMs, () => {
       this.hasFired = true;
       this.#duplex.close();
@@ -143,7 +144,7 @@ async function* consume(
     await duplex.drained();
   }
   if (subscription.state !== 'active') return { type: 'closed', reason: 'no-response' };
-  return watchdog.hasFired ? COMPLETE : { type: 'closed', reason: 'cut' };
+  return endsInSilence && watchdog.hasFired ? COMPLETE : { type: 'closed', reason: 'cut' };
 }
 
 function reportsReplays(capabilities: unknown): boolean {
