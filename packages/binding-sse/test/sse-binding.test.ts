@@ -238,6 +238,13 @@ describe('resume', () => {
     expect(await replay({ severity: 'info' })).toEqual([]);
   });
 
+  it('GET /stream takes seq -1 for the start of a session, without a gap marker', async () => {
+    const { get } = await history();
+    const from = [{ session: 's1', epoch: 0, seq: -1 }];
+    const received = await (await get(replayOnly({ from }))).closed();
+    expect([seqs(received).length, received.includes('exhausted')]).toEqual([10, false]);
+  });
+
   it('GET /stream ends an empty stream with live=0', async () => {
     const { get } = await history();
     expect(messages(body(await (await get('/stream?live=0')).closed()))).toEqual([
@@ -292,7 +299,7 @@ describe('error responses come before any byte of a stream', () => {
     ['an empty from', '/stream?from='],
     ['a JSON string as from', '/stream?from=%22all%22'],
     ['a from without seq', query({ from: [{ session: 's1', epoch: 0 }] })],
-    ['a from with a negative seq', query({ from: [{ session: 's1', epoch: 0, seq: -1 }] })],
+    ['a from with a seq below -1', query({ from: [{ session: 's1', epoch: 0, seq: -2 }] })],
     ['two from parameters', '/stream?from=all&from=all'],
     ['two live parameters', '/stream?live=0&live=0'],
     ['an unknown capture', '/stream?capture=everything'],

@@ -185,7 +185,8 @@ function checkPosition(position: unknown, i: number): Position {
   return {
     session,
     epoch: checkCount(position, 'epoch', path),
-    seq: checkCount(position, 'seq', path),
+    // The reference's clients write -1 for the position before seq 0 (O-73).
+    seq: own(position, 'seq') === -1 ? -1 : checkCount(position, 'seq', path),
   };
 }
 

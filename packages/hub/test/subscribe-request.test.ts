@@ -64,7 +64,7 @@ describe('a subscription request', () => {
     ['a position without a session', { from: { value: [{ epoch: 0, seq: 1 }] } }],
     ['a position with an empty session', { from: { value: [{ ...position, session: '' }] } }],
     ['a position without an epoch', { from: { value: [{ session: 's', seq: 1 }] } }],
-    ['a negative seq', { from: { value: [{ ...position, seq: -1 }] } }],
+    ['a seq below -1', { from: { value: [{ ...position, seq: -2 }] } }],
     ['a fractional seq', { from: { value: [{ ...position, seq: 1.5 }] } }],
     ['a seq beyond 2^53', { from: { text: '[{"session":"s","epoch":0,"seq":9007199254740993}]' } }],
     ['a seq that is a string', { from: { value: [{ ...position, seq: '1' }] } }],

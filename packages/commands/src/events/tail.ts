@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 
 import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
+import { discover } from '@aepkit/client/http';
 import type { Closed, Rejected, ResumeItem } from '@aepkit/client/resume';
 import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
-import { formatCount, ownString } from '@aepkit/utils';
+import { formatCount, own, ownString } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
 import { Option } from '@commander-js/extra-typings';
@@ -254,12 +255,13 @@ async function* followCollector(
   for await (const item of subscribe(endpoint, options)) {
     clearTimeout(silence);
     if (item.type === 'event') yield item.event;
+    else if (item.type === 'rejected') throw await explainRejection(endpoint, item, options);
     else if (item.type === 'closed') await reportClosed(context, endpoint, item, options.follow);
-    else reportItem(context, endpoint, item);
+    else reportItem(context, item);
   }
 }
 
-function reportItem(context: Context, { url }: Endpoint, item: ResumeItem): void {
+function reportItem(context: Context, item: ResumeItem): void {
   if (item.type === 'exhausted') {
     context.say(
       `session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`,
@@ -277,7 +279,24 @@ function reportItem(context: Context, { url }: Endpoint, item: ResumeItem): void
   if (item.type === 'invalid') {
     context.say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
   }
-  if (item.type === 'rejected') throw rejectedError(url, item);
+}
+
+/** Replay-all is optional (AEP-0003 §5), and its refusal looks like that of a malformed request. */
+async function explainRejection(
+  { url, token }: Endpoint,
+  item: Rejected,
+  { follow, live, delivery }: TailOptions,
+): Promise<Error> {
+  const needsAll = !follow && live !== true && delivery === undefined && !isWeida(url);
+  const isAboutToken = item.status === 401 || item.status === 403;
+  const found =
+    needsAll && !isAboutToken ? await discover(url, { token }).catch(() => undefined) : undefined;
+  if (found === undefined || own(found.capabilities?.replay, 'all') === true) {
+    return rejectedError(url, item);
+  }
+  return new CliError(
+    `${url} cannot replay all its Events. Name a session with --session, or leave out --no-follow`,
+  );
 }
 
 /** The advice for a response of HTTP is about tokens, and weida has none. */
