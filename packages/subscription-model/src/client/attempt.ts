@@ -143,8 +143,12 @@ async function* consume(
     // Acknowledgements for a producer that does not read must not pile up.
     await duplex.drained();
   }
-  if (subscription.state !== 'active') return { type: 'closed', reason: 'no-response' };
-  return endsInSilence && watchdog.hasFired ? COMPLETE : { type: 'closed', reason: 'cut' };
+  return describeClose(subscription.state === 'active', endsInSilence && watchdog.hasFired);
+}
+
+function describeClose(wasActive: boolean, isReplayOver: boolean): Ending {
+  if (!wasActive) return { type: 'closed', reason: 'no-response' };
+  return isReplayOver ? COMPLETE : { type: 'closed', reason: 'cut' };
 }
 
 function reportsReplays(capabilities: unknown): boolean {
