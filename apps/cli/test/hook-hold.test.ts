@@ -235,15 +235,13 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect([code, JSON.parse(stdout)]).toEqual([0, reply('deny', 'not on a Friday')]);
   });
 
-  // Installed hooks may have the former name of the flag.
-  it.each(['hold-subagents', 'hold-helpers'])(
-    'a permission prompt of a subagent gets its answer within the time of --%s',
-    async (flag) => {
+  it(
+    'a permission prompt of a subagent gets its answer within the time of --hold-subagents', async () => {
       const { desk, hook } = shared;
-      const held = hook('claude-code', { ...asks(flag), agent_id: 'a1' }, [
+      const held = hook('claude-code', { ...asks('subagent'), agent_id: 'a1' }, [
         '--hold',
         '3600',
-        `--${flag}`,
+        '--hold-subagents',
         '60',
       ]);
       const request = await requestOf(desk, flag);

@@ -412,25 +412,6 @@ describe('a data folder in a bad state', () => {
     });
   });
 
-  it('a history of an earlier schema is upgraded, and the log names the copy of the old one', async () => {
-    await using folder = await tempDir();
-    const db = new DatabaseSync(folder.file('history.sqlite'));
-    db.exec(
-      await readFile(
-        new URL('../../../packages/monitor/history/test/fixtures/schema-4.sql', import.meta.url),
-        'utf8',
-      ),
-    );
-    db.close();
-    const messages: unknown[] = [];
-    const upgraded = await startCollector(
-      { port: 0, data: folder.path },
-      { log: { ...log, info: (info) => void messages.push(info) } },
-    );
-    expect(messages).toEqual([{ copy: folder.file('history.sqlite.v4.bak') }]);
-    expect((await readReplay(upgraded.url)).data).toHaveLength(9);
-    await upgraded.close();
-  });
 
   it('a request that finds damage says what helps, and the collector is no longer healthy', async () => {
     await using folder = await tempDir();

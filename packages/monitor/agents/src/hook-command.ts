@@ -139,8 +139,7 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   const program = words.slice(0, agentIndex);
   const options = words.slice(agentIndex + 1).join(' ');
 
-  // Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`.
-  const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-(?:subagents|helpers) \d+)?)?$/.exec(options);
+  const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-subagents \d+)?)?$/.exec(options);
   if (hold === null) return undefined;
   const approvalWaitS = hold[1] === undefined ? undefined : Number(hold[1]);
 

@@ -143,7 +143,7 @@ it('a shell and parseHookCommand read the words of hookCommand as they were, wha
 it.each([
   ['/usr/bin/node /opt/aep hook codex', ['/usr/bin/node', '/opt/aep'], undefined],
   ['/usr/local/bin/aep  hook codex --hold 55', ['/usr/local/bin/aep'], 55],
-  ['aep hook codex --hold 55 --hold-helpers 9', ['aep'], 55],
+  ['aep hook codex --hold 55 --hold-subagents 9', ['aep'], 55],
   ['node "C:/A B/aep.js" hook codex', ['node', 'C:/A B/aep.js'], undefined],
   ['AEP.cmd hook codex', ['AEP.cmd'], undefined],
 ])('parseHookCommand recognizes %j of an earlier version', (line, files, approvalWaitS) => {

@@ -1,39 +1,8 @@
-import { UNKNOWN } from '@aepkit/access/principal';
 import { HistoryError } from '@aepkit/history';
-import { LOOSE } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
 import { WRONG_ENCODING } from './errors.js';
-import { COMMIT, DELETE, MOVE, SCHEMA } from './schema.js';
-
-/**
- * Adds senders and times of arrival. An old session counts as arrived at the time of its last
- * Event, unless that is in the future. Activities, facts and the search are derived again.
- */
-const VERSION_4_TO_5 = `
-  ALTER TABLE events ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
-  CREATE INDEX loose_events ON events (sender, pos) WHERE ${LOOSE};
-  ALTER TABLE repeats ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}';
-  ALTER TABLE sessions ADD COLUMN sender text NOT NULL DEFAULT '${UNKNOWN}', ADD COLUMN arrived_at bigint;
-  ALTER TABLE sessions ADD COLUMN seen_pos bigint NOT NULL DEFAULT 0;
-  CREATE INDEX sessions_by_sender ON sessions (sender);
-  UPDATE sessions SET arrived_at = least(last_time, extract(epoch FROM now()) * 1000) WHERE last_time IS NOT NULL;
-  TRUNCATE activities, facts, search;
-  UPDATE state SET derived = 0, revision = aep_after(revision);
-  DROP FUNCTION aep_commit, aep_after, aep_delete, aep_erase, aep_tidy;
-  ${DELETE}
-  ${COMMIT}
-  ${MOVE}
-`;
-
-/**
- * Activities and facts are derived again, now with messages, edits and commits. An older collector
- * would leave these out.
- */
-const VERSION_5_TO_6 = `
-  TRUNCATE activities, facts, search;
-  UPDATE state SET derived = 0, revision = aep_after(revision);
-`;
+import { SCHEMA } from './schema.js';
 
 /** Changes a schema from one version to a later one. */
 export interface Migration {
@@ -52,8 +21,6 @@ export interface Migration {
  */
 export const MIGRATIONS: readonly Migration[] = [
   { from: 0, to: 6, sql: SCHEMA, isBreaking: true },
-  { from: 4, to: 5, sql: VERSION_4_TO_5, isBreaking: true },
-  { from: 5, to: 6, sql: VERSION_5_TO_6, isBreaking: true },
 ];
 
 /**

@@ -92,7 +92,7 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * Events in `s`.
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
-export const COMMIT: string = `
+const COMMIT: string = `
   CREATE FUNCTION aep_commit(
     buffer bigint, arrival bigint, written_keys uuid[], written_senders text[], written_adopts boolean[],
     id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
@@ -192,7 +192,7 @@ export const COMMIT: string = `
  * blocks commits. So it gives up after 200 ms.
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
-export const DELETE: string = `
+const DELETE: string = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
   CREATE FUNCTION aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS 'SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1';
   CREATE FUNCTION aep_delete(ids bigint[], deleted_at bigint, keep_after bigint, OUT total bigint, OUT total_events bigint) ${FUNCTION} AS $$
@@ -245,7 +245,7 @@ export const DELETE: string = `
  * meanwhile. Each activity gets its own revision, so that `changes` can continue after any.
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
-export const MOVE: string = `
+const MOVE: string = `
   CREATE FUNCTION aep_move(old_sender text, new_sender text, uplink text, name_keys uuid[], OUT total int) ${FUNCTION} AS $$
   DECLARE ids bigint[]; changed bigint;
   BEGIN

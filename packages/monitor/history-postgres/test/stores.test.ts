@@ -239,28 +239,6 @@ it('retention drops the partitions that it has emptied', async () => {
   ]);
 });
 
-it('an upgrade of schema version 4 leaves old sessions to the next sender with a key', async () => {
-  await useOwnSchema();
-  await using store = await testStore();
-  await store.history.append([
-    at(0),
-    at(0, { session: 'old', time: '2020-01-01T00:00:00Z' }),
-    at(0, { session: 'future', time: '2999-01-01T00:00:00Z' }),
-  ]);
-  await store.history.close();
-  await db.exec(`
-    ALTER TABLE events DROP COLUMN sender, DROP COLUMN arrived_at;
-    ALTER TABLE sessions DROP COLUMN sender, DROP COLUMN arrived_at, DROP COLUMN seen_pos;
-    ALTER TABLE repeats DROP COLUMN sender;
-    DROP FUNCTION aep_move;
-    UPDATE aep_version SET version = 4, oldest = 0`);
-
-  const history = await store.reopen();
-  await history.append([at(1)], sender('laptop'));
-  expect(await history.prune({ before: Date.parse('2021-01-01') })).toMatchObject({ sessions: 1 });
-  expect(await history.senders()).toMatchObject([{ sender: 'laptop' }, { sender: 'unknown' }]);
-  expect(await history.prune({ before: Date.now() + 60_000 })).toMatchObject({ sessions: 2 });
-});
 
 it('a database that is too old for an upgrade is rejected', async () => {
   await useOwnSchema();

@@ -76,7 +76,7 @@ export const ROW_TABLES = [
  * Tables for the conversation and the changes of a session. They point to Events, which have the
  * texts and the diffs.
  */
-export const CONVERSATION_TABLES = `
+const CONVERSATION_TABLES = `
   CREATE TABLE messages (
     sessionId INTEGER NOT NULL, number INTEGER NOT NULL, turn INTEGER, time INTEGER NOT NULL, kind TEXT NOT NULL, event TEXT NOT NULL,
     fingerprint TEXT, subagent TEXT, call INTEGER,
@@ -224,7 +224,7 @@ export const TABLES: string = `
   CREATE TABLE usages (
     sessionId INTEGER NOT NULL, number INTEGER NOT NULL, turn INTEGER, run TEXT, time INTEGER NOT NULL, model TEXT, requests INTEGER,
     inputTokens INTEGER NOT NULL, outputTokens INTEGER NOT NULL, cacheReadTokens INTEGER NOT NULL, cacheWriteTokens INTEGER NOT NULL,
-    cacheWrite1hTokens INTEGER NOT NULL, cost REAL, currency TEXT,
+    cacheWrite1hTokens INTEGER NOT NULL, cost REAL, currency TEXT, tier TEXT,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX usages_by_time ON usages (time);
@@ -265,6 +265,8 @@ export const TABLES: string = `
   INSERT INTO state DEFAULT VALUES;
 
   CREATE VIRTUAL TABLE texts USING fts5 (text, content = '', contentless_delete = 1, detail = none, tokenize = 'trigram');
+  -- Small pages: FTS5 merges a fixed number of them at a time, and commits wait for each merge.
+  INSERT INTO texts (texts, rank) VALUES ('pgsz', 1000);
   CREATE VIRTUAL TABLE trigrams USING fts5vocab (texts, instance);
 
   CREATE TABLE checkpoints (name TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT;

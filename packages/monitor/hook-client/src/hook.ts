@@ -166,8 +166,7 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
   );
 }
 
-/** Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`. */
-const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-(?:subagents|helpers) (\d{1,4}))?$/;
+const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-subagents (\d{1,4}))?$/;
 
 /**
  * Returns how long a call may wait for a decision. A call with a problem does not
