@@ -235,23 +235,21 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect([code, JSON.parse(stdout)]).toEqual([0, reply('deny', 'not on a Friday')]);
   });
 
-  it(
-    'a permission prompt of a subagent gets its answer within the time of --hold-subagents', async () => {
-      const { desk, hook } = shared;
-      const held = hook('claude-code', { ...asks('subagent'), agent_id: 'a1' }, [
-        '--hold',
-        '3600',
-        '--hold-subagents',
-        '60',
-      ]);
-      const request = await requestOf(desk, flag);
-      expect(
-        Date.parse(request.data?.expires_at as string) - Date.parse(request.time),
-      ).toBeLessThanOrEqual(60_000);
-      expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
-      expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
-    },
-  );
+  it('a permission prompt of a subagent gets its answer within the time of --hold-subagents', async () => {
+    const { desk, hook } = shared;
+    const held = hook('claude-code', { ...asks('subagent'), agent_id: 'a1' }, [
+      '--hold',
+      '3600',
+      '--hold-subagents',
+      '60',
+    ]);
+    const request = await requestOf(desk, flag);
+    expect(
+      Date.parse(request.data?.expires_at as string) - Date.parse(request.time),
+    ).toBeLessThanOrEqual(60_000);
+    expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+    expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
+  });
 
   it('a permission prompt expires without output of the hook, so that the agent asks in its terminal', async () => {
     const { desk, hook } = shared;

@@ -412,7 +412,6 @@ describe('a data folder in a bad state', () => {
     });
   });
 
-
   it('a request that finds damage says what helps, and the collector is no longer healthy', async () => {
     await using folder = await tempDir();
     const first = await startCollector({ port: 0, data: folder.path });

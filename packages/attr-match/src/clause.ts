@@ -49,8 +49,8 @@ export function readMember(event: object, key: string): unknown {
 
 /**
  * Returns the value of an attribute for matching: its own value, or the default, or `undefined`.
- * Inherited properties are not attributes, so a polluted `Object.prototype` cannot change the
- * result.
+ * Inherited properties are not attributes, so a filter on `constructor` matches no Event
+ * that lacks it.
  */
 export function attributeValue(event: object, key: string): FilterScalar | undefined {
   const own = Object.hasOwn(event, key) ? readMember(event, key) : undefined;
@@ -89,10 +89,8 @@ export function createClauseTest(
 ): EventTest {
   if (prefixes.length > 0) return createTypeTest(values, prefixes);
   const [only] = values;
-  // Compare the value first. The check for an own property takes longer, and matters only if the
-  // value is equal.
   if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
-    return (event) => readMember(event, key) === only && Object.hasOwn(event, key);
+    return (event) => readMember(event, key) === only;
   }
   return (event) => {
     const value = attributeValue(event, key);

@@ -30,8 +30,6 @@ export interface FilterLimits {
    * bigints. Default 64 KiB. More throw `too-large`.
    */
   readonly maxTextBytes?: number;
-  /** Maximum number of members. Default 64. More throw `too-many-keys`. */
-  readonly maxKeys?: number;
   /**
    * Maximum number of values and patterns in all members together. Default 1,000. More throw
    * `too-many-values`.
@@ -39,9 +37,11 @@ export interface FilterLimits {
   readonly maxValues?: number;
 }
 
+/** A filter with more members throws `too-many-keys`. */
+const MAX_KEYS = 64;
+
 const DEFAULT_LIMITS: Required<FilterLimits> = {
   maxTextBytes: 65_536,
-  maxKeys: 64,
   maxValues: 1_000,
 };
 
@@ -77,8 +77,8 @@ export function compileValue(value: unknown, limits: FilterLimits = {}): Filter 
   // Inherited properties would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
-  if (keys.length > budget.maxKeys) {
-    reject('too-many-keys', '$', `more than ${budget.maxKeys} keys`);
+  if (keys.length > MAX_KEYS) {
+    reject('too-many-keys', '$', `more than ${MAX_KEYS} keys`);
   }
   return createFilter(keys.map((key) => compileMember(key, value, budget)));
 }
@@ -107,11 +107,7 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
     const length = predicate.length;
     if (length === 0) reject('empty-inclusion', path, 'the array must not be empty');
     countValues(budget, length, path);
-    // A hole in a sparse array is not an element, even if the prototype of arrays has one.
-    const elements = Array.from({ length }, (_, index): unknown =>
-      Object.hasOwn(predicate, index) ? predicate[index] : undefined,
-    );
-    const scalars = elements.map((element, index) =>
+    const scalars = Array.from(predicate, (element: unknown, index) =>
       readScalar(key, element, `${path}[${index}]`, budget),
     );
     return compileList(key, scalars);
@@ -172,11 +168,8 @@ function compileList(key: string, given: readonly FilterScalar[]): Clause {
   return { key, predicate, values, prefixes, test: createClauseTest(key, values, prefixes) };
 }
 
-/** Returns the bounds of a comparison, in an object without a prototype. */
 function readBounds(range: Record<string, unknown>, path: string): SeverityRange {
-  // `bounds` has no prototype, so that it cannot inherit `gte` or `lte` from a polluted
-  // Object.prototype.
-  const bounds = Object.create(null) as { gte?: Severity; lte?: Severity };
+  const bounds: { gte?: Severity; lte?: Severity } = {};
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {
     const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
@@ -197,10 +190,7 @@ function compileRange(range: Record<string, unknown>, path: string): Clause {
   const { gte, lte } = readBounds(range, path);
   // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was
   // written.
-  const normal: SeverityRange = Object.assign(
-    Object.create(null) as SeverityRange,
-    defined({ gte, lte }),
-  );
+  const normal: SeverityRange = defined({ gte, lte });
   // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003
   // §6).
   const lowest = severityRank(gte ?? 'debug');

@@ -1,25 +1,8 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { compileValue as compileFilter } from '../src/compile-filter.js';
 import { FilterError, FilterIndex, parseFilter } from '../src/index.js';
 import { event } from './event.js';
-
-type Polluted = Record<string, unknown>;
-const polluted: string[] = [];
-
-function pollute(key: string, value: unknown): void {
-  Object.defineProperty(Object.prototype, key, {
-    value,
-    configurable: true,
-    writable: true,
-    enumerable: true,
-  });
-  polluted.push(key);
-}
-
-afterEach(() => {
-  for (const key of polluted.splice(0)) Reflect.deleteProperty(Object.prototype, key);
-});
 
 function codeOf(run: () => unknown): string {
   try {
@@ -89,70 +72,6 @@ describe('names of the language as keys', () => {
     );
     const hidden = Object.defineProperty({}, 'agent', { value: 'b', enumerable: false });
     expect(compileFilter(hidden).matches(event())).toBe(false);
-  });
-});
-
-describe('a polluted Object.prototype', () => {
-  it('a polluted Object.prototype does not change the results of filters and indexes', () => {
-    const filters = [
-      {},
-      { agent: 'a' },
-      { step: 'p' },
-      { acmeregion: 'eu' },
-      { severity: { gte: 'error' } },
-      { capture: 'full' },
-      { epoch: 7 },
-      { type: 'run.*' },
-      { cause: ['p', 'q'] },
-    ];
-    const verdicts = (): unknown => {
-      const index = new FilterIndex<number>();
-      const compiled = filters.map((filter) => compileFilter(filter));
-      for (const [i, filter] of compiled.entries()) index.add(filter, i);
-      return [
-        compiled.map((filter) => filter.matches(event())),
-        compiled.map((filter) => filter.explain(event()).matches),
-        index.match(event()).sort(),
-      ];
-    };
-    const clean = verdicts();
-    for (const [key, value] of Object.entries({
-      step: 'p',
-      acmeregion: 'eu',
-      severity: 'critical',
-      capture: 'full',
-      epoch: 7,
-      cause: 'p',
-      gte: 'debug',
-      lte: 'debug',
-      type: 'run.started',
-    })) {
-      pollute(key, value);
-    }
-    expect(verdicts()).toEqual(clean);
-  });
-
-  it('a polluted Object.prototype adds no member to a filter', () => {
-    pollute('agent', 'nobody');
-    pollute('bogus_key', 'x');
-    expect(compileFilter({}).matches(event())).toBe(true);
-    expect(parseFilter('{}').text).toBe('{}');
-    expect(parseFilter('{"session":"s1"}').matches(event())).toBe(true);
-    expect(({} as Polluted).agent).toBe('nobody');
-  });
-
-  it('a polluted Object.prototype adds no bound to a comparison', () => {
-    pollute('gte', 'critical');
-    expect(codeOf(() => parseFilter('{"severity":{}}'))).toBe('invalid-comparison');
-    expect(parseFilter('{"severity":{"lte":"info"}}').matches(event())).toBe(true);
-    expect(parseFilter('{"severity":{"lte":"info"}}').text).toBe('{"severity":{"lte":"info"}}');
-  });
-
-  it('the text of a filter ignores a polluted toJSON', () => {
-    pollute('toJSON', () => ({ agent: 'b' }));
-    expect(compileFilter({ agent: 'a', severity: { gte: 'info' } }).text).toBe(
-      '{"agent":"a","severity":{"gte":"info"}}',
-    );
   });
 });
 

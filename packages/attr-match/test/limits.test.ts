@@ -9,17 +9,16 @@ const ids = (count: number): string[] => Array.from({ length: count }, (_, i) =>
 
 describe('the limits of a filter', () => {
   it.each([0, -1, 1.5, NaN, -Infinity, '5'])('parseFilter rejects %j as a limit', (value) => {
-    for (const name of ['maxTextBytes', 'maxKeys', 'maxValues']) {
+    for (const name of ['maxTextBytes', 'maxValues']) {
       expect(() => compileFilter({}, { [name]: value })).toThrow(RangeError);
     }
   });
 
-  it('compileFilter accepts maxKeys keys, but not one more', () => {
+  it('compileFilter accepts 64 keys, but not one more', () => {
     expect(compileFilter(keys(64)).matches).toBeTypeOf('function');
     expect(() => compileFilter(keys(65))).toThrow(
       expect.objectContaining({ code: 'too-many-keys', path: '$', wireCode: 'limit-exceeded' }),
     );
-    expect(compileFilter(keys(65), { maxKeys: Infinity }).text).toContain('"k64"');
   });
 
   it('compileFilter accepts maxValues values in all members together, but not one more', () => {

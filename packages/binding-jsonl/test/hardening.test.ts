@@ -57,15 +57,6 @@ describe('hostile lines', () => {
     expect(items).toMatchObject([{ type: 'bad', code }, { type: 'event' }]);
   });
 
-  it('reader is not affected by a polluted prototype', () => {
-    Object.defineProperty(Object.prototype, 'aep', { value: '9.0', configurable: true });
-    try {
-      expect(new JsonlReader().push(bytes('{}\n'))).toMatchObject([{ type: 'bad' }]);
-    } finally {
-      Reflect.deleteProperty(Object.prototype, 'aep');
-    }
-  });
-
   it('reader stores only counts for many versions, blank lines and line ends', () => {
     const reader = new JsonlReader();
     let reported = 0;

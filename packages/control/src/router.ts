@@ -169,11 +169,9 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
-    // Only Events with a `seq` count. Inherited properties do not, since any code can change
-    // `Object.prototype`.
-    if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
+    if (event.seq === undefined) return;
 
-    const position = { epoch: epochOf(event), seq: event.seq ?? 0 };
+    const position = { epoch: epochOf(event), seq: event.seq };
     const end = peer.ended.get(session);
     // An Event from before the last end is late, or was sent again. It neither ends nor claims the
     // session.
@@ -322,8 +320,7 @@ export class Router implements Commands {
         'commands need authentication and the scope control. Use a token that has it',
       );
     }
-    const isAddressed = session !== undefined && Object.hasOwn(command.event, 'session');
-    if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) {
+    if (!isCommand(type) || session === undefined || command.event.seq !== undefined) {
       return rejection('no-route', 'the Event is not a command for a session');
     }
 

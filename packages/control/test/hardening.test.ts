@@ -2,7 +2,7 @@ import { checkAnswer, createDispatcher, createInbox } from '@aepkit/client/contr
 import type { WireEvent } from '@aepkit/envelope';
 import { buildEvent, buildWire, withoutHanging } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { createRouter } from '../src/index.js';
 import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
@@ -109,72 +109,6 @@ describe('memory', () => {
     expect(router.roster().map(({ session }) => session)).toEqual(long.slice(1));
     router.seen(target, buildWire({ session: 'old' }));
     expect(router.roster().map(({ session }) => session)).toEqual([long[2], 'old']);
-  });
-});
-
-describe('a polluted prototype', () => {
-  const polluted = Object.prototype as unknown as Record<string, unknown>;
-  afterEach(() => {
-    for (const key of [
-      'control',
-      'accepts',
-      'option',
-      'text',
-      'values',
-      'seq',
-      'session',
-      'reason',
-      'answer',
-      'id',
-      'required',
-    ]) {
-      Reflect.deleteProperty(polluted, key);
-    }
-  });
-
-  it('a polluted prototype does not accept commands, claim sessions or answer requests', () => {
-    Object.assign(polluted, {
-      control: { accepts: CORE },
-      accepts: CORE,
-      option: 'allow',
-      text: 'allow',
-      values: {},
-      answer: { option: 'allow' },
-      seq: 4,
-      session: 's1',
-    });
-    const router = createRouter();
-    const target = peer({ capabilities: {} });
-    router.hello(target);
-    const idle = buildWire({
-      type: 'agent.idle',
-      session: undefined,
-      seq: undefined,
-      data: undefined,
-    });
-    router.seen(target, idle);
-    expect(router.roster()).toEqual([]);
-    router.seen(target, buildWire());
-    expect(router.route(commandOf(), desk())).toMatchObject({ code: 'unsupported' });
-    const request = requestOf({
-      kind: 'permission',
-      options: [{ id: 'allow', label: 'Allow' }],
-    }).event;
-    expect(checkAnswer(request, {})).toMatchObject({ type: 'invalid' });
-    expect(checkAnswer(request, undefined)).toMatchObject({ type: 'invalid' });
-  });
-
-  it('a polluted prototype does not add a reason to a nack', () => {
-    const dispatcher = createDispatcher({
-      source: 'aep://d/agent/d',
-      agent: 'd',
-      ackWindowMs: Infinity,
-    });
-    const { id } = dispatcher.command('control.pause', { session: 's1' });
-    polluted.reason = 'busy';
-    expect(
-      dispatcher.observe(buildEvent({ type: 'control.rejected', cause: id, data: {} })),
-    ).toMatchObject({ outcome: { type: 'rejected', reason: undefined } });
   });
 });
 

@@ -1,5 +1,4 @@
-// The two ordered scales of an Event: its capture level and its severity. Attributes are read as
-// own properties, so that a polluted Object.prototype cannot change a default.
+// The two ordered scales of an Event: its capture level and its severity.
 
 /** How much content an Event contains, from `none` to `full` (AEP-0001 §8.2). */
 export type Capture = 'none' | 'metadata' | 'redacted' | 'full';
@@ -20,12 +19,9 @@ export function isCapture(value: unknown): value is Capture {
 /** Level of an Event without `capture`: `metadata` (AEP-0001 §5.1). */
 export const DEFAULT_CAPTURE: Capture = 'metadata';
 
-/**
- * Returns the capture level of an Event. Default `metadata` (AEP-0001 §5.1). Reads own properties
- * only.
- */
+/** Returns the capture level of an Event. Default `metadata` (AEP-0001 §5.1). */
 export function captureOf(event: { readonly capture?: Capture }): Capture {
-  return (Object.hasOwn(event, 'capture') ? event.capture : undefined) ?? DEFAULT_CAPTURE;
+  return event.capture ?? DEFAULT_CAPTURE;
 }
 
 /** Returns the rank of a level, from 0 (`none`) to 3 (`full`), or −1 for an unknown one. */
@@ -61,9 +57,9 @@ export function isSeverity(value: unknown): value is Severity {
 /** Severity of an Event without `severity`: `info` (AEP-0001 §5.1). */
 export const DEFAULT_SEVERITY: Severity = 'info';
 
-/** Returns the severity of an Event. Default `info` (AEP-0001 §5.1). Reads own properties only. */
+/** Returns the severity of an Event. Default `info` (AEP-0001 §5.1). */
 export function severityOf(event: { readonly severity?: Severity }): Severity {
-  return (Object.hasOwn(event, 'severity') ? event.severity : undefined) ?? DEFAULT_SEVERITY;
+  return event.severity ?? DEFAULT_SEVERITY;
 }
 
 /** Returns the rank of a severity, from 0 (`debug`) to 5 (`critical`), or −1 for an unknown one. */

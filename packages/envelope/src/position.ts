@@ -19,12 +19,9 @@ export interface StoredPosition extends SeqPosition {
 /** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
 
-/**
- * Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). Reads own properties only, so that a
- * polluted Object.prototype has no effect.
- */
+/** Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). */
 export function epochOf(event: { readonly epoch?: number }): number {
-  return (Object.hasOwn(event, 'epoch') ? event.epoch : undefined) ?? DEFAULT_EPOCH;
+  return event.epoch ?? DEFAULT_EPOCH;
 }
 
 /**
@@ -32,8 +29,7 @@ export function epochOf(event: { readonly epoch?: number }): number {
  * and `attention.routed` (AEP-0001 §5.2).
  */
 export function positionOf(event: AepEvent): Position | undefined {
-  const session = Object.hasOwn(event, 'session') ? event.session : undefined;
-  const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
+  const { session, seq } = event;
   if (session === undefined || seq === undefined) return undefined;
   // Adding 0 turns -0, which JSON allows, into 0.
   return { session, epoch: epochOf(event) + 0, seq: seq + 0 };
@@ -82,13 +78,12 @@ export function lowestPositions(positions: readonly Position[]): Map<string, Pos
 
 /**
  * Returns type, source and position of an Event. If a store has set `head`, the Event need not be
- * parsed. Reads own properties only.
+ * parsed.
  */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
   const { event } = wire;
-  const session = Object.hasOwn(event, 'session') ? event.session : undefined;
-  const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
+  const { session, seq } = event;
   // Adding 0 turns -0, which JSON allows, into 0.
   return {
     type: event.type,

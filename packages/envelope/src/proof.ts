@@ -119,8 +119,6 @@ function arrayLength(items: readonly unknown[], levelsLeft: number): number {
 function objectLength(value: object, levelsLeft: number): number {
   let length = 1;
   for (const name in value) {
-    // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
-    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     const member = (value as Readonly<Record<string, unknown>>)[name];
     // Two quotes, a colon, and a comma or the closing brace.
     length += name.length + 4 + compactLength(member, levelsLeft);
@@ -130,7 +128,7 @@ function objectLength(value: object, levelsLeft: number): number {
 
 /**
  * Returns the number of members in a value and everything in it, or NaN if it has more levels than
- * `levelsLeft`. Counts own properties only.
+ * `levelsLeft`.
  */
 function countMembers(value: unknown, levelsLeft: number): number {
   if (typeof value !== 'object' || value === null) return 0;
@@ -141,8 +139,6 @@ function countMembers(value: unknown, levelsLeft: number): number {
 
   let count = 0;
   for (const name in value) {
-    // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
-    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     count += 1 + countMembers((value as Record<string, unknown>)[name], levelsLeft - 1);
   }
   return count;

@@ -28,13 +28,4 @@ describe('capture', () => {
     expect(captureOf(full)).toBe('full');
     expect(DEFAULT_CAPTURE).toBe('metadata');
   });
-
-  it('captureOf reads own properties only', () => {
-    Object.assign(Object.prototype, { capture: 'full' });
-    try {
-      expect(captureOf({})).toBe('metadata');
-    } finally {
-      Reflect.deleteProperty(Object.prototype, 'capture');
-    }
-  });
 });

@@ -36,20 +36,11 @@ describe('headOf', () => {
     expect(seq === undefined ? undefined : { session, epoch, seq }).toEqual(positionOf(wire.event));
   });
 
-  it('headOf reads -0 as 0, and own properties only', () => {
+  it('headOf reads -0 as 0', () => {
     const odd = parseEvent(
       '{"aep":"0.1","id":"e","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"s","seq":-0,"epoch":-0}',
     );
     expect([Object.is(headOf(odd).seq, 0), Object.is(headOf(odd).epoch, 0)]).toEqual([true, true]);
-    const bare = Object.assign(
-      Object.create({ session: 'p', seq: 1, epoch: 2 }) as object,
-      event({ type: 'agent.started', session: undefined, seq: undefined }).event,
-    );
-    expect(headOf({ event: bare, json: '' })).toMatchObject({
-      session: undefined,
-      seq: undefined,
-      epoch: 0,
-    });
   });
 
   it('headOf returns a stored head without reading the Event', () => {

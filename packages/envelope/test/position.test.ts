@@ -37,18 +37,6 @@ describe('positionOf', () => {
     expect(positionOf(event)).toEqual({ session: 's', epoch: 0, seq: 0 });
     expect(Object.is(positionOf(event)?.seq, 0)).toBe(true);
   });
-
-  it('positionOf reads own properties only', () => {
-    Object.assign(Object.prototype, { session: 's', seq: 4, epoch: 7 });
-    try {
-      expect(positionOf(minimal.agent)).toBeUndefined();
-      expect(positionOf({ ...minimal.session })?.epoch).toBe(0);
-    } finally {
-      for (const name of ['session', 'seq', 'epoch']) {
-        Reflect.deleteProperty(Object.prototype, name);
-      }
-    }
-  });
 });
 
 describe('comparePositions', () => {

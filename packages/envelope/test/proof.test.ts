@@ -274,28 +274,4 @@ describe('the cheap proofs', () => {
       runs(3000),
     );
   });
-
-  it('the fast checks ignore properties of a polluted prototype', () => {
-    Object.defineProperty(Object.prototype, 'x', {
-      value: 1,
-      enumerable: true,
-      configurable: true,
-      writable: true,
-    });
-    try {
-      for (const text of [
-        '{"a":1,"a":1}',
-        '{"a":1,"x":1,"x":1}',
-        '{"a":{"b":1,"b":1}}',
-        '{"x":1,"x":1}',
-      ]) {
-        const value = JSON.parse(text) as JsonValue;
-        expect(isCompact(text, compactLength(value, 64))).toBe(false);
-        expect(isProvenByCount(text, value, 64)).toBe(false);
-        expect(thrownBy(() => parseJson(text)).code).toBe('duplicate-member');
-      }
-    } finally {
-      Reflect.deleteProperty(Object.prototype, 'x');
-    }
-  });
 });

@@ -29,15 +29,6 @@ describe('severity', () => {
     expect(DEFAULT_SEVERITY).toBe('info');
   });
 
-  it('severityOf reads own properties only', () => {
-    Object.assign(Object.prototype, { severity: 'critical' });
-    try {
-      expect(severityOf({})).toBe('info');
-    } finally {
-      Reflect.deleteProperty(Object.prototype, 'severity');
-    }
-  });
-
   it('SEVERITIES cannot be changed', () => {
     expect(Object.isFrozen(SEVERITIES)).toBe(true);
   });

@@ -308,7 +308,7 @@ export class Hub {
     sender: Sender,
   ): Promise<Routed | Refused> | undefined {
     for (const wire of events) {
-      if (peer.role !== 'consumer' && Object.hasOwn(wire.event, 'seq')) {
+      if (peer.role !== 'consumer' && wire.event.seq !== undefined) {
         notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire, sender.name));
       }
     }

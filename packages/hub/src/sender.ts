@@ -36,8 +36,7 @@ export function toSender(events: readonly WireEvent[], { principal, via }: Ingre
 export function findWrittenSessions(events: readonly WireEvent[], sender: Sender): string[] {
   const sessions = new Set<string>();
   for (const { event } of events) {
-    // A `session` on a polluted prototype does not count.
-    if (event.session === undefined || !Object.hasOwn(event, 'session')) continue;
+    if (event.session === undefined) continue;
     if (event.seq !== undefined || !sender.isExempt(event)) sessions.add(event.session);
   }
   return [...sessions];

@@ -1,6 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { SLICE_LENGTH } from '../src/fanout.js';
 import { MAX_GAP_LENGTH, MAX_GAP_SESSIONS } from '../src/pending-gap-markers.js';
@@ -39,33 +39,6 @@ describe('hostile names', () => {
       expect(sink.closing?.delivered).toEqual([{ sub: '__proto__', session, epoch: 0, seq: 4 }]);
     },
   );
-});
-
-describe('a polluted prototype', () => {
-  const polluted = Object.prototype as unknown as Record<string, unknown>;
-  afterEach(() => {
-    for (const key of ['severity', 'seq', 'session', 'text']) Reflect.deleteProperty(polluted, key);
-  });
-
-  it('hub ignores a polluted prototype when it drops Events and reads positions and requests', async () => {
-    const endpoint = testEndpoint({ maxQueueBytes: 1 });
-    const sink = new TestSink(1);
-    const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
-    const [info, scoped] = [
-      buildWire(),
-      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
-    ];
-    Object.assign(polluted, { severity: 'critical', seq: 5, session: 'ghost' });
-    connection.subscribe({ id: 's' });
-    await endpoint.publish(scoped);
-    await endpoint.publish(info);
-    expect(connection.dropped).toBe(1);
-    expect(() => connection.subscribe({ id: 't', from: { value: [{ epoch: 0 }] } })).toThrow(
-      /^invalid-filter/,
-    );
-    await endpoint.hub.close();
-    expect(sink.closing?.delivered).toEqual([]);
-  });
 });
 
 describe('depth and size', () => {

@@ -103,7 +103,7 @@ export class ReplayBuffer {
    */
   admit(wire: WireEvent): Admission {
     const { event } = wire;
-    const session = Object.hasOwn(event, 'session') ? event.session : undefined;
+    const { session } = event;
     if (session === undefined) return 'unbuffered';
     if (this.#ids.has(event.source, event.id)) return 'duplicate';
     const position = positionOf(event);

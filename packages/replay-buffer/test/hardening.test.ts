@@ -87,24 +87,6 @@ describe('content', () => {
     const [again] = steps(buffer, ALL);
     expect(again).not.toBe(step);
   });
-
-  it('buffer reads only own properties', () => {
-    const { prototype } = Object;
-    Reflect.defineProperty(prototype, 'session', { value: 's', configurable: true });
-    Reflect.defineProperty(prototype, 'seq', { value: 7, configurable: true });
-    Reflect.defineProperty(prototype, 'epoch', { value: 9, configurable: true });
-    try {
-      const buffer = new ReplayBuffer();
-      fill(buffer, [1]);
-      const agent = wire({ type: 'agent.idle', session: undefined, seq: undefined });
-      expect(buffer.admit({ json: agent.json, event: JSON.parse(agent.json) })).toBe('unbuffered');
-      expect(buffer.admit(command({ id: 'c' }))).toBe('admitted');
-      expect(steps(buffer, ALL)).toHaveLength(3);
-      expect(steps(buffer, at(1))).toHaveLength(2);
-    } finally {
-      for (const name of ['session', 'seq', 'epoch']) Reflect.deleteProperty(prototype, name);
-    }
-  });
 });
 
 describe('bounds', () => {

@@ -72,10 +72,7 @@ export class CborWriter {
     this.#entry(key, MAJOR.uint, checkUint(field, value));
   }
 
-  /**
-   * Writes a list of unsigned integers and returns them. Reads each item once, because it could be
-   * a getter.
-   */
+  /** Writes a list of unsigned integers and returns them. */
   uints(
     key: number,
     field: string,

@@ -40,11 +40,8 @@ export interface EncodeOptions {
   readonly stream?: StreamRole | undefined;
 }
 
-/**
- * A writer to reuse. It is `undefined` while in use, because a getter of the frame could encode
- * another frame.
- */
-let spareWriter: CborWriter | undefined = new CborWriter();
+/** Reused, so that a frame costs no new buffer. */
+const sharedWriter = new CborWriter();
 
 /**
  * Encodes the start of a stream: the kind of the frame, the length of its header, and the header
@@ -67,8 +64,7 @@ export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array 
 }
 
 function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number): Uint8Array {
-  const writer = spareWriter ?? new CborWriter();
-  spareWriter = undefined;
+  const writer = sharedWriter;
   writer.open();
   writeFields(writer, frame);
   if (options?.stream !== undefined) checkStream(options.stream, frame);
@@ -83,8 +79,6 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
     );
   }
   if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
-  // After an error, we do not get here. The next call then creates a new writer.
-  spareWriter = writer;
   return writer.finish(kind);
 }
 
@@ -170,7 +164,6 @@ function writeGuarantees(
 }
 
 function writeData(writer: CborWriter, frame: DataFrame): void {
-  // Read these once, because a getter could return another value after the check.
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
   checkProducer(producer);
   checkAchieved(achieved);

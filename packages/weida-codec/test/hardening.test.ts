@@ -420,26 +420,6 @@ describe('a mistake of the caller', () => {
     }
   });
 
-  it('getters can encode other frames or return different values', () => {
-    const outer: Frame = {
-      kind: 'DATA',
-      endpoint: '/a',
-      get topic() {
-        expect(toHex(encodeFrame({ kind: 'ERROR', code: 1 }))).toBe('570203a10001');
-        return 'x';
-      },
-    };
-    expect(toHex(encodeFrame(outer))).toBe(
-      toHex(encodeFrame({ kind: 'DATA', endpoint: '/a', topic: 'x' })),
-    );
-    let reads = 0;
-    const report = Object.defineProperty([2, 3], 1, { get: () => (reads++ === 0 ? 3 : 'zz') });
-    expect(toHex(encodeFrame({ kind: 'DATA', reportId: 1, report }))).toBe('570107a209010a820203');
-    expect(
-      rejected(() => encodeFrame({ kind: 'DATA', reportId: Symbol('1') as never, report: [2] })),
-    ).toBe('invalid-field reportId W-125');
-  });
-
   it('guarantee sets accept bigints like numbers [W-299, W-303, W-305]', () => {
     const offering = (offered: object, required?: object): Frame => ({
       ...hello(),

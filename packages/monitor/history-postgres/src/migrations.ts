@@ -19,9 +19,7 @@ export interface Migration {
  * databases take the same way. Older collectors keep using the database, unless an entry is
  * breaking.
  */
-export const MIGRATIONS: readonly Migration[] = [
-  { from: 0, to: 6, sql: SCHEMA, isBreaking: true },
-];
+export const MIGRATIONS: readonly Migration[] = [{ from: 0, to: 6, sql: SCHEMA, isBreaking: true }];
 
 /**
  * Creates or upgrades the tables. Several processes may do it at the same time. Rejects with

@@ -239,7 +239,6 @@ it('retention drops the partitions that it has emptied', async () => {
   ]);
 });
 
-
 it('a database that is too old for an upgrade is rejected', async () => {
   await useOwnSchema();
   await query('UPDATE aep_version SET version = -version');

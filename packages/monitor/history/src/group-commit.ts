@@ -206,17 +206,15 @@ export function toBatch(events: readonly WireEvent[], sender: Sender = DEFAULT_S
   return [toEventRows(events), sender.name, sender.mayAdopt, sessions, Date.now()];
 }
 
-/** A `session` or `seq` on a polluted prototype does not count. */
 function toEventRows(events: readonly WireEvent[]): EventRow[] {
   // Consecutive Events of a session share one array, so that it is copied to the writer only once.
   let origin: Origin | undefined;
   return events.map(({ event, json }) => {
-    const session = Object.hasOwn(event, 'session') ? event.session : undefined;
+    const { session, seq } = event;
     // `agent` is not compared: the writer stores only the agent of the first Event of a session.
     if (origin === undefined || !isOrigin(origin, event.source, session)) {
       origin = [event.source, session, event.agent];
     }
-    const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
     return [event.id, event.type, timeMs(event.time), json, origin, epochOf(event), seq];
   });
 }
