@@ -1530,6 +1530,9 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit
+      eventsource:
+        specifier: 3.0.7
+        version: 3.0.7
       hono:
         specifier: 4.13.19
         version: 4.13.19

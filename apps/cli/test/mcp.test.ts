@@ -90,6 +90,24 @@ it('the official client finds an old prompt and reads its session, as untrusted 
   expect(text).toMatch(/^.*untrusted data.*\n[^<\n]*$/);
 });
 
+it('the schemas are plain enough for any model, and optional arguments can be left out', async () => {
+  const { tools } = await inShop.listTools();
+  expect(tools.flatMap(({ inputSchema }) => inputSchema.required ?? [])).toEqual(['session']);
+  expect(JSON.stringify(tools)).not.toMatch(/anyOf|oneOf|\$ref/);
+  expect((await inShop.callTool({ name: 'list_sessions' })).isError).toBeUndefined();
+});
+
+it.each([
+  ['search_history', { query: 'round', changed: null }, 'changed'],
+  ['search_history', { query: 'round', limit: '5' }, 'limit'],
+  ['list_sessions', { before: 'null' }, 'before'],
+  ['list_sessions', { before: '' }, 'before'],
+])('%s with %j names the bad argument, and no address or flag', async (name, input, culprit) => {
+  const { text, data } = await call(name, input);
+  expect([data, text]).toEqual([undefined, expect.stringContaining(culprit)]);
+  expect(text).not.toMatch(/127\.0\.0\.1|--help/);
+});
+
 it('an agent gets only its project, and no session that came without a key', async () => {
   expect(await search()).toEqual(['in-shop']);
   expect((await call('list_sessions', {})).data).toMatchObject({

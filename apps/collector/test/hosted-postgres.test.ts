@@ -114,7 +114,7 @@ describe(
       );
     });
 
-    it('a collector says that its database is a standby, while it runs and at its start', async () => {
+    it('a collector says that its database is a standby, while it runs and at its start, and writes again once that ends', async () => {
       // A standby stays one, so this test has a server of its own.
       const own = await startPostgres();
       onTestFinished(() => own.remove());
@@ -125,8 +125,12 @@ describe(
         return await (await fetch(`${collector.url}/readyz`)).text();
       };
       await expect.poll(readiness, { timeout: 30_000 }).toContain('Use the address of the primary');
-      await collector.close();
       expect(await tryStore(own.url)).toContain('Use the address of the primary');
+
+      await own.sql('postgres', 'SELECT pg_promote()');
+      const send = async () => (await post(collector.url, ndjson([buildWire()]))).status;
+      await expect.poll(send, { timeout: 30_000 }).toBe(202);
+      await collector.close();
     });
   },
 );

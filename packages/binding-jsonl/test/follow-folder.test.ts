@@ -112,6 +112,25 @@ it('followLogs finds the rest of a log that is rotated while it reads another', 
   expect(await take(1)).toEqual(['b2']);
 });
 
+it('followLogs tells logs apart that start alike, also if one is written again', async () => {
+  const { file, append } = await createFolder();
+  const header = `${buildWire({ id: 'header' }).json}\n`;
+  const rewrite = (...ids: string[]) => {
+    const lines = ids.map((id) => `${buildWire({ id }).json}\n`);
+    fs.writeFileSync(file('logs', 'a.jsonl'), header + lines.join(''));
+  };
+  for (const id of ['header', 'b1']) append('logs/b.jsonl', id);
+  rewrite('a1');
+  const { take } = follow(file('logs'));
+  expect(await take(4)).toEqual(['a1', 'b1', 'header', 'header']);
+  rewrite('c1', 'c2');
+  expect(await take(3)).toEqual(['c1', 'c2', 'header']);
+  // The size stays the same.
+  rewrite('d1', 'd2');
+  fs.utimesSync(file('logs', 'a.jsonl'), 1000, 1000);
+  expect(await take(3)).toEqual(['d1', 'd2', 'header']);
+});
+
 it('followLogs lists a folder twice for any number of logs, even if all were rotated', async () => {
   const { file, append } = await createFolder();
   const names = Array.from({ length: 30 }, (_, index) => `logs/${index}.jsonl`);

@@ -111,6 +111,21 @@ it('our client names a refused port', async () => {
   expect(value).toMatchObject({ detail: expect.stringContaining('nothing is listening') });
 });
 
+it.each<[string, IClientOptions]>([
+  ['3.1', { protocolId: 'MQIsdp', protocolVersion: 3 }],
+  ['3.1.1', { protocolVersion: 4 }],
+])('a client of MQTT %s can publish with QoS 2', async (version, options) => {
+  const before = collector.stats().ingested;
+  const { client } = await open(options);
+  await client.publishAsync('aep/events', event(`v${version}`).json, { qos: 2 });
+  expect(collector.stats().ingested).toBe(before + 1);
+});
+
+it('a client of MQTT 5 is told that its version is not supported', async () => {
+  const connecting = connectAsync(url, { reconnectPeriod: 0, protocolVersion: 5 }, false);
+  await expect(connecting).rejects.toThrow(/version/i);
+});
+
 it('the last will of a client is stored as an Event', async () => {
   const before = collector.stats().ingested;
   const { client } = await open({ will: { topic: 'aep/events', payload: event('will').json } });

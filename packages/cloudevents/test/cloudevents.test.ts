@@ -144,6 +144,23 @@ describe('fromCloudEvent', () => {
     expect(fromCloudEvent('{"type":"com.shop.paid","specversion":"0.3"}')).toBeUndefined();
   });
 
+  it.each(['structured', 'binary'] as const)(
+    'reads an Event that has passed the %s mode of the official SDK',
+    (mode) => {
+      const wire = buildWire({
+        seq: 3,
+        epoch: 1,
+        time: '2027-02-01T09:00:00.500Z',
+        data: { phase: 'pack' },
+      });
+      const { headers, body } = HTTP[mode](new CloudEvent(mapOut(wire)));
+      // On the wire, every header is text.
+      const sent = Object.entries(headers).map(([name, value]) => [name, String(value)]);
+      const received = HTTP.toEvent({ headers: Object.fromEntries(sent), body });
+      expect(fromCloudEvent(JSON.stringify(received))?.event).toEqual(wire.event);
+    },
+  );
+
   it('assumes version 0.1 if none is given', () => {
     expect(fromCloudEvent(withMembers({ aepversion: undefined }))?.event).toEqual(BARE.event);
   });

@@ -1,4 +1,5 @@
 import type { Client } from '@aepkit/api/client';
+import { own } from '@aepkit/utils';
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 
@@ -44,7 +45,7 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
   function handle<Input>(tool: (context: ToolContext, input: Input) => Promise<object>) {
     return async (input: Input) => {
       const selection = (await readScope?.()) === 'all' ? ALL_PROJECTS : project;
-      const data = await tool({ client, selection }, input);
+      const data = await tool({ client, selection }, input).catch(explainToModel);
       return toResult({ scope: selection.description, ...data });
     };
   }
@@ -82,6 +83,12 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
     handle(readSession),
   );
   return server;
+}
+
+/** A client may wrap a rejected argument in advice for people, with addresses and flags. */
+function explainToModel(error: unknown): never {
+  const cause = own(error, 'cause');
+  throw own(cause, 'status') === 400 ? cause : error;
 }
 
 /** Runs {@link createHistoryServer} on standard input and output, until the input ends. */
