@@ -31,6 +31,11 @@ const HEADER_BYTES = 1024;
 const SLACK_BYTES = 196_608;
 /** Memory that a waiting message needs besides its topic and payload, in bytes. An estimate. */
 const OVERHEAD_BYTES = 2048;
+/**
+ * Maximum number of QoS 2 messages that await their PUBREL. The broker hangs up above it, so it has
+ * to exceed the window of stock clients. It keeps no payloads.
+ */
+const MAX_UNRELEASED = 1024;
 /** Return codes of CONNACK. */
 const SERVER_UNAVAILABLE = 3;
 const NOT_AUTHORIZED = 5;
@@ -51,7 +56,10 @@ export interface Shared {
  * its client id.
  */
 export async function serve(socket: Socket, shared: Shared): Promise<void> {
-  const broker = await Aedes.createBroker({ connectTimeout: CONNECT_MS, maxInflightInbound: 16 });
+  const broker = await Aedes.createBroker({
+    connectTimeout: CONNECT_MS,
+    maxInflightInbound: MAX_UNRELEASED,
+  });
   if (socket.destroyed) {
     broker.close();
     return;
@@ -61,6 +69,11 @@ export async function serve(socket: Socket, shared: Shared): Promise<void> {
   const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), shared);
   packets.on('data', ({ length }: Buffer) => connection.countBytes(length));
   packets.on('close', () => socket.destroy());
+  // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
+  broker.on('clientError', (_client, { message }) => {
+    if (!/PUBLISH|topic/.test(message)) return;
+    shared.host.reportRejection('mqtt', { status: 400, error: 'invalid-topic' });
+  });
   broker.on('ping', () => connection.packetEnded());
   socket.on('close', () => {
     packets.destroy();

@@ -97,6 +97,21 @@ it.each([
   },
 );
 
+it('a wildcard in the topic of a message ends the connection, and is logged', async () => {
+  const { client } = await open();
+  client.publish('aep/#', event('wild').json);
+  await new Promise<void>((resolve) => client.once('close', resolve));
+  expect(JSON.stringify(logged)).toContain('invalid-topic');
+});
+
+it('a burst with QoS 2 gets through on one connection', async () => {
+  const { client } = await open();
+  const burst = buildSession(200, { session: 'burst' });
+  const sent = burst.map(({ json }) => client.publishAsync('aep/events', json, { qos: 2 }));
+  const closed = new Promise((resolve) => client.once('close', () => resolve('closed')));
+  expect(await Promise.race([Promise.all(sent).then(() => 'sent'), closed])).toBe('sent');
+});
+
 it('our client replays more than fits its buffer, and ends with live: false', async () => {
   await using client = connect(url);
   await client.send(buildSession(200, { session: 'long' }));
