@@ -1,4 +1,3 @@
-export { RouteError } from '@aepkit/utils/http';
 export { bodyReader } from './read-body.js';
 export { httpBinding } from './http-binding.js';
 

@@ -4,10 +4,11 @@ import { gzipSync } from 'node:zlib';
 
 import { rawClient } from '@aepkit/testkit';
 import { getRequestListener } from '@hono/node-server';
+import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 
-import { bodyReader, type BodyReaderOptions, RouteError } from '../src/index.js';
+import { bodyReader, type BodyReaderOptions } from '../src/index.js';
 
 const CALLER = { name: 'test', scopes: new Set(['emit'] as const), authenticated: true };
 

@@ -1,6 +1,5 @@
 export { followJsonl } from './follow-jsonl.js';
 export { JsonlFollowError } from './errors.js';
-export { isRotatedName } from './file-names.js';
 
 export type {
   FollowedLine,

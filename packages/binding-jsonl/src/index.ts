@@ -1,6 +1,5 @@
 export { JsonlReader, readJsonl, LineReader } from './reader.js';
 export {
-  AGENT_LOG_NAME,
   decodeName,
   encodeName,
   LOG_EXTENSION,
@@ -11,7 +10,7 @@ export {
   JsonlOutput,
   JsonlWriteError,
 } from './writer.js';
-export { followJsonl, JsonlFollowError, isRotatedName } from './follow.js';
+export { followJsonl, JsonlFollowError } from './follow.js';
 export {
   JsonlLogsError,
   findLogs,

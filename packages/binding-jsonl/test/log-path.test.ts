@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { AGENT_LOG_NAME, decodeName, LOG_EXTENSION, logPath } from '../src/writer.js';
+import { AGENT_LOG_NAME, decodeName, LOG_EXTENSION, logPath } from '../src/file-names.js';
 
 describe('logPath', () => {
   it('logPath returns a folder per agent and a file per session [B-015]', () => {

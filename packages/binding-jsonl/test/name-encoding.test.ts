@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { AGENT_LOG_NAME, decodeName, encodeName, MAX_NAME_LENGTH } from '../src/writer.js';
+import { AGENT_LOG_NAME, decodeName, encodeName, MAX_NAME_LENGTH } from '../src/file-names.js';
 
 /** Returns the name as a file system treats it that ignores case and normalizes Unicode. */
 const fold = (name: string): string => name.normalize('NFD').toLowerCase();

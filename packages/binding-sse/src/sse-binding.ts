@@ -39,9 +39,9 @@ const LIMITS = {
    * `Infinity` for none. Default: 15 s.
    */
   pingIntervalMs: 15_000,
-  /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
-  maxQueryChars: 65_536,
 };
+
+const MAX_QUERY_CHARS = 65_536;
 
 /** Options of {@link sseBinding}. */
 export interface SseBindingOptions extends Partial<Readonly<typeof LIMITS>> {
@@ -128,11 +128,11 @@ function openStream(
     throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
   }
   const queryChars = url.includes('?') ? url.length - url.indexOf('?') - 1 : 0;
-  if (queryChars > options.maxQueryChars) {
+  if (queryChars > MAX_QUERY_CHARS) {
     throw new RouteError(
       400,
       'limit-exceeded',
-      `The query string is longer than ${options.maxQueryChars} characters.`,
+      `The query string is longer than ${MAX_QUERY_CHARS} characters.`,
     );
   }
 

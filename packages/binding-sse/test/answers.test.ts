@@ -37,7 +37,6 @@ const REJECTED = {
   'a parameter that is not UTF-8': get('?filter=%ff'),
   'an unknown capture level': get('?capture=all'),
   'positions that are none': get('?from=%5B1%5D'),
-  'a query string that is too long': get(`?filter=${'x'.repeat(200)}`),
   'another media type': get('', 'Accept: application/json'),
   'another method': httpRequest('POST /stream'),
   'another Host': get('', 'Host: evil.example'),
@@ -67,7 +66,6 @@ it('SSE binding answers as recorded in answers.txt, byte for byte', async () => 
   const open = await endpoint({
     buffer: { perSession: 3 },
     hub: { maxConnections: 1 },
-    sse: { maxQueryChars: 150 },
   });
   await open.emit(
     ...[0, 1, 2, 3, 4, 5].map((seq) => event(seq)),

@@ -3,6 +3,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
 import { sseBinding } from '../src/index.js';
+import { makeApp } from './support.js';
 
 describe('options of sseBinding', () => {
   const create = (pingIntervalMs: number) => () =>
@@ -17,6 +18,18 @@ describe('options of sseBinding', () => {
     }).request('/stream', {}, FROM_LOOPBACK);
     vi.advanceTimersToNextTimer();
     expect(clock.now()).toBe(15_000);
+  });
+
+  it('sseBinding rejects a query string of more than 65,536 characters', async () => {
+    const response = await makeApp().app.request(
+      `/stream?${'x'.repeat(65_537)}`,
+      {},
+      FROM_LOOPBACK,
+    );
+    expect([response.status, await response.json()]).toMatchObject([
+      400,
+      { error: 'limit-exceeded' },
+    ]);
   });
 
   it('sseBinding accepts a heartbeat of up to 30 s, or none', () => {

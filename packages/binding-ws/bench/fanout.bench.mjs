@@ -15,7 +15,8 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { WebSocketServer } from 'ws';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { attachWebSocket, webSocketBinding, wsEncoder } from '../dist/index.js';
+import { attachWebSocket, webSocketBinding } from '../dist/index.js';
+import { wsEncoder } from '../dist/server-frames.js';
 
 const READER = 'reader';
 

@@ -13,7 +13,7 @@ import type { Exhausted, ReplayFrom } from './event-log.js';
 import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
 import type { Counters, HubState } from './hub-state.js';
 import { type GapCondition, PendingGapMarkers } from './pending-gap-markers.js';
-import { DeliveredPositions } from './positions.js';
+import { DeliveredPositions, MAX_DELIVERED_POSITIONS } from './positions.js';
 import {
   LiveSegment,
   readReplay,
@@ -96,9 +96,7 @@ export abstract class ConsumerQueue implements Consumer {
     this.#counters = hub.counters;
     this.hub = hub;
     this.#gaps = new PendingGapMarkers(hub.options.maxPositions);
-    this.#delivered = positions
-      ? new DeliveredPositions(hub.options.maxDeliveredPositions)
-      : undefined;
+    this.#delivered = positions ? new DeliveredPositions(MAX_DELIVERED_POSITIONS) : undefined;
     this.#last = new LiveSegment(hub.offset);
     this.segments = [this.#last];
   }

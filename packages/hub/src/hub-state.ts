@@ -25,8 +25,6 @@ const DEFAULT_LIMITS = {
   maxUncommittedBytes: 67_108_864,
   /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
   maxQueueBytes: 4_194_304,
-  /** Maximum number of positions passed to `Sink.close`. Default 300. */
-  maxDeliveredPositions: 300,
   /**
    * Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000.
    */

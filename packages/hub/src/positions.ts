@@ -4,6 +4,8 @@ import { BoundedMap } from '@aepkit/utils';
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
+/** Maximum number of positions that `Sink.close` gets. */
+export const MAX_DELIVERED_POSITIONS = 300;
 /**
  * Maximum number of sources for one session name, besides the first. If more appear, the oldest of
  * them is forgotten.

@@ -317,29 +317,23 @@ describe('positions', () => {
     expect(sink.closing?.delivered).toEqual([{ sub: 's0', session: 'x', epoch: 0, seq: 5 }]);
   });
 
-  it.each([2, 3, 4])(
-    'hub reports at most maxDeliveredPositions, of the sessions written last: %i of 3',
-    async (cap) => {
-      const endpoint = testEndpoint({ maxDeliveredPositions: cap });
-      const sink = new TestSink();
-      consumer(endpoint, sink);
-      const sessions = Array.from({ length: 3 }, (_, i) => `x${i}`);
-      for (const session of [...sessions, 'x0']) await endpoint.publish(buildWire({ session }));
-      await close(endpoint);
-      expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(
-        ['x0', 'x2', 'x1'].slice(0, cap),
-      );
-    },
-  );
+  it('hub reports the positions of the sessions written last first', async () => {
+    const endpoint = testEndpoint();
+    const sink = new TestSink();
+    consumer(endpoint, sink);
+    for (const session of ['x0', 'x1', 'x2', 'x0']) await endpoint.publish(buildWire({ session }));
+    await close(endpoint);
+    expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(['x0', 'x2', 'x1']);
+  });
 
   it('hub needs bounded memory for positions of any number of sessions', async () => {
-    const endpoint = testEndpoint({ maxDeliveredPositions: 10 });
+    const endpoint = testEndpoint();
     const sink = new TestSink();
     consumer(endpoint, sink);
     for (let i = 0; i < 1_000; i++) await endpoint.publish(buildWire({ session: `x${i}` }));
     await close(endpoint);
     expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(
-      Array.from({ length: 10 }, (_, i) => `x${999 - i}`),
+      Array.from({ length: 300 }, (_, i) => `x${999 - i}`),
     );
   });
 

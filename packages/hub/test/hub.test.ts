@@ -290,7 +290,6 @@ describe('options', () => {
     'maxPositions',
     'maxUncommittedBytes',
     'maxQueueBytes',
-    'maxDeliveredPositions',
     'replayStallMs',
     'replayWriteBytes',
   ])('hub accepts a whole number above 0 or Infinity for %s', (name) => {
