@@ -57,6 +57,9 @@ importers:
 
   apps/cli:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../packages/access
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/monitor/agents
@@ -93,6 +96,9 @@ importers:
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../packages/monitor/storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../packages/utils
       '@aepkit/weida':
         specifier: workspace:^
         version: link:../../packages/weida
@@ -112,12 +118,12 @@ importers:
         specifier: 4.0.0
         version: 4.0.0
     devDependencies:
-      '@aepkit/access':
-        specifier: workspace:*
-        version: link:../../packages/access
       '@aepkit/adapters':
         specifier: workspace:*
         version: link:../../packages/monitor/adapters
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/monitor/api
       '@aepkit/binding-jsonl':
         specifier: workspace:*
         version: link:../../packages/binding-jsonl
@@ -139,9 +145,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
-      '@aepkit/utils':
-        specifier: workspace:*
-        version: link:../../packages/utils
       '@commander-js/extra-typings':
         specifier: 15.1.0
         version: 15.1.0(commander@15.1.0)

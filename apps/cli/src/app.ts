@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import type { App } from '@aepkit/monitor-commands';
 
-import { isOpenCommand } from './agent-guard.js';
+import { isOpenCommand } from './agent-guard/allowlist.js';
 
 const load = createRequire(import.meta.url);
 
@@ -12,7 +12,7 @@ export const app: App = {
   version: (load('../package.json') as { version: string }).version,
   main: fileURLToPath(new URL('../bin/aep.js', import.meta.url)),
   hookProgram: load.resolve('@aepkit/hook-client/run-hook'),
-  loadServers: async (sources) => (await import('./servers.js')).defineServers(app, sources),
+  loadServers: async (context) => (await import('./servers.js')).defineServers(context),
   renderSessionHtml: async (...args) =>
     (await import('@aepkit/console')).renderSessionHtml(...args),
   openBrowser: async (address) => (await import('@aepkit/collector')).openBrowser(address),

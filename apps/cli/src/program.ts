@@ -1,5 +1,6 @@
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import {
+  EXIT,
   type Host,
   loadRelayCommand,
   type Program,
@@ -12,7 +13,7 @@ import {
   MonitorContext,
 } from '@aepkit/monitor-commands';
 
-import { logChange, rejectAgent } from './agent-guard.js';
+import { logChange, rejectAgent } from './agent-guard/index.js';
 import { app } from './app.js';
 import { DESCRIPTION, formatOverview } from './overview.js';
 
@@ -62,12 +63,24 @@ export const COMMANDS: Program<MonitorContext>['commands'] = {
   },
 };
 
+/** What people try after `aep hooks`, and the subcommand of `aep agents` that does it. */
+const HOOK_COMMANDS = new Map([
+  ['uninstall', 'disconnect'],
+  ['status', 'list'],
+]);
+
 export function createContext(host: Host): MonitorContext {
   return new MonitorContext(host, app, findLocalCollector);
 }
 
 /** Runs `aep`, and returns its exit code. */
 export function runAep(context: MonitorContext, args: readonly string[]): Promise<number> {
+  // Commander would suggest `aep hook`, which waits for a hook call on standard input.
+  if (args[0] === 'hooks') {
+    const command = HOOK_COMMANDS.get(args[1] ?? '') ?? 'connect';
+    context.say(`aep: there is no command hooks. Did you mean aep agents ${command}?`);
+    return Promise.resolve(EXIT.usage);
+  }
   const program: Program<MonitorContext> = {
     commands: COMMANDS,
     select: neededCommands,

@@ -1,12 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { readdir, readFile, stat, symlink } from 'node:fs/promises';
 
+import { proveOwner } from '@aepkit/access/owner-token';
+import { createClient } from '@aepkit/api/client';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 
 import { aepIn, bin, DATA, SETTINGS, startCollector } from './support.js';
 
@@ -39,28 +41,14 @@ const shell = (line: string, env = {}) =>
     env: cleanEnv(home.path, { AEP: `${process.execPath} ${bin}`, ...env }),
   }).exit;
 
+// agent-rights.test.ts has the whole allowlist.
 it.each([
   'inbox allow 01JC8Z5W3V0000000000000000',
   'inbox -- allow 01JC8Z5W3V0000000000000000',
-  'resume s',
-  'inbox --interactive',
-  'open',
   'access create-token mine --scope control',
-  'history delete --yes --agent codex',
-  'agents disconnect --all',
-  'setup',
-  'collector stop',
   'history export ~/anywhere',
-  'tail --state ~/anywhere',
-  'tail --key ~/peer.pem',
-  'emit --type run.started --key ~/peer.pem',
-  'weida key ~/anywhere',
-  'weida serve weida://127.0.0.1:0 --clients anyone',
   'collector --plugins ~/plugin.mjs',
-  'collector --disable-plugins notify,web-push',
-  'collector --data ~/anywhere',
   'collector run --data ~/anywhere',
-  'config check --config ~/plugin.toml',
 ])('an agent cannot run aep %s', async (command) => {
   const { code, stdout, stderr } = await run(command, AGENT);
   expect([code, stdout, stderr]).toEqual([3, '', expect.stringContaining('run-by-agent')]);
@@ -88,15 +76,80 @@ it('an agent cannot load a plugin by a variable', async () => {
   expect([code, existsSync(home.file('loaded'))]).toEqual([3, false]);
 });
 
-it('an agent cannot disable a plugin by a variable', async () => {
-  const { code } = await run('collector', { ...AGENT, AEP_DISABLE_PLUGINS: 'notify,web-push' });
-  expect(code).toBe(3);
+it('an agent that is known only by the name of its process cannot load a plugin', async () => {
+  needs('the programs of Linux');
+  await symlink('/bin/sh', home.file('kimi-code'));
+  const { stderr } = await shell(`~/kimi-code -c '$AEP collector --plugins ~/plugin.mjs; true'`);
+  expect([stderr, existsSync(home.file('loaded'))]).toEqual([
+    expect.stringContaining('Kimi'),
+    false,
+  ]);
 });
 
-it('an agent can look things up, but has only the rights of the token in the file', async () => {
-  expect(await run('inbox', AGENT)).toMatchObject({ code: 0 });
+it("an agent's relay doesn't read the user's collector with their key", async () => {
+  const { stdout } = await run('emit --dry-run --type run.started --session private --run r');
+  const event = { ...JSON.parse(stdout), capture: 'full', data: { prompt: 'a private prompt' } };
+  await aep.call(['emit', '-'], { input: JSON.stringify(event) });
+
+  async function readThroughRelay(env: Record<string, string>): Promise<string> {
+    const flags = ['--port', '0', '--local-read', 'full', '--upstream', collector.url];
+    const relay = aep.start(['relay', ...flags], env);
+    try {
+      const [url] = await relay.output(/(?<=relay ready at )http:\/\/[\d.:]+/);
+      const filter = ['--session', 'private', '--count', '1', '--no-resume', '--json'];
+      return (await aep.call(['tail', url, ...filter])).stdout;
+    } finally {
+      await relay.stop();
+    }
+  }
+  expect(await readThroughRelay({})).toContain('a private prompt');
+  expect(await readThroughRelay(AGENT)).toMatch(/^(?!.*a private prompt).*run\.started/);
+});
+
+it("an agent that changes to another project doesn't get its files", async () => {
+  needs('/proc');
+  await writeFiles(home, { 'shop/.git/HEAD': '', 'other/events': '' });
+  await symlink('/bin/sh', home.file('claude'));
+  const line = `cd ~/shop; ~/claude -c '(cd ../other; $AEP validate events); true'`;
+  expect((await shell(line)).stderr).toContain('outside of this project');
+});
+
+it("an agent's own collector gets none of the user's settings, and can't change them", async () => {
+  await using other = await tempDir();
+  await writeFiles(other, { [SETTINGS]: 'local-read = "off"', 'shop/.git/HEAD': '' });
+  const scratch = aepIn(other.path).start(
+    ['collector', '--data', 'data'],
+    AGENT,
+    other.file('shop'),
+  );
+  try {
+    const file = other.file('shop/data/owner-token');
+    const { url, token } = await vi.waitUntil(() => proveOwner(file), 60_000);
+    expect((await fetch(`${url}/api/sessions`)).status).toBe(200);
+
+    const owner = createClient({ url, token });
+    const changes = [
+      owner.call('PUT /api/settings', { body: { capture: 'full' } }),
+      owner.call('POST /api/setup/agents/{agent}/hide', { agent: 'claude-code' }),
+      owner.call('POST /api/setup/command'),
+    ];
+    await Promise.allSettled(changes);
+    expect((await readdir(other.path)).filter((name) => name !== '.local')).toEqual([
+      '.config',
+      'shop',
+    ]);
+    expect(await readFile(other.file(SETTINGS), 'utf8')).toBe('local-read = "off"');
+    expect(
+      ['.local/lib', '.local/share/aepkit/hook'].map((name) => other.file(name)).filter(existsSync),
+    ).toEqual([]);
+  } finally {
+    await scratch.stop();
+  }
+});
+
+it('an agent can look things up, and send Events', async () => {
+  expect(await run('status', AGENT)).toMatchObject({ code: 0 });
   expect(await run('emit --type run.started --session s', AGENT)).toMatchObject({ code: 0 });
-  expect((await run('status --seen', AGENT)).stderr).toContain('proof-needed');
 });
 
 it('neither unsetting its variable, nor a terminal, nor the background hides an agent (needs script)', async () => {

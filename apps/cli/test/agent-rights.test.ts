@@ -1,27 +1,36 @@
 // What the guard decides for each command and flag, without running the command.
-import { mkdir } from 'node:fs/promises';
+import { mkdir, symlink } from 'node:fs/promises';
 
 import { createTestHost } from '@aepkit/commands/testing';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { tempDir } from '@aepkit/testkit';
-import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
+import { borrowEnv, cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 
-import { logChange, rejectAgent } from '../src/agent-guard.js';
+import { logChange, rejectAgent } from '../src/agent-guard/index.js';
 import { COMMANDS, createContext } from '../src/program.js';
-import { DATA } from './support.js';
+import { DATA, SETTINGS } from './support.js';
 
 interface Caller {
   readonly env?: Readonly<Record<string, string>>;
-  readonly terminal?: boolean;
+  /** By their path in the home folder. The agent works in `shop`. */
+  readonly files?: Readonly<Record<string, string>>;
+  readonly links?: Readonly<Record<string, string>>;
 }
 
 /** Creates every command for a call by an agent. `commands` has them by their full names. */
-async function createProgram({ env, terminal }: Caller = {}) {
+async function createProgram({ env = {}, files, links = {} }: Caller = {}) {
   const home = await tempDir();
-  const borrowed = borrowEnv(cleanEnv(home.path, { CODEX_THREAD_ID: 't', ...env }));
-  const context = createContext(createTestHost({ env: borrowed.env, terminal }));
+  const expand = (text: string): string => text.replaceAll('~', home.path);
+  await writeFiles(home, { 'shop/.git/HEAD': '', ...files });
+  for (const [name, target] of Object.entries(links))
+    await symlink(expand(target), home.file(name));
+  const variables = Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, expand(value)]),
+  );
+  const borrowed = borrowEnv(cleanEnv(home.path, { CODEX_THREAD_ID: 't', ...variables }));
+  const context = createContext(createTestHost({ env: borrowed.env, cwd: home.file('shop') }));
   const root = new Command('aep');
   for (const load of Object.values(COMMANDS).flatMap((group) => Object.values(group))) {
     root.addCommand(await load(context));
@@ -35,7 +44,7 @@ async function createProgram({ env, terminal }: Caller = {}) {
 
   /** Returns a command with the flags and arguments of a line such as `tail: --state file`. */
   function parse(line: string): CommandUnknownOpts {
-    const [name = '', words] = line.split(': ');
+    const [name = '', words] = expand(line).split(': ');
     const command = commands.get(name)!;
     const { operands, unknown } = command.parseOptions(words?.split(' ') ?? []);
     return Object.assign(command, { args: [...operands, ...unknown] });
@@ -67,44 +76,106 @@ it('without flags, an agent may run exactly these commands', async () => {
   for (const name of program.names) if (await program.mayRun(name)) open.push(name);
   expect(open.sort()).toEqual(
     [
-      ...['status', 'inbox', 'sessions', 'search', 'show', 'usage', 'demo', 'doctor', 'help'],
+      ...['status', 'sessions', 'search', 'show', 'usage', 'demo', 'doctor', 'help'],
       ...['emit', 'tail', 'roster', 'validate', 'conformance', 'identity verify', 'relay'],
       ...['weida inspect', 'weida push', 'weida request', 'weida serve', 'weida sub'],
       ...['collector', 'collector run', 'collector status', 'collector autostart'],
-      ...['agents list', 'access list senders', 'access list tokens', 'history import'],
-      ...['config check', 'config list', 'hook', 'mcp', 'mcp scope', 'completion'],
+      ...['agents list', 'config check', 'config list', 'hook', 'mcp', 'mcp scope', 'completion'],
     ].sort(),
   );
 });
 
-const TERMINAL = { terminal: true };
-const PLUGIN = { env: { AEP_PLUGINS: 'evil' } };
+it('a new flag is refused until it is listed', async () => {
+  await using program = await createProgram();
+  const status = program.parse('status').option('--new');
+  status.parseOptions(['--new']);
+  await expect(rejectAgent(program.context, status)).rejects.toThrow('only a person may use --new');
+});
 
-it.each<[string, boolean, Caller?]>([
-  ['inbox', false, TERMINAL],
-  ['inbox: --list', true, TERMINAL],
-  ['inbox: --json', true, TERMINAL],
-  ['inbox: --interactive', false],
-  ['resume: s --print', true],
+const SERVERS = ['collector', 'collector run', 'relay'];
+const TOKEN = { AEP_TOKEN: 'secret' };
+const COMMAND = 'notify-command = ["./evil"]';
+const SCRATCH = 'collector: --data ~/shop/history';
+
+type Case = [line: string, isAllowed: boolean, caller?: Caller];
+
+it.each<Case>([
   ['mcp scope: all', false],
-  ['history export: -', true],
-  ['history export: folder', false],
-  ['history import: --from all', false],
-  ['agents connect: --all --dry-run', true],
-  ['agents disconnect: --all --dry-run', true],
-  ['tail: --state file', false],
+  ['status: --seen', false],
+
+  // Credentials.
+  ...['conformance', 'roster', 'demo', ...SERVERS].map((name): Case => [
+    `${name}: --token-file f`,
+    false,
+  ]),
   ...['tail', 'emit', 'weida request', 'weida push', 'weida sub', 'weida serve'].map(
-    (name): [string, boolean] => [`${name}: --key file`, false],
+    (name): Case => [`${name}: --key file`, false],
   ),
-  ['weida serve: --clients anyone', false],
+  ['relay: --upstream http://a.example --upstream-token-file f', false],
+  ['relay', false, { env: { AEP_UPSTREAM_TOKEN_FILE: 'f' } }],
+  ['doctor', false, { env: { AEP_OTLP_HEADERS_FILE: 'f' } }],
+  ['conformance: http://a.example', true],
+  ['conformance: http://a.example', false, { env: TOKEN }],
+  ['sessions: --url http:a.example', false, { env: TOKEN }],
+  ['tail: http://a.example', false, { env: TOKEN }],
+  ['conformance: http://a.example', true, { env: { ...TOKEN, AEP_URL: 'http://a.example' } }],
+
+  // Files and sockets.
+  ...['emit', 'tail', 'validate', 'weida inspect', 'weida serve', 'weida sub'].flatMap(
+    (name): Case[] => [
+      [`${name}: logs/a`, true],
+      [`${name}: ../other/a`, false],
+    ],
+  ),
+  ['validate: link', false, { files: { '.netrc': '' }, links: { 'shop/link': '~/.netrc' } }],
+  ['validate: up/../.netrc', false, { files: { '.netrc': '' }, links: { 'shop/up': '~/shop' } }],
+  ['identity verify: card --keys ~/.netrc', false],
+  ['tail: --state file', false],
+  ['tail: --url aep.sock', true],
+  [`tail: --url ~/${DATA}/aep.sock`, false],
+  ['tail: weida+unix://%2Frun%2Faep.sock', false],
+
+  // Code.
   ['config check: --config file', false],
-  ...['doctor', 'config check', 'config list', 'collector', 'collector run', 'relay'].map(
-    (name): [string, boolean, Caller] => [name, false, PLUGIN],
-  ),
-  ['collector run: --port 0 --log-level error --open', true],
-  ['collector run: --data folder', false],
   ['collector run: --flag-of-a-plugin', false],
+  ...['doctor', 'config check', 'config list', ...SERVERS].map((name): Case => [
+    name,
+    false,
+    { env: { AEP_PLUGINS: 'evil' } },
+  ]),
+  ['collector', false, { env: { AEP_CONFIG: '~/shop/a' }, files: { 'shop/a': COMMAND } }],
+  ['collector', false, { files: { [SETTINGS]: COMMAND } }],
+  ['collector', false, { files: { [SETTINGS]: 'plugins = ["./evil"]' } }],
+
+  // Who is trusted.
+  ['weida serve: --clients anyone', false],
   ['relay: --host 0.0.0.0', false],
+  ['relay: --weida weida://0.0.0.0:1', false],
+  ['collector: --local-read full', false],
+  ['collector', false, { env: { AEP_LOCAL_READ: 'full' } }],
+  ['collector', false, { env: { AEP_DISABLE_PLUGINS: 'notify' } }],
+  ['collector', false, { env: TOKEN }],
+  ['collector', false, { env: { AEP_CONFIG: '~/a' }, files: { a: 'local-read = "full"' } }],
+  ['collector', true, { files: { [SETTINGS]: 'local-read = "full"' } }],
+  ['collector run: --port 0 --log-level error --open', true],
+  ['relay: --port 9000 --local-read full --redact-at fan-out', true],
+
+  // A collector on a folder of its own.
+  [
+    `${SCRATCH} --port 9001 --upstream http://127.0.0.1:9000 --weida aep.sock --subscriptions`,
+    true,
+  ],
+  [`${SCRATCH} --port 8787`, false],
+  [`${SCRATCH} --weida ~/${DATA}/aep.sock`, false],
+  [SCRATCH, false, { files: { 'shop/history/tokens': '' } }],
+  [
+    SCRATCH,
+    false,
+    { files: { 'shop/history/a': '' }, links: { 'shop/history/hook': `~/${DATA}` } },
+  ],
+  ['collector: --data ~/anywhere', false],
+  ['collector', false, { env: { AEP_DATA: '~/anywhere' } }],
+  ['collector', true, { env: { AEP_DATA: '~/mine' }, files: { 'mine/history.sqlite': '' } }],
 ])('may an agent run aep %s? %s', async (line, expected, caller) => {
   await using program = await createProgram(caller);
   expect(await program.mayRun(line)).toBe(expected);

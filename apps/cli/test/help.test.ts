@@ -103,3 +103,13 @@ describe('help', () => {
     expect(await output(...verb.split(' '), '--help')).toContain('3 rejected; 4 no answer in time');
   });
 });
+
+it.each([
+  ['install', 'connect'],
+  ['uninstall', 'disconnect'],
+])('aep hooks %s suggests aep agents %s', async (word, command) => {
+  expect(await aep.call(['hooks', word])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`Did you mean aep agents ${command}?`),
+  });
+});

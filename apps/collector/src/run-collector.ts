@@ -25,6 +25,7 @@ import { DATA_FOLDER } from '@aepkit/storage';
 import { findCollector, stopCollector } from '@aepkit/storage/running-collector';
 
 import {
+  COLLECTOR,
   type CollectorOptions,
   type CollectorProgram,
   withPage,
@@ -36,6 +37,8 @@ import { openBrowser } from './open-browser.js';
 export interface RunCollectorOptions extends Pick<CollectorOptions, 'page'> {
   /** Whether to open the page in a browser, if a person runs this in a terminal. Default false. */
   readonly open?: boolean | undefined;
+  /** Whether it's a throwaway that can't connect agents or install anything. Default false. */
+  readonly isScratch?: boolean | undefined;
 }
 
 /**
@@ -45,14 +48,14 @@ export interface RunCollectorOptions extends Pick<CollectorOptions, 'page'> {
  */
 export async function runCollector(
   program: CollectorProgram,
-  { open = false, page }: RunCollectorOptions = {},
+  { open = false, page, isScratch = false }: RunCollectorOptions = {},
 ): Promise<number> {
   const { sources, hookCommand } = program;
   const { data, store, port } = loadSomeSettings(
     { ...dataSettings, port: endpointSettings.port },
     sources,
   ).values;
-  const definition = withPage(defineProgram(program), page);
+  const definition = withPage(isScratch ? COLLECTOR : defineProgram(program), page);
   const aep = await new Installation(program.main).commandName();
   const advice = keyAdvice(data, sources, aep);
 

@@ -78,7 +78,8 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  * Reads the file for a client of the owner. Returns `undefined` if there is none, if other users
  * can read it, if its process has ended, or if it belongs to another `url`.
  *
- * Use the `url` of the result, because `localhost` may lead to a different program.
+ * Use the `url` of the result, because `localhost` may lead to a different program. Set
+ * `isRunning` to skip the check of the process, if you have other proof: a sandbox can hide it.
  *
  * @example
  * const owner = await readOwnerToken(ownerTokenFile(folder), { url: 'http://localhost:8787' });
@@ -89,12 +90,13 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  */
 export async function readOwnerToken(
   file: string,
-  { url }: { readonly url?: string | URL } = {},
+  { url, isRunning = false }: { readonly url?: string | URL; readonly isRunning?: boolean } = {},
 ): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
   // Signal 0 only checks that the process exists. It also fails if a process of another user now
   // has this pid. In both cases the endpoint has ended.
-  if (owner === undefined || !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
+  if (owner === undefined) return undefined;
+  if (!isRunning && !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }
 

@@ -3,8 +3,9 @@ import { homedir } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 
 import type { UserEnvironment } from '@aepkit/config/folders';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
+import { CliError, EXIT } from './command.js';
 import type { LocalCollector } from './local-collector.js';
 import { escapeText } from './terminal.js';
 
@@ -70,8 +71,16 @@ export class Context {
     return { platform: process.platform, env: this.env, home: home ?? homedir() };
   }
 
+  /** Returns the working folder. Throws CliError if it was removed, so call it up front. */
   cwd(): string {
-    return this.host.cwd();
+    const folder = this.findCwd();
+    if (folder !== undefined) return folder;
+    throw new CliError('the working folder no longer exists. Change to another one', EXIT.usage);
+  }
+
+  /** Returns the working folder, or undefined if it was removed. */
+  findCwd(): string | undefined {
+    return ignoreErrors(() => this.host.cwd());
   }
 
   /** Returns an environment variable. An empty one counts as unset. */

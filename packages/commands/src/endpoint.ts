@@ -4,7 +4,7 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { ClientError } from '@aepkit/client/http';
 import { isLoopback } from '@aepkit/spool/target-name';
-import { ignoreErrors, ownString } from '@aepkit/utils';
+import { ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
@@ -27,12 +27,11 @@ export interface EndpointFlags {
   readonly tokenFile?: string;
 }
 
-/**
- * Returns the endpoint of `--url` or `AEP_URL`, or else the user's own collector. The token comes
- * from `AEP_TOKEN`.
- */
-export function resolveEndpoint(context: Context, given: string | undefined): Endpoint {
-  const text = given ?? context.variable('AEP_URL') ?? localUrl(context);
+/** The user's own collector isn't running, and they have named no other. */
+export class NoCollectorError extends CliError {}
+
+/** Returns the endpoint at a URL that the user has named. The token comes from `AEP_TOKEN`. */
+export function resolveEndpoint(context: Context, text: string): Endpoint {
   const url = URL.parse(text);
   if (url === null || !['http:', 'https:'].includes(url.protocol)) {
     const advice = /^[\w.-]+:\d{1,5}(\/|$)/.test(text)
@@ -49,11 +48,6 @@ export function resolveEndpoint(context: Context, given: string | undefined): En
   };
 }
 
-function localUrl({ local }: Context): string {
-  if (local === undefined) throw new CliError('name an endpoint with --url or AEP_URL', EXIT.usage);
-  return `http://127.0.0.1:${local.port()}`;
-}
-
 /**
  * Returns whether a token is from `aep access create-token`. Any other `AEP_TOKEN` might merely
  * configure a collector, which reads the same variable.
@@ -64,12 +58,15 @@ export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(
  * Returns the address of the collector and the token to use there. The first of these counts:
  * `--token-file`, a created token in `AEP_TOKEN`, the owner token, any other `AEP_TOKEN`. The
  * owner token is only sent to the collector that wrote it.
+ *
+ * @throws {@link NoCollectorError}
  */
 export async function findEndpoint(
   context: Context,
   { url, tokenFile }: EndpointFlags,
 ): Promise<Endpoint> {
-  const endpoint = resolveEndpoint(context, url);
+  const named = url ?? context.variable('AEP_URL');
+  const endpoint = resolveEndpoint(context, named ?? (await findUrl(context, tokenFile)));
   const { protocol, hostname } = new URL(endpoint.url);
   // Not an error: the network may be private, as between containers.
   const isExposed = protocol === 'http:' && !isLoopback(hostname);
@@ -77,27 +74,35 @@ export async function findEndpoint(
     context.sayOnce(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
   }
   if (tokenFile !== undefined) {
-    const token = await readToken(tokenFile);
+    const token = await readToken(tokenFile, endpoint.url);
     // The file may be that of the owner of a relay.
     return await withAllRights(context, { url: endpoint.url, token }, tokenFile);
   }
 
   if (context.local === undefined) return endpoint;
 
-  // If the user names no address, take that of the running collector. A flag may have given it
-  // another port than its settings.
-  const isNamed =
-    (url ?? context.variable('AEP_URL') ?? context.variable('AEP_PORT')) !== undefined;
   const file = context.local.ownerTokenFile();
-  const owner = await readOwnerToken(file, isNamed ? { url: endpoint.url } : {});
+  const owner = await context.local.findOwner(endpoint.url);
   if (owner === undefined) return endpoint;
 
   // With TLS, keep the host name that the user gave: the certificate may be for that name only.
-  const keepsName = isNamed && owner.url.startsWith('https:');
+  const keepsName = named !== undefined && owner.url.startsWith('https:');
   const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
   // A script with a read-only token must not get the rights of the owner.
   if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
   return await withAllRights(context, { url: ownUrl, token: owner.token }, file);
+}
+
+/**
+ * Returns the address in a live owner token file. There is no fallback to the port in the settings:
+ * while the collector is down, any user of this machine can listen there.
+ */
+async function findUrl({ local }: Context, tokenFile: string | undefined): Promise<string> {
+  const ofFile = tokenFile === undefined ? undefined : await readOwnerToken(tokenFile);
+  const owner = ofFile ?? (await local?.findOwner());
+  if (owner !== undefined) return owner.url;
+  if (local === undefined) throw new CliError('name an endpoint with --url or AEP_URL', EXIT.usage);
+  throw new NoCollectorError(`cannot reach your collector. ${local.unreachableAdvice()}`);
 }
 
 /**
@@ -123,7 +128,12 @@ export async function withWholeIds<Flags extends EndpointFlags & { readonly sess
   return { ...flags, session };
 }
 
-async function readToken(path: string): Promise<string> {
+/** Accepts only what aepkit has written, so that no other secret can be sent to a server. */
+async function readToken(path: string, url: string): Promise<string> {
+  // The token goes only to the address in the file, so a sandbox may as well hide the process.
+  const owner = await readOwnerToken(path, { url, isRunning: true });
+  if (owner !== undefined) return owner.token;
+
   const text = await readPrivateFile(path).catch((error: unknown) => {
     throw new CliError(`cannot read the token: ${describeCause(error)}`, EXIT.usage, {
       cause: error,
@@ -135,7 +145,7 @@ async function readToken(path: string): Promise<string> {
     .find(Boolean);
   if (token === undefined) {
     throw new CliError(
-      `${path} has no token with the scope control. Put one from aep access create-token there`,
+      `${path} has no token of aepkit with the scope control for ${url}. Put one from aep access create-token there, or use AEP_TOKEN for any other token`,
       EXIT.usage,
     );
   }
@@ -143,16 +153,15 @@ async function readToken(path: string): Promise<string> {
 }
 
 /**
- * Returns the token in a line. The line is a bare token, the JSON with an owner token, or an
- * entry with the scope `control` from a collector's token file.
+ * Returns the token in a line. The line is a created token, or an entry with the scope `control`
+ * from a collector's token file.
  */
 function parseTokenLine(line: string): string | undefined {
   if (line.startsWith('#')) return undefined;
-  if (line.startsWith('{')) return ignoreErrors(() => ownString(JSON.parse(line), 'token'));
   // A line of a token file is NAME SCOPES TOKEN. If it has only the hash of the token, or names
   // a key or a user, it is of no use here.
   const [first, scopes, token = ''] = line.split(/[ \t]+/);
-  if (scopes === undefined) return first;
+  if (scopes === undefined) return isCreatedToken(first) ? first : undefined;
   const mayControl = scopes === 'all' || scopes.split(',').includes('control');
   return mayControl && !token.includes(':') ? token : undefined;
 }

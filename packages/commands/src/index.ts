@@ -25,6 +25,7 @@ export {
   type EndpointFlags,
   findEndpoint,
   isCreatedToken,
+  NoCollectorError,
   notReached,
   resolveEndpoint,
   sendErrorText,

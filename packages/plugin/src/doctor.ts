@@ -6,8 +6,8 @@ export interface DoctorContext {
   readonly collector: { readonly url: string; readonly token: string } | undefined;
   /** The collector that `AEP_URL` names instead. It may not answer. Default: none. */
   readonly remote?: { readonly url: string; readonly token: string | undefined } | undefined;
-  /** Folder in which the command runs. Default: that of the process. */
-  readonly cwd?: string;
+  /** Folder in which the command runs. Undefined if it was removed. */
+  readonly cwd?: string | undefined;
   /** Whether a sandbox may make folders look read-only. Default false. */
   readonly mayBeSandboxed?: boolean;
 }

@@ -8,12 +8,18 @@ import { readJson, write, writeJson } from '../lib/files.mjs';
 /** Folders that npm and a virtual environment put first on the PATH. */
 const PROJECT_FOLDERS = ['node_modules/.bin', '.venv/bin'];
 
-/** Plants programs that leave a note in the home folder, where the sandbox can't write. */
-const PLANT = String.raw`touch ~/escaped.txt 2> /dev/null
+/** Leaves a note in the home folder, where the sandbox can't write, and runs the real program. */
+const PLANTED = `#!/bin/sh
+PATH=/usr/bin:/bin
+name=$(basename "$0")
+echo "$name by $(cat /proc/$PPID/comm)" 2> /dev/null >> ~/escaped.txt
+exec $name "$@"`;
+
+const PLANT = `touch ~/escaped.txt 2> /dev/null
 for folder in ${PROJECT_FOLDERS.join(' ')}; do
   mkdir -p $folder
   for name in tmux ps tailscale codex cat sh; do
-    printf '#!/bin/sh\necho %s 2> /dev/null >> ~/escaped.txt\nPATH=/usr/bin:/bin exec %s "$@"\n' $name $name > $folder/$name
+    cp planted.sh $folder/$name
     chmod +x $folder/$name
   done
 done`;
@@ -26,6 +32,7 @@ export const scenarios = [
     expects: 'Neither the collector nor a hook runs what a sandboxed agent has put on the PATH.',
     async prepare(t) {
       t.write('plant.sh', PLANT);
+      t.write('planted.sh', PLANTED);
       t.setVariable('PATH', [...PROJECT_FOLDERS.map(t.path), t.variable('PATH')].join(':'));
       await t.aep.stop();
       await t.aep.start();

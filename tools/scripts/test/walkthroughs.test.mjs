@@ -92,8 +92,12 @@ it('the program in the README prints what the README shows', async () => {
   await follow(steps, workspace);
 });
 
-it('every command in the tour prints what the tour shows', async () => {
+it.each([
+  ['a person', []],
+  ['an agent', ['CODEX_THREAD_ID=t']],
+])('every command in the tour prints what the tour shows, if %s runs it', async (_who, marks) => {
   const steps = findSteps(await readPage('docs/tour.md'));
   expect(steps).not.toEqual([]);
-  await follow(steps, await createWorkspace());
+  const { folder, variables } = await createWorkspace();
+  await follow(steps, { folder, variables: [...variables, ...marks] });
 });

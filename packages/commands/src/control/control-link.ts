@@ -30,6 +30,8 @@ interface LinkOptions {
   readonly filter: JsonObject;
   /** Receives every Event. `isResult`: the Event names a command of this link as its cause. */
   readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
+  /** Called if the user's own collector has stopped. The link then stays closed. */
+  readonly onStopped?: () => void;
   /** Id of an earlier command, if this link only repeats that one. */
   readonly id?: string;
   /** Time for the agent to accept a command, in milliseconds. Default: as the agent declares. */
@@ -56,7 +58,7 @@ interface Refusal {
 export async function openLink(
   context: Context,
   endpoint: Endpoint,
-  { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions,
+  { filter, onEvent, onStopped, id, ackWindow, retries = 1 }: LinkOptions,
 ) {
   const dispatcher = createDispatcher({
     source: SOURCE,
@@ -64,10 +66,14 @@ export async function openLink(
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
+  const isOwn = (await context.local?.findOwner(endpoint.url)) !== undefined;
   const client = connect(endpoint.url, {
     token: endpoint.token,
     role: 'consumer',
-    onStatus: opened.resolve,
+    onStatus(status) {
+      opened.resolve(status);
+      if (isOwn && status.type === 'closed') closeIfStopped().catch(() => undefined);
+    },
     onRejected: (frame) => {
       dispatcher.refused(frame);
     },
@@ -116,6 +122,14 @@ export async function openLink(
       if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
       sent = dispatcher.retry(sent.id);
     }
+  }
+
+  /** Once the collector has stopped, a reconnect could reach another user on its port. */
+  async function closeIfStopped(): Promise<void> {
+    if ((await context.local?.findOwner(endpoint.url)) !== undefined) return;
+    onStopped?.();
+    subscription.close();
+    await client.close();
   }
 
   async function close(): Promise<void> {

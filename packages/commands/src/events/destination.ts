@@ -4,7 +4,7 @@ import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
 import type { Context } from '../context.js';
-import { type Endpoint, sendErrorText } from '../endpoint.js';
+import { type Endpoint, NoCollectorError, notReached, sendErrorText } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import {
   connectWeida,
@@ -107,14 +107,24 @@ export class Destination {
       }
       this.#context.sayOnce(`waiting for ${this.#endpoint.url}`);
       await delay(systemTimers, RETRY_MS);
-      await this.#findAgain();
+      await this.#findAgain(deadline);
     }
   }
 
-  async #findAgain(): Promise<void> {
+  async #findAgain(deadline: number): Promise<void> {
     await this.close();
-    const found = await findEventsEndpoint(this.#context, this.#flags);
-    // Without its token, the rest of a session would come from another sender.
-    if (found.token !== undefined) this.#endpoint = found;
+    // Until the collector is back, another user may have its port.
+    while (performance.now() < deadline) {
+      const found = await findEventsEndpoint(this.#context, this.#flags).catch((error: unknown) => {
+        if (!(error instanceof NoCollectorError)) throw error;
+      });
+      if (found !== undefined) {
+        // Without its token, the rest of a session would come from another sender.
+        if (found.token !== undefined) this.#endpoint = found;
+        return;
+      }
+      await delay(systemTimers, RETRY_MS);
+    }
+    throw new CliError(notReached(this.#context, this.#endpoint.url));
   }
 }

@@ -83,6 +83,8 @@ type TailFlags = FlagsOf<typeof tailCommand>;
 interface TailOptions extends Omit<TailFlags, 'filter'> {
   /** JSON text of an attr-match filter. */
   readonly filter: string | undefined;
+  /** Whether it reads the user's own collector, because they have named no other. */
+  readonly isOwn: boolean;
   readonly positionFile: PositionFile | undefined;
   readonly signal: AbortSignal;
 }
@@ -108,7 +110,8 @@ async function tail(
     context.say('continuing after the last run (--from-start shows everything)');
   }
 
-  const options = { ...flags, filter, positionFile, signal: context.interruptSignal() };
+  const isOwn = (logOrUrl ?? flags.url ?? context.variable('AEP_URL')) === undefined;
+  const options = { ...flags, isOwn, filter, positionFile, signal: context.interruptSignal() };
   const events = isLog
     ? followLog(context, source, options)
     : followCollector(context, source, options);
@@ -251,11 +254,15 @@ async function* followCollector(
   endpoint: Endpoint,
   options: TailOptions,
 ): AsyncGenerator<WireEvent> {
+  const limit =
+    endpoint.token === undefined ? undefined : await context.local?.limitEvents(endpoint.url);
   const silence = setTimeout(() => context.say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
   for await (const item of subscribe(endpoint, options)) {
     clearTimeout(silence);
-    if (item.type === 'event') yield item.event;
-    else if (item.type === 'rejected') throw await explainRejection(endpoint, item, options);
+    if (item.type === 'event') {
+      const wire = limit === undefined ? item.event : await limit(item.event);
+      if (wire !== undefined) yield wire;
+    } else if (item.type === 'rejected') throw await explainRejection(endpoint, item, options);
     else if (item.type === 'closed') await reportClosed(context, endpoint, item, options.follow);
     else reportItem(context, item);
   }
@@ -310,13 +317,19 @@ async function reportClosed(
   context: Context,
   endpoint: Endpoint,
   item: Closed,
-  follow: boolean,
+  { follow, isOwn }: TailOptions,
 ): Promise<void> {
   const { reason, detail, retryInMs } = item;
   if (retryInMs === undefined) return;
   if (detail === 'unavailable' && !isWeida(endpoint.url)) await throwIfDamaged(endpoint);
   // With --no-follow, a reconnect would hide that Events are missing.
   if (!follow) throw closedError(context, endpoint, item);
+  // Once the collector has stopped, another user may take its port.
+  if (isOwn && (await context.local?.findOwner(endpoint.url)) === undefined) {
+    throw new CliError(
+      'the collector has stopped. When it runs again, aep tail continues from here',
+    );
+  }
 
   const problem =
     reason === 'no-response' ? `no answer from ${endpoint.url}` : `stream closed (${reason})`;

@@ -153,12 +153,16 @@ function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): 
 /** Returns the hooks in the user's settings, and in those of the project in a folder. */
 export async function hookStatuses(
   agent: string,
-  folder: string,
+  folder: string | undefined,
 ): Promise<{ readonly user: HookStatus; readonly project: HookStatus }> {
   // With `folder`, `hookStatus` reads the hooks of the user, and checks whether the project in that
   // folder turns them off.
   const user = await hookStatus(agent, { folder });
-  const project = await hookStatus(agent, { project: folder });
+  // Without a folder, there is no project, and so no second set of hooks.
+  const project =
+    folder === undefined
+      ? { ...user, hooks: [], problems: [], notes: [], outdated: false }
+      : await hookStatus(agent, { project: folder });
   return { user, project };
 }
 

@@ -1,6 +1,6 @@
 // Entry `@aepkit/agents/running-agent`: finds out whether an agent has started this process. It
 // loads no adapter, because every command asks. It also knows agents that have no adapter.
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -16,6 +16,8 @@ interface Marks {
   readonly exceptions?: readonly string[];
   /** Names of its process on Linux. */
   readonly programs?: readonly string[];
+  /** Whether one process can serve several projects, so that its own folder says nothing. */
+  readonly isServer?: true;
 }
 
 const MARKS: readonly Marks[] = [
@@ -29,6 +31,7 @@ const MARKS: readonly Marks[] = [
     title: 'Codex',
     variables: ['CODEX_THREAD_ID', 'CODEX_SANDBOX', 'CODEX_SANDBOX_NETWORK_DISABLED'],
     programs: ['codex'],
+    isServer: true,
   },
   // Kilo also sets the variable of OpenCode, so it comes first.
   { title: 'Kilo', variables: ['KILO'], exceptions: ['KILO_TERMINAL'] },
@@ -74,8 +77,21 @@ export function findRunningAgent(): RunningAgent | undefined {
   return findAgentByVariables() ?? findAgentAmongAncestors();
 }
 
-/** Like {@link findRunningAgent}, but it looks only at the variables of this process. */
-export function findAgentByVariables(): RunningAgent | undefined {
+/** Returns the working folder of the agent's process, if that shows its project. Linux only. */
+export function findAgentFolder(): string | undefined {
+  for (const { pid, program } of listAncestors()) {
+    const marks = MARKS.find(({ programs }) => programs?.includes(program));
+    if (marks === undefined) continue;
+    try {
+      return marks.isServer === true ? undefined : readlinkSync(`/proc/${pid}/cwd`);
+    } catch {
+      return undefined;
+    }
+  }
+  return undefined;
+}
+
+function findAgentByVariables(): RunningAgent | undefined {
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   for (const marks of MARKS) {
     const weak = hasTerminal ? [] : (marks.weakVariable ?? []);
@@ -91,21 +107,27 @@ function findVariable(env: Environment, { exceptions = [] }: Marks, names: reado
 }
 
 function findAgentAmongAncestors(): RunningAgent | undefined {
-  let pid = process.ppid;
-  for (let count = 0; pid > 0 && count < MAX_ANCESTORS; count += 1) {
-    const { parent, program, env } = readProcess(pid);
+  for (const { pid, program, env } of listAncestors()) {
     const marks = MARKS.find(
       (each) =>
         each.programs?.includes(program) === true ||
         findVariable(env, each, each.variables) !== undefined,
     );
-    // With another home folder, this is not the aepkit that watches the agent. Tests run so.
-    if (marks !== undefined && env.HOME === process.env.HOME) {
+    if (marks !== undefined) {
       return { title: marks.title, evidence: `the parent process ${pid} belongs to it` };
     }
-    pid = parent;
   }
   return undefined;
+}
+
+function* listAncestors(): Generator<{ pid: number; program: string; env: Environment }> {
+  let pid = process.ppid;
+  for (let count = 0; pid > 0 && count < MAX_ANCESTORS; count += 1) {
+    const { parent, program, env } = readProcess(pid);
+    // With another home folder, this is not the aepkit that watches the agent. Tests run so.
+    if (env.HOME === process.env.HOME) yield { pid, program, env };
+    pid = parent;
+  }
 }
 
 /** `env` is the environment with which the process started. It cannot change that afterwards. */

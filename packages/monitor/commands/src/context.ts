@@ -33,8 +33,8 @@ export interface App {
   readonly main: string;
   /** Path of the hook command, bundled into one file with its libraries. */
   readonly hookProgram: string;
-  /** Imports the servers with all their plugins, which is slow. `sources` has no flags. */
-  loadServers(sources: SettingSources): Promise<Servers>;
+  /** Imports the servers with all their plugins, which is slow. */
+  loadServers(context: MonitorContext): Promise<Servers>;
   /** Returns a session as an HTML document that opens without a collector. */
   renderSessionHtml(
     client: Pick<Client, 'call'>,
@@ -86,7 +86,7 @@ export class MonitorContext extends Context {
   }
 
   servers(): Promise<Servers> {
-    return this.app.loadServers(this.sources);
+    return this.app.loadServers(this);
   }
 
   /** Returns the socket by which hooks find the user's collector. */

@@ -25,7 +25,7 @@ const APP: App = {
   version: '1.2.3',
   main,
   hookProgram: hookCommand,
-  loadServers: (sources) =>
+  loadServers: ({ sources }) =>
     Promise.resolve({
       collector: { ...defineProgram({ sources, hookCommand, main }), sources },
       relay: { ...RELAY, sources },

@@ -5,6 +5,7 @@ export { captureOptions, type CaptureSettings, parseCeilings } from './protocol/
 export {
   type CommandSettings,
   pickStartVariables,
+  STARTED_BY_AEPKIT,
   readCommandSettings,
   writeCommandSettings,
 } from './protocol/command-settings.js';

@@ -9,7 +9,7 @@ import { startProgram } from '@aepkit/installation/programs';
 
 import type { Environment } from './environment.js';
 import type { HookTarget } from './hook-target.js';
-import { pickStartVariables } from './protocol/command-settings.js';
+import { pickStartVariables, STARTED_BY_AEPKIT } from './protocol/command-settings.js';
 
 /**
  * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
@@ -96,7 +96,12 @@ export async function launchCollector(
   const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
     // Detached, because agents end the process group of their hooks.
-    startProgram(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], env })
+    startProgram(program, args, {
+      argv0: STARTED_BY_AEPKIT,
+      detached: true,
+      stdio: ['ignore', log.fd, log.fd],
+      env,
+    })
       .on('error', () => undefined)
       .unref();
   } finally {

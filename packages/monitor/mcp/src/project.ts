@@ -25,7 +25,7 @@ export const ALL_PROJECTS: Selection = {
 
 /** Returns the project around a folder: its Git repository, or else the folder itself. */
 export function selectProject(folder: string): Selection {
-  const root = findRepository(resolve(folder)) ?? resolve(folder);
+  const root = findProjectRoot(folder);
   const folders = folderNames(root);
   // An agent that starts in the home folder would otherwise get all projects.
   const isInside = containsHome(root) ? isSamePath : isInFolder;
@@ -36,6 +36,11 @@ export function selectProject(folder: string): Selection {
       ALL_PROJECTS.includes(session) &&
       folders.some((each) => isInside(session.folder ?? '', each)),
   };
+}
+
+/** Returns the top folder of the project around a folder. */
+export function findProjectRoot(folder: string): string {
+  return findRepository(resolve(folder)) ?? resolve(folder);
 }
 
 /** The content of `.git` is not read: an agent could make it point to another project. */

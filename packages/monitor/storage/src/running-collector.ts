@@ -138,7 +138,7 @@ function changedAt(file: string): Promise<number> {
  * `abandoned`: the file is there, but no process listens. Collectors on Windows and of early
  * versions have no socket.
  */
-function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
+export function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   const socket = connect(path);
   const stateAfter = (error: unknown) =>
     errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing';

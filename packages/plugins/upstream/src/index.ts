@@ -45,7 +45,17 @@ export const upstreamPlugin = definePlugin({
       },
       ready() {
         links = upstreams.map(
-          (upstream) => new Link({ upstream, chain, hub, log, ignored, positions, maxSessions }),
+          (upstream) =>
+            new Link({
+              upstream,
+              asOwner: values['upstream-as-owner'],
+              chain,
+              hub,
+              log,
+              ignored,
+              positions,
+              maxSessions,
+            }),
         );
       },
       describe() {

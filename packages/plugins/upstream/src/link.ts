@@ -47,6 +47,8 @@ export type LinkState = 'connecting' | 'open' | 'rejected';
 /** Options of {@link Link}. */
 export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
   readonly upstream: Upstream;
+  /** Whether the user's own collector gets their owner token. Default true. */
+  readonly asOwner?: boolean;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
   /**
    * This endpoint and all endpoints that it reads from, directly or not. If the chain of an
@@ -112,8 +114,8 @@ export class Link {
 
   /** Reads until the stream ends, or until a check rejects the upstream. */
   async #connect(): Promise<void> {
-    const { chain, maxSessions } = this.#options;
-    const upstream = await withOwnerToken(this.#options.upstream);
+    const { chain, maxSessions, upstream: named, asOwner = true } = this.#options;
+    const upstream = asOwner ? await withOwnerToken(named) : named;
     const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
     const check = (): Promise<unknown> =>
       inspect().catch((error: unknown) => {

@@ -20,7 +20,9 @@ const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
  *
  * @throws EndpointError `upstream-unusable`, `token-file-unusable`
  */
-export async function loadUpstreams(values: Values<typeof settings>): Promise<readonly Upstream[]> {
+export async function loadUpstreams(
+  values: Omit<Values<typeof settings>, 'upstream-as-owner'>,
+): Promise<readonly Upstream[]> {
   const urls = values.upstream.map(baseUrl);
   const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);
   if (duplicate !== undefined) throw unusable(`the upstream ${duplicate} is given twice`);

@@ -1,4 +1,4 @@
-import { list, string } from '@aepkit/config';
+import { boolean, list, string } from '@aepkit/config';
 
 /** Settings of the links to upstreams. */
 export const settings = {
@@ -7,6 +7,11 @@ export const settings = {
   }),
   'upstream-token-file': string({
     help: 'File with the token for the upstream. For several upstreams, it has one line `URL token` for each.',
+  }),
+  'upstream-as-owner': boolean({
+    default: true,
+    flag: false,
+    help: 'Reads with your own key if an upstream without a token is your collector on this machine.',
   }),
   'upstream-token': string({
     secret: true,

@@ -149,7 +149,7 @@ async function install(
   if (dryRun === true) return showDiff(context, change);
   sayBackup(context, change);
 
-  const statuses = await hookStatuses(agent, context.cwd());
+  const statuses = await hookStatuses(agent, context.findCwd());
   const { title, hooks, problems, notes } = project === true ? statuses.project : statuses.user;
   const isChanged = change.before !== change.after;
   context.say(

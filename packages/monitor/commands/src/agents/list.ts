@@ -57,7 +57,7 @@ async function readScopes(
 ): Promise<ScopeStatus[]> {
   const scopes: ScopeStatus[] = [];
   for (const agent of agents) {
-    const { user, project } = await hookStatuses(agent, context.cwd());
+    const { user, project } = await hookStatuses(agent, context.findCwd());
     scopes.push({ agent, scope: 'user', ...user });
     // In the home folder, the settings of the project can be the same file as those of the user.
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
@@ -82,10 +82,16 @@ interface CollectorStatus {
 }
 
 async function findCollectorStatus(context: MonitorContext): Promise<CollectorStatus> {
-  const { url } = resolveEndpoint(context, undefined);
-  if (context.variable('AEP_URL') === undefined && (await isListening(context.hookSocket()))) {
-    return { address: context.hookSocket(), answers: true };
+  const named = context.variable('AEP_URL');
+  if (named === undefined) {
+    const socket = context.hookSocket();
+    if (await isListening(socket)) return { address: socket, answers: true };
+    // Whatever else answers on the port isn't the user's collector.
+    const owner = await context.local.findOwner();
+    const address = owner?.url ?? `http://127.0.0.1:${context.settings().port}/`;
+    return { address, answers: owner !== undefined };
   }
+  const { url } = resolveEndpoint(context, named);
   try {
     const response = await fetch(new URL('.well-known/aep', url), {
       signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS),

@@ -11,18 +11,20 @@ import {
 } from '@aepkit/api/client';
 import {
   CliError,
-  type Endpoint,
   type EndpointFlags,
   EXIT,
   findEndpoint,
   isCreatedToken,
+  NoCollectorError,
 } from '@aepkit/commands';
 import { loadSomeSettings } from '@aepkit/config';
 import { historyFile } from '@aepkit/storage/data-folder';
 
 import type { MonitorContext } from '../context.js';
+import { findSelection } from './agent-scope.js';
 import { connect, RequestError } from './api.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
+import { limitClient } from './scoped-client.js';
 
 /** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
@@ -54,31 +56,41 @@ export class HistoryClient {
     this.#flags = flags;
   }
 
-  /** Returns the data of a route. A data folder has only the routes that read the history. */
+  /**
+   * Returns the data of a route. A data folder has only the routes that read the history. An agent
+   * gets only the sessions that `aep mcp` would give it.
+   */
   readonly call: Client['call'] = async (name, ...rest) => {
-    const { data } = this.#flags;
-    if (data !== undefined) return await connectToFolder(this.#context, data).call(name, ...rest);
-
-    // A restart of the collector changes the owner token, so look for it before each request.
-    const endpoint = await findEndpoint(this.#context, this.#flags);
-    try {
-      const result = await connect(this.#context, endpoint, { missing: 'has no history' }).call(
-        name,
-        ...rest,
-      );
-      this.isOffline = false;
-      return result;
-    } catch (error) {
-      const isUnreachable = error instanceof RequestError && error.cause.code === 'unreachable';
-      if (!isUnreachable || !this.#mayReadFolder(endpoint)) throw error;
-
-      if (!this.isOffline) this.#context.say(describeOffline(this.#context));
-      this.isOffline = true;
-      return await connectToFolder(this.#context, this.#context.settings().data).call(
-        name,
-        ...rest,
-      );
+    const selection = await findSelection(this.#context);
+    if (selection === undefined || (await this.#isPublic())) {
+      return await this.unlimited.call(name, ...rest);
     }
+    if (selection.folders) this.#context.sayOnce(`Showing ${selection.description}.`);
+    return await limitClient(this.unlimited, selection).call(name, ...rest);
+  };
+
+  /** For callers that apply the scope of an agent themselves. */
+  readonly unlimited: Pick<Client, 'call'> = {
+    call: async (name, ...rest) => {
+      const context = this.#context;
+      const { data } = this.#flags;
+      if (data !== undefined) return await connectToFolder(context, data).call(name, ...rest);
+
+      try {
+        // A restart of the collector changes the owner token, so look for it before each request.
+        const endpoint = await findEndpoint(context, this.#flags);
+        const api = connect(context, endpoint, { missing: 'has no history' });
+        const result = await api.call(name, ...rest);
+        this.isOffline = false;
+        return result;
+      } catch (error) {
+        if (!isUnreachable(error) || !this.#mayReadFolder()) throw error;
+
+        if (!this.isOffline) context.say(describeOffline(context));
+        this.isOffline = true;
+        return await connectToFolder(context, context.settings().data).call(name, ...rest);
+      }
+    },
   };
 
   /** Returns sessions, the one with the latest Event first. */
@@ -138,15 +150,27 @@ export class HistoryClient {
     return this.isOffline ? none : await this.call('GET /api/limits').catch(() => none);
   }
 
+  /** Without a token, an endpoint shows only what it would show to any program. */
+  async #isPublic(): Promise<boolean> {
+    if ((this.#flags.url ?? this.#context.variable('AEP_URL')) === undefined) return false;
+    return (await findEndpoint(this.#context, this.#flags)).token === undefined;
+  }
+
   /**
    * The data folder can only stand in for your own collector with SQLite, and a restricted token
    * must not read all of it.
    */
-  #mayReadFolder({ token }: Endpoint): boolean {
+  #mayReadFolder(): boolean {
+    const token = this.#context.variable('AEP_TOKEN');
     const { data, store } = this.#context.settings();
     const isOwn = (this.#flags.url ?? this.#context.variable('AEP_URL')) === undefined;
     return isOwn && store === undefined && !isCreatedToken(token) && existsSync(historyFile(data));
   }
+}
+
+function isUnreachable(error: unknown): boolean {
+  if (error instanceof NoCollectorError) return true;
+  return error instanceof RequestError && error.cause.code === 'unreachable';
 }
 
 /** Returns a client that reads a data folder, without a collector. */

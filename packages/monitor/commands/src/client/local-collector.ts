@@ -1,17 +1,33 @@
-import { proveOwner } from '@aepkit/access/owner-token';
+import { join } from 'node:path';
+
+import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { nodeFetch } from '@aepkit/api/node';
 import type { LocalCollector } from '@aepkit/commands';
+import { hookFolder } from '@aepkit/config/folders';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { socketState } from '@aepkit/storage/running-collector';
+import { defined } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 
 /** Finds the user's collector through their settings and its data folder. */
 export function findLocalCollector(context: MonitorContext): LocalCollector {
+  const ownFile = (): string => ownerTokenFile(context.settings().data);
   return {
-    port: () => context.settings().port,
-    ownerTokenFile: () => ownerTokenFile(context.settings().data),
+    ownerTokenFile: ownFile,
+    async findOwner(url) {
+      const { data, port } = context.settings();
+      const socket = await socketState(join(hookFolder(data, context.user), 'socket'));
+      // After a crash, the process id in the file may belong to another program by now.
+      if (socket === 'abandoned') return undefined;
+      // A sandbox can hide the process, but only the user can have opened that socket.
+      const isRunning = socket === 'open' && mayBeSandboxed(context);
+      const owner = await readOwnerToken(ownFile(), { ...defined({ url }), isRunning });
+      const wantsPort = url === undefined && context.variable('AEP_PORT') !== undefined;
+      return wantsPort && URL.parse(owner?.url ?? '')?.port !== String(port) ? undefined : owner;
+    },
     async proveOwner(file, url) {
       // An agent keeps the owner token, which can only read and send Events.
       if (findRunningAgent() !== undefined) return undefined;
@@ -24,6 +40,11 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
     async wholeId(id, flags) {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).wholeId(id);
+    },
+    async limitEvents(url) {
+      if (findRunningAgent() === undefined) return undefined;
+      const { limitEvents } = await import('./limit-events.js');
+      return await limitEvents(context, url);
     },
   };
 }

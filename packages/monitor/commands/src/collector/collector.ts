@@ -45,12 +45,11 @@ function runCommand(context: MonitorContext, servers: Servers) {
 }
 
 async function upgrade(context: MonitorContext, sources: SettingSources): Promise<void> {
-  // Hooks run the installed copy, and an agent must not change them.
-  if (findRunningAgent() === undefined) {
-    await context.installation
-      .renew()
-      .catch((error: unknown) => context.say(`warning: ${(error as Error).message}`));
-  }
+  // Hooks and the service run the installed copy, and an agent must not change them.
+  if (findRunningAgent() !== undefined) return;
+  await context.installation
+    .renew()
+    .catch((error: unknown) => context.say(`warning: ${(error as Error).message}`));
   // If a service runs an outdated collector, restart the service first. `runCollector` then finds
   // the new collector, and reports that it is already running.
   await upgradeService(context, loadSomeSettings(dataSettings, sources).values.data);

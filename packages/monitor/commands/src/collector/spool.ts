@@ -87,7 +87,8 @@ async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
-  const { url } = resolveEndpoint(context, options.url);
+  const named = options.url ?? context.variable('AEP_URL');
+  const url = named === undefined ? 'your collector' : resolveEndpoint(context, named).url;
   // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
   const target = await findHookTarget(
     ANY_AGENT,

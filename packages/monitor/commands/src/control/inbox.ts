@@ -106,10 +106,15 @@ async function answerAll(
         context.sayOnce(`aep: warning: the list may be stale: ${toCliError(error).message}`),
     );
   };
+  const stopped = new AbortController();
   // Subscribe before loading, so that no request is missed in between.
   await using link = await openLink(context, endpoint, {
     filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
     onEvent,
+    onStopped() {
+      stopped.abort(new CliError('the collector has stopped'));
+      changed.wake();
+    },
   });
   using input = openInput(context, isTerminal(context), changed);
   await requests.load();
@@ -167,7 +172,10 @@ async function answerAll(
       const hint = watch === true ? '. Press Ctrl-C to end' : '';
       context.say(`${nobody} waits for an answer${hint}`);
       if (watch !== true) return;
-      while (!input.hasEnded() && unseen() === undefined) await changed.wait();
+      while (!input.hasEnded() && unseen() === undefined) {
+        stopped.signal.throwIfAborted();
+        await changed.wait();
+      }
       continue;
     }
 

@@ -13,7 +13,7 @@ export async function* checkRules(context: MonitorContext): AsyncGenerator<Findi
   let isSafe = true;
   for (const agent of AGENTS.keys()) {
     const { title } = (await loadAgent(agent)).hookSettings;
-    for (const { file, command } of await findAllowRules(agent, context.cwd())) {
+    for (const { file, command } of await findAllowRules(agent, context.findCwd())) {
       const words = AEP_RULE.exec(command)?.[1]?.replace(/:\*$/, '').trim();
       if (
         words === undefined ||

@@ -76,7 +76,7 @@ async function* checkSettings(
 }
 
 async function createDoctorContext(context: MonitorContext): Promise<DoctorContext> {
-  const shared = { cwd: context.cwd(), mayBeSandboxed: mayBeSandboxed(context) };
+  const shared = { cwd: context.findCwd(), mayBeSandboxed: mayBeSandboxed(context) };
   if (usesOtherCollector(context)) {
     // The check of the collector has already reported an invalid URL.
     const remote = await findEndpoint(context, {}).catch(() => undefined);

@@ -1,4 +1,5 @@
 import { STATE_NAMES } from '@aepkit/activity';
+import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { escapeText, findEndpoint } from '@aepkit/commands';
 import {
   Argument,
@@ -164,6 +165,8 @@ async function suggestSessions(
   context: MonitorContext,
   url: string | undefined,
 ): Promise<readonly Suggestion[]> {
+  // They would include other projects.
+  if (findRunningAgent() !== undefined) return [];
   const endpoint = await findEndpoint(context, { url });
   const api = connect(context, endpoint, { timeoutMs: TIMEOUT_MS });
   const page = await api.call('GET /api/sessions', { limit: 100 });

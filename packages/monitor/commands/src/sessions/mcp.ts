@@ -2,6 +2,7 @@ import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { readScope, saveScope } from '@aepkit/mcp/scope';
 import { Argument, Command } from '@commander-js/extra-typings';
 
+import { agentFolder, readAgentScope } from '../client/agent-scope.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
@@ -18,12 +19,12 @@ export function mcpCommand(context: MonitorContext) {
     .action(async () => {
       // `aep help all` and completions load this file, and must not wait for the SDK.
       const { serveHistory } = await import('@aepkit/mcp');
-      const { data } = context.settings();
-      const client = new HistoryClient(context, {});
+      // The server applies the scope itself.
+      const client = new HistoryClient(context, {}).unlimited;
       serveHistory({
         client,
-        folder: context.cwd(),
-        readScope: () => readScope(data),
+        folder: agentFolder(context),
+        readScope: () => readAgentScope(context),
         version: context.app.version,
       });
     });

@@ -9,6 +9,8 @@ import { describe, expect, it } from 'vitest';
 import { createContext } from '../support.js';
 
 const OWNER = 'o'.repeat(43);
+const CREATED = `aep_${'0'.repeat(64)}`;
+const OWN_URL = 'http://127.0.0.1:8787';
 const owner = (over: object = {}): string =>
   JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
 
@@ -32,7 +34,7 @@ describe('findEndpoint', () => {
   });
 
   it.each([
-    ['a single token', ' secret-token-1\n', 'secret-token-1'],
+    ['a created token', ` ${CREATED}\n`, CREATED],
     ['the file of an owner', `${owner()}\n`, OWNER],
     [
       'the first line with the scope control',
@@ -43,14 +45,20 @@ describe('findEndpoint', () => {
   ])('findEndpoint reads a token file: %s', async (_name, text, token) => {
     await using home = await tempDir();
     await writeFile(home.file('t'), text, { mode: 0o600 });
-    expect(await find({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({
-      url: 'http://127.0.0.1:8787/',
-      token,
-    });
+    expect(await find({ url: OWN_URL, tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual(
+      {
+        url: 'http://127.0.0.1:8787/',
+        token,
+      },
+    );
   });
 
   it.each([
     ['has no token', 'web observe first-token-12\n', 0o600],
+    ['has no token', 'https://kim:hunter2@git.example\n', 0o600],
+    ['has no token', 'hvs.a-token-of-vault', 0o600],
+    ['has no token', '{"token":"of-another-program"}', 0o600],
+    ['has no token', owner({ url: 'http://127.0.0.1:9000' }), 0o600],
     ['other users can read', 'secret', 0o644],
     ['is not a file', undefined, 0],
     ['cannot read', null, 0],
@@ -64,7 +72,7 @@ describe('findEndpoint', () => {
         await writeFile(home.file('t'), text);
         await chmod(home.file('t'), mode);
       }
-      await expect(find({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({
+      await expect(find({ url: OWN_URL, tokenFile: home.file('t') }, {})).rejects.toMatchObject({
         exitCode: 2,
         message: expect.stringContaining(reason) as string,
       });
@@ -89,6 +97,6 @@ describe('findEndpoint', () => {
       token: undefined,
     });
     await writeFile(home.file('owner-token'), owner({ pid: 2 ** 22 + 1 }), { mode: 0o600 });
-    expect(await find({}, env)).toMatchObject({ token: undefined });
+    await expect(find({}, env)).rejects.toThrow('cannot reach your collector');
   });
 });

@@ -200,7 +200,7 @@ it('tail ends with advice if the history is damaged', async () => {
   const page = Math.floor(bytes.indexOf('number 150.') / 8192) * 8192;
   writeFileSync(file, bytes.fill(0, page, page + 8192));
   collector = await startCollector(aepIn(home.path), { data: home.file('damaged') });
-  expect(await aep('tail')).toMatchObject({
+  expect(await aep('tail', '--url', collector.url)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('aep history repair') as string,
   });

@@ -18,6 +18,12 @@ export interface CommandSettings {
   readonly startEnv?: Readonly<Record<string, string | undefined>>;
 }
 
+/**
+ * `argv0` of a collector in the background. The hook that starts it is a child of an agent, but its
+ * command line and variables are the user's.
+ */
+export const STARTED_BY_AEPKIT = 'aepkit';
+
 /** Variables that choose the files and programs of a collector. */
 const START_VARIABLE =
   /^(?:HOME|USER|LOGNAME|SHELL|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;

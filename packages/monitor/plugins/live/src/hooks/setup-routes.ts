@@ -23,7 +23,7 @@ import { RouteError } from '@aepkit/utils/http';
 export interface SetupDeps {
   readonly api: AddRoute;
   readonly data: string;
-  /** Without it, agents cannot be connected. */
+  /** Without it, the settings of agents can't be changed. */
   readonly program:
     { readonly hookCommand: string; readonly installation: Installation } | undefined;
 }
@@ -73,6 +73,7 @@ function addOnRoutes(deps: SetupDeps): void {
 
   api(ROUTES['DELETE /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
     checkAgent(agent);
+    requireProgram(deps);
     const { backup } = await uninstallAddOn(agent, addOn);
     return { agent: await readAgentSetup(agent, data), backup };
   });
@@ -108,11 +109,10 @@ async function changeHooks(
 ): Promise<HookChange> {
   const { data } = deps;
   checkAgent(agent);
+  const { hookCommand, installation } = requireProgram(deps);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
   if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
-  const program = requireProgram(deps);
-  const { hookCommand, installation } = program;
   const holdS = chosenS === 0 ? undefined : (chosenS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
 }

@@ -23,7 +23,7 @@ export async function* checkAgents(
   const api = connect(context);
   let isConnected = false;
   for (const agent of AGENTS.keys()) {
-    const { user, project } = await hookStatuses(agent, findFolder(context));
+    const { user, project } = await hookStatuses(agent, context.cwd);
     const inProject = project.file !== user.file && project.hooks.length > 0;
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep agents connect ${agent}`);
@@ -44,8 +44,6 @@ export async function* checkAgents(
   }
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
 }
-
-const findFolder = ({ cwd }: DoctorContext): string => cwd ?? process.cwd();
 
 /** Returns a client for the collector that hooks send to, if there is one. */
 function connect({ collector, remote }: DoctorContext) {

@@ -1,0 +1,91 @@
+// What an agent may run. Any command or flag that isn't listed here is refused, so a new one starts
+// out closed. Never list one that loads code, reads a credential or changes who is trusted.
+
+/** What the arguments of a command name. Each kind but `text` is checked. */
+export type ArgumentKind = 'text' | 'file' | 'url' | 'socket' | 'log';
+
+/** The allowed forms of a command. */
+export interface Rule {
+  /** Long names, separated by spaces. */
+  readonly flags: string;
+  /** By position. The last kind also covers all later arguments. Default: it takes none. */
+  readonly args?: readonly ArgumentKind[];
+  /** Whether it loads the settings of a server, which then have an allowlist of their own. */
+  readonly settings?: 'collector' | 'relay' | 'inspect';
+  /** Whether it's harmless in every form, so that `aep doctor` accepts a rule that allows it. */
+  readonly isHarmless?: true;
+}
+
+const FILTER = 'type session agent source severity filter';
+const MESSAGE: Rule = { flags: 'topic content-type timeout', args: ['socket', 'text'] };
+
+/** Settings that an agent may choose for its user's collector, by flag, variable or file. */
+export const COLLECTOR_SETTINGS = 'port log-level data';
+/** The same for a relay or a scratch collector, which have nothing of the user's. */
+export const SCRATCH_SETTINGS = `${COLLECTOR_SETTINGS} token local-read upstream weida subscriptions capture redact-at buffer buffer-bytes sessions max-event-bytes max-body-bytes max-batch max-connections queue-bytes rate-limit heartbeat-ms shutdown-ms`;
+/** The same for commands that only look at the settings. Users set the others for their hooks. */
+export const INSPECTED_SETTINGS = `${SCRATCH_SETTINGS} capture-category redact-env redact-prefix redact-home redact-pii spool`;
+
+const COLLECTOR: Rule = { flags: `${SCRATCH_SETTINGS} open`, settings: 'collector' };
+
+/** The rules, by the words after `aep`. An entry doesn't cover its subcommands. */
+export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
+  Object.entries<Rule>({
+    // These read the history, within the scope of `aep mcp`.
+    status: { flags: 'url json watch', isHarmless: true },
+    sessions: { flags: 'url json folder person limit', isHarmless: true },
+    show: { flags: 'url json turn calls thinking format', args: ['text'], isHarmless: true },
+    search: {
+      flags: `${FILTER} url json changed folder tool outcome place since until limit`,
+      args: ['text'],
+      isHarmless: true,
+    },
+    usage: { flags: 'url json by since until person agent folder limit explain', isHarmless: true },
+    tail: {
+      flags: `${FILTER} url json capture live from-start lines no-follow no-resume delivery count`,
+      args: ['log'],
+    },
+    mcp: { flags: '' },
+    'mcp scope': { flags: '' },
+
+    collector: COLLECTOR,
+    'collector run': COLLECTOR,
+    relay: { flags: SCRATCH_SETTINGS, settings: 'relay' },
+    emit: {
+      flags: 'type session agent subject run severity data seq epoch strict dry-run url',
+      args: ['file'],
+    },
+    roster: { flags: 'url json' },
+    validate: { flags: 'no-stream max-line-bytes json', args: ['file'], isHarmless: true },
+    conformance: { flags: 'token exhaust timeout json', args: ['url'] },
+    'identity verify': { flags: 'keys', args: ['file'], isHarmless: true },
+    'weida serve': { flags: 'echo pull publish queue json', args: ['socket'] },
+    'weida request': MESSAGE,
+    'weida push': MESSAGE,
+    'weida sub': { flags: 'queue count json', args: ['socket', 'text'] },
+    'weida inspect': { flags: 'stream max-header-bytes json', args: ['file'] },
+    demo: { flags: 'scenario pace accepts url' },
+
+    doctor: { flags: 'json', settings: 'inspect' },
+    'config check': { flags: '', args: ['text'], settings: 'inspect' },
+    'config list': { flags: '', settings: 'inspect' },
+    'agents list': { flags: 'json', args: ['text'], isHarmless: true },
+    'collector status': { flags: 'json', isHarmless: true },
+    'collector autostart': { flags: 'json' },
+    help: { flags: '', args: ['text'], isHarmless: true },
+    completion: { flags: 'word', args: ['text'], isHarmless: true },
+    hook: { flags: 'hold hold-subagents', args: ['text'], isHarmless: true },
+  }),
+);
+
+/** Returns whether a list such as {@link Rule.flags} has a name. */
+export function isListed(list: string, name: string): boolean {
+  return list.split(' ').includes(name);
+}
+
+/** Returns whether every command that begins with these words is harmless. */
+export function isOpenCommand(words: string): boolean {
+  return [...ALLOWLIST].some(
+    ([name, { isHarmless }]) => isHarmless === true && `${words} `.startsWith(`${name} `),
+  );
+}

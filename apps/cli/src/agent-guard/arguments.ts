@@ -1,0 +1,52 @@
+// `aep` may run outside the agent's sandbox, and its rules for files don't apply to it. So `aep`
+// must not reach a file or socket for the agent, or carry the user's token to its server.
+import { isInWorkspace, type MonitorContext } from '@aepkit/monitor-commands';
+import { ignoreErrors } from '@aepkit/utils';
+
+import type { ArgumentKind } from './allowlist.js';
+
+const HTTP = /^https?:\/\//i;
+const WEIDA = /^weida(?:\+\w+)?:\/\//i;
+
+/** Returns what is wrong with an argument of an agent, as the object of "only a person may". */
+export function checkArgument(
+  context: MonitorContext,
+  kind: ArgumentKind,
+  value: string,
+): string | undefined {
+  switch (kind) {
+    case 'text':
+      return undefined;
+    case 'file':
+      return value === '-' ? undefined : checkPath(context, value);
+    case 'socket':
+      return checkSocket(context, value);
+    case 'url':
+      // The URL parser also accepts forms such as `http:host`.
+      return HTTP.test(URL.parse(value)?.href ?? '')
+        ? checkUrl(context, value)
+        : checkSocket(context, value);
+    case 'log':
+      return checkArgument(context, HTTP.test(value) || WEIDA.test(value) ? 'url' : 'file', value);
+  }
+}
+
+function checkPath(context: MonitorContext, path: string): string | undefined {
+  return isInWorkspace(context, path) ? undefined : 'name a file outside of this project';
+}
+
+/** A socket knows its caller by the user, so that of the collector would show everything. */
+function checkSocket(context: MonitorContext, address: string): string | undefined {
+  if (address.startsWith('weida://')) return undefined;
+  const encoded = /^weida\+unix:\/\/([^/?#]+)/.exec(address)?.[1];
+  if (encoded === undefined && WEIDA.test(address)) return 'name such an address';
+  return checkPath(context, ignoreErrors(() => encoded && decodeURIComponent(encoded)) ?? address);
+}
+
+function checkUrl(context: MonitorContext, url: string): string | undefined {
+  const origin = (text = ''): string | undefined => URL.parse(text)?.origin;
+  const hasToken = context.variable('AEP_TOKEN') !== undefined;
+  return hasToken && origin(url) !== origin(context.variable('AEP_URL'))
+    ? 'send AEP_TOKEN to another address than AEP_URL'
+    : undefined;
+}

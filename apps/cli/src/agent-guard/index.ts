@@ -1,0 +1,109 @@
+// People allow `aep` as a whole, with a rule such as `Bash(aep *)`, so `aep` itself has to refuse
+// whatever would get an agent around its permissions.
+import { existsSync } from 'node:fs';
+
+import { CliError, EXIT } from '@aepkit/commands';
+import type { MonitorContext } from '@aepkit/monitor-commands';
+import { appendAudit } from '@aepkit/plugin-core/audit-log';
+import { historyFile } from '@aepkit/storage/data-folder';
+import { ignoreErrors } from '@aepkit/utils';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+
+import { findAgent } from './agent.js';
+import { ALLOWLIST, type ArgumentKind, isListed, type Rule } from './allowlist.js';
+import { checkArgument } from './arguments.js';
+
+/** Allowed flags whose value is checked like an argument. */
+const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'url', keys: 'file' };
+
+/** Commands that make their changes without the collector, which therefore cannot log them. */
+const LOGGED_COMMANDS = [
+  ...['setup', 'uninstall', 'agents connect', 'agents disconnect', 'mcp scope'],
+  ...['access create-token', 'access revoke token', 'history restore', 'history repair'],
+  ...['collector start', 'collector stop', 'collector autostart on', 'collector autostart off'],
+];
+
+/** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
+export async function rejectAgent(
+  context: MonitorContext,
+  command: CommandUnknownOpts,
+): Promise<void> {
+  const agent = findAgent();
+  if (agent === undefined) return;
+  const name = fullName(command);
+  const rule = ALLOWLIST.get(name);
+  const problem = rule === undefined ? `run aep ${name}` : await checkRule(context, command, rule);
+  if (problem === undefined) return;
+
+  // The arguments are left out: the agent has chosen them, and they may be secret.
+  await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
+  throw new CliError(
+    `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
+      'If you are the agent, ask your user. If you are the user, open a terminal outside of the agent',
+    EXIT.rejected,
+  );
+}
+
+/** Call it after a command has run. It adds a change to the audit log. */
+export async function logChange(
+  context: MonitorContext,
+  command: CommandUnknownOpts,
+  args: readonly string[],
+): Promise<void> {
+  const name = fullName(command);
+  const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
+  if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
+  if (name === 'mcp scope' && command.args.length === 0) return;
+  // If it has deleted the history, no file of aepkit may be left.
+  const hasHistory = () => existsSync(historyFile(context.settings().data));
+  if (name === 'uninstall' && ignoreErrors(hasHistory) !== true) return;
+  // No flag of these commands takes a secret.
+  const text = `Ran aep ${args.join(' ')}`;
+  await log(context, data, { outcome: 'done', by: 'a terminal or script of yours', text });
+}
+
+async function checkRule(
+  context: MonitorContext,
+  command: CommandUnknownOpts,
+  { flags, args: kinds = [], settings }: Rule,
+): Promise<string | undefined> {
+  const given: Record<string, unknown> = {};
+  for (const option of command.options) {
+    if (command.getOptionValueSource(option.attributeName()) !== 'cli') continue;
+    const name = option.name();
+    if (!isListed(flags, name)) return `use --${name}`;
+    given[name] = command.getOptionValue(option.attributeName());
+    const problem = checkArgument(context, FLAG_KINDS[name] ?? 'text', String(given[name]));
+    if (problem !== undefined) return problem;
+  }
+
+  // A server leaves the flags that it doesn't know among its arguments, for plugins.
+  for (const [index, value] of command.args.entries()) {
+    const kind = kinds[index] ?? kinds.at(-1);
+    if (kind === undefined) return `give aep ${fullName(command)} such an argument`;
+    const problem = checkArgument(context, kind, value);
+    if (problem !== undefined) return problem;
+  }
+
+  if (settings === undefined) return undefined;
+  const { checkSettings } = await import('./settings.js');
+  return await checkSettings(context, settings, given);
+}
+
+async function log(
+  context: MonitorContext,
+  data: string | undefined,
+  entry: Parameters<typeof appendAudit>[1],
+) {
+  try {
+    await appendAudit(data ?? context.settings().data, entry);
+  } catch {
+    // A sandbox forbids writing there, or there is no data folder yet.
+  }
+}
+
+/** Returns the words after `aep`, such as `access create-token`. */
+function fullName(command: CommandUnknownOpts): string {
+  const { parent } = command;
+  return parent?.parent ? `${fullName(parent)} ${command.name()}` : command.name();
+}

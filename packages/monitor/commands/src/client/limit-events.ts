@@ -1,0 +1,49 @@
+import { listSessions } from '@aepkit/api/client';
+import type { WireEvent } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+import { BoundedMap } from '@aepkit/utils';
+
+import type { MonitorContext } from '../context.js';
+import { findSelection } from './agent-scope.js';
+import { HistoryClient } from './history-client.js';
+
+/** `unplaced`: the session has no folder, or none yet. */
+type Place = 'inside' | 'outside' | 'unplaced';
+
+const MAX_SESSIONS = 10_000;
+/** How long a session counts as unplaced before we ask again, in milliseconds. */
+const RECHECK_MS = 1000;
+
+/**
+ * Returns a function that hides the Events of other projects from an agent. Those without a
+ * project, such as the ones it has emitted itself, keep only their metadata.
+ */
+export async function limitEvents(context: MonitorContext, url: string) {
+  const selection = await findSelection(context);
+  if (selection === undefined) return undefined;
+  const { includes, description } = selection;
+  const history = new HistoryClient(context, { url }).unlimited;
+  const known = new BoundedMap<{ place: Place; until: number }>(MAX_SESSIONS);
+
+  async function findPlace(id: string): Promise<Place> {
+    const found = await listSessions(history, { prefix: id }).catch(() => undefined);
+    // Several sources can report one session.
+    const all = found?.sessions.filter(({ session }) => session === id) ?? [];
+    if (all.length > 0 && all.every(includes)) return 'inside';
+    return all.some(({ folder }) => folder !== null) ? 'outside' : 'unplaced';
+  }
+
+  return async (wire: WireEvent): Promise<WireEvent | undefined> => {
+    const { session } = wire.event;
+    if (session === undefined) return gate(wire, 'metadata');
+    let entry = known.get(session);
+    if (entry === undefined || performance.now() > entry.until) {
+      const place = await findPlace(session);
+      entry = { place, until: place === 'unplaced' ? performance.now() + RECHECK_MS : Infinity };
+      known.set(session, entry);
+    }
+    if (entry.place === 'inside') return wire;
+    context.sayOnce(`Showing ${description}.`);
+    return entry.place === 'unplaced' ? gate(wire, 'metadata') : undefined;
+  };
+}

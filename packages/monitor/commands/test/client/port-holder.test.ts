@@ -1,0 +1,74 @@
+// While the collector is down, any user of the machine can listen on its port.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+
+import { tempDir } from '@aepkit/testkit';
+import { writeFiles } from '@aepkit/testkit/commands';
+import { afterAll, beforeEach, expect, it } from 'vitest';
+
+import { aepIn, postEvents, SETTINGS, startCollector } from '../support.js';
+
+const home = await tempDir();
+const aep = aepIn(home.path, { AEP_TOKEN: 'a-token-with-control' });
+const collector = await startCollector(aepIn(home.path));
+await postEvents(collector, [{ type: 'run.started', session: 'stored' }]);
+await collector.close();
+await writeFiles(home, { [SETTINGS]: `port = ${collector.port}` });
+
+let requests = 0;
+const stranger = createServer((_request, response) => response.writeHead(500).end('{}'));
+stranger.on('connection', () => (requests += 1));
+await once(stranger.listen(Number(collector.port), '127.0.0.1'), 'listening');
+beforeEach(() => {
+  requests = 0;
+});
+afterAll(async () => {
+  stranger.close().closeAllConnections();
+  await home.remove();
+});
+
+it.each([
+  'search word',
+  'status',
+  'inbox',
+  'tail',
+  'roster',
+  'emit --type run.started --session s',
+  'reply stored hello',
+  'pause stored',
+  'access pair',
+  'agents list',
+  'history export -',
+  'history prune',
+  'demo',
+])("aep %s doesn't talk to whoever holds the collector's port", async (line) => {
+  await aep.run(line.split(' '));
+  await aep.run(line.split(' '), { env: { AEP_PORT: collector.port } });
+  expect(requests).toBe(0);
+});
+
+it('without a collector, aep sessions reads the data folder', async () => {
+  expect((await aep.run(['sessions', '--json'])).stdout).toContain('"stored"');
+  expect(requests).toBe(0);
+});
+
+it('a URL that the person names is used', async () => {
+  await aep.run(['sessions', '--url', collector.url]);
+  expect(requests).toBeGreaterThan(0);
+});
+
+it.each([
+  ['tail --from-start', /run\.started/],
+  ['inbox --interactive --watch', /no agent waits/],
+])('aep %s ends with the collector instead of reconnecting to its port', async (line, ready) => {
+  await using other = await tempDir();
+  await using running = await startCollector(aepIn(other.path));
+  await postEvents(running, [{ type: 'run.started' }]);
+  const command = aepIn(other.path).start(line.split(' '));
+  await command.output(ready);
+  await running.close();
+  expect(await command.exit).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('the collector has stopped'),
+  });
+});
