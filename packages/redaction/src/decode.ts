@@ -49,12 +49,21 @@ const CHARACTERS: Readonly<Record<string, string>> = {
 
 /** Removes one level of escapes. Returns undefined if the string has none. */
 export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined {
+  return replaceAll(text, kind === 'json' ? JSON_STRING : ANY, decodeEscape);
+}
+
+/** Replaces all matches of a global pattern, each by at most one character. */
+export function replaceAll(
+  text: string,
+  pattern: RegExp,
+  replace: (match: RegExpExecArray) => string,
+): Decoded | undefined {
   const escapes: Escape[] = [];
   let result = '';
   let at = 0;
   let quote = '"';
-  for (const match of text.matchAll(kind === 'json' ? JSON_STRING : ANY)) {
-    const character = decodeEscape(match);
+  for (const match of text.matchAll(pattern)) {
+    const character = replace(match);
     if (character === '"') quote = match[0];
     result += text.slice(at, match.index) + character;
     at = match.index + match[0].length;

@@ -1,7 +1,7 @@
-import { decode } from './decode.js';
 import { applyEdits, type Edit, SECRET, uniteEdits } from './edit.js';
 import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
+import { findViews, isDiff, keepSign } from './views.js';
 
 /**
  * Rules with the same replacement, grouped by their `needs`: a pattern without which none of the
@@ -61,10 +61,9 @@ export function findEdits(text: string, pipeline: Pipeline, level = 0, depth = 0
   let masked = maskJson(text, reader);
   const edits = [...reader.edits];
   if (!UNMASKED.test(masked)) return edits;
-  const decoded = level < MAX_LEVEL ? decode(masked, 'any') : undefined;
-  if (decoded !== undefined) {
-    for (const edit of findEdits(decoded.text, pipeline, level + 1, depth)) {
-      edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
+  for (const view of level < MAX_LEVEL ? findViews(masked) : []) {
+    for (const edit of findEdits(view.text, pipeline, level + 1, depth)) {
+      edits.push({ ...view.original(edit), text: edit.text.replaceAll('"', view.quote) });
     }
   }
 
@@ -76,7 +75,7 @@ export function findEdits(text: string, pipeline: Pipeline, level = 0, depth = 0
     // would also count as an e-mail address.
     masked = maskRedacted(masked, found);
   }
-  return edits;
+  return edits.length > 0 && isDiff(text) ? edits.flatMap((edit) => keepSign(text, edit)) : edits;
 }
 
 /** Returns the edits of all rules of a step. */

@@ -1,5 +1,6 @@
 export { createRedactor } from './redactor.js';
+export { SecretMemory, SessionSecrets } from './secret-memory.js';
 
 export type { Finding } from './findings.js';
-export type { Redactor, RedactorOptions } from './redactor.js';
+export type { Redactor, RedactorOptions, RememberingRedactor } from './redactor.js';
 export type { Redacted } from './to-json.js';

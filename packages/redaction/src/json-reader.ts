@@ -95,9 +95,11 @@ export class JsonReader {
 
   #redactList(items: readonly JsonPart[], depth: number): 'list' | 'strings' {
     for (const item of secretItems(items)) this.#hide(item);
-    if (!items.every(({ kind }) => kind === 'string')) return 'list';
-    if (items.some(({ text }) => text.startsWith('-'))) this.#command(items, depth);
-    return 'strings';
+    const strings = items.filter(({ kind }) => kind === 'string');
+    // A command can have numbers among its words. Nested lists were read already.
+    const isFlat = items.every(({ parts }) => parts === undefined);
+    if (isFlat && strings.some(({ text }) => text.startsWith('-'))) this.#command(strings, depth);
+    return strings.length === items.length ? 'strings' : 'list';
   }
 
   #hide({ kind, start, end }: JsonPart): void {

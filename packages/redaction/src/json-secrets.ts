@@ -17,6 +17,10 @@ export interface JsonPart extends Span {
 /** Members of a pair such as `{ "name": "DB_PASSWORD", "value": "…" }`. */
 const PAIR_NAME = /^(?:name|key|variable|env|id|field|header|param)$/i;
 const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
+/** Members with which a browser tool names a field of a form, and those with what it types. */
+const FIELD_NAME = /^(?:element|selector|locator|label|placeholder|target|field|name)$/i;
+const FIELD_TEXT = /^(?:text|value)$/i;
+const SECRET_FIELD = /pass(?:word|wd|code|phrase)|\bpwd\b|secret|api[-_ ]?key|\b(?:pin|otp)\b/i;
 /** Private members of a JSON Web Key (RFC 7518 §6). */
 const WEB_KEY = /^(?:[dpqk]|d[pq]|qi|oth)$/;
 const KUBERNETES_DATA = /^(?:data|stringData)$/;
@@ -38,11 +42,15 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
   const isPair =
     isAzureStorageKey ||
     strings.some(({ name, text }) => PAIR_NAME.test(name) && isClearName(text));
+  const isField = strings.some(
+    ({ name, text }) => FIELD_NAME.test(name) && text.length <= 200 && SECRET_FIELD.test(text),
+  );
 
   const isSecret = (member: JsonPart): boolean => {
     const { name, kind } = member;
     if (isMarked && PAIR_VALUE.test(name)) return true;
     if (isPair && kind === 'string' && PAIR_VALUE.test(name)) return true;
+    if (isField && kind === 'string' && FIELD_TEXT.test(name)) return true;
     if (isWebKey && WEB_KEY.test(name)) return true;
     if (isKubernetesSecret && KUBERNETES_DATA.test(name)) return true;
     return isSecretByName(member);
@@ -57,8 +65,12 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
 function secretsInside(member: JsonPart): readonly JsonPart[] {
   const { name, kind, parts } = member;
   if (parts === undefined) return [];
-  if (kind === 'strings' && ENVIRONMENT.test(name)) return parts.flatMap(secretOfVariable);
-  return holdsSecrets(name) ? nestedSecrets(name, '', parts) : [];
+  if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(secretOfVariable);
+  if (!holdsSecrets(name)) return [];
+  // A list of only strings is hidden whole. A number or null among them must not save the others.
+  const isListOfValues = kind === 'list' && isClearName(name);
+  const values = isListOfValues ? parts.filter((part) => part.kind === 'string') : [];
+  return [...values.filter((part) => !isEmpty(part)), ...nestedSecrets(name, '', parts)];
 }
 
 /** A name with a slash is a path, such as `node_modules/jsonwebtoken`. */

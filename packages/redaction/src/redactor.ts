@@ -12,6 +12,8 @@ import { NAMED_VALUES } from './rules/named.js';
 import { OWN_SECRETS } from './rules/own.js';
 import { HOMES, PATH_START, PERSONAL } from './rules/personal.js';
 import { FORMS, tokenRule, TOKENS } from './rules/tokens.js';
+import { remember, SecretMemory } from './secret-memory.js';
+import { skim } from './skim.js';
 import { type Redacted, toJson } from './to-json.js';
 
 /** All rules and their replacements, in the order of AEP-0003 §9.4. */
@@ -58,7 +60,8 @@ export interface RedactorOptions {
 
 /**
  * Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders such as
- * `[REDACTED:secret]` stay if you redact again.
+ * `[REDACTED:secret]` stay if you redact again. A secret that is found in one place is removed from
+ * the rest of the same string or value too, unless it is short or could be ordinary text.
  */
 export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */
@@ -77,6 +80,26 @@ export interface Redactor {
    * has more than 500 levels.
    */
   value<T>(value: T): Redacted<T>;
+  /**
+   * Returns a redactor with the same rules that remembers the secrets it finds, and removes them
+   * from everything it redacts later. It is cheap, so make one for each session.
+   *
+   * @example
+   * const session = redactor.remembering();
+   * session.text('DB_PASSWORD=tiger-42');
+   * session.text('Sign in with tiger-42'); // Sign in with [REDACTED:secret]
+   */
+  remembering(memory?: SecretMemory): RememberingRedactor;
+}
+
+/** A {@link Redactor} that removes the secrets it has found before. */
+export interface RememberingRedactor extends Redactor {
+  readonly memory: SecretMemory;
+  /**
+   * Remembers the secrets in a JSON value that you won't redact, because you drop it. This is
+   * several times faster than `value`, since it only reads lines that name a credential.
+   */
+  learn(value: unknown): void;
 }
 
 /**
@@ -87,14 +110,41 @@ export interface Redactor {
  * redactor.text('curl -H "X-Api-Key: 12345"'); // curl -H "X-Api-Key: [REDACTED:secret]"
  */
 export function createRedactor(options: RedactorOptions = {}): Redactor {
-  const find = createFinder(createPipeline(resolveOptions(options)));
+  return toRedactor(createFinder(createPipeline(resolveOptions(options))));
+}
+
+/** Without a memory, secrets are remembered for one string or value. */
+function toRedactor(find: EditFinder, memory?: SecretMemory): Redactor {
+  const addRepeats: RepeatFinder = (text, edits, kind) => {
+    if (edits.length === 0 && (memory?.added ?? 0) === 0) return edits;
+    const known = memory ?? new SecretMemory();
+    remember(known, text, edits);
+    // Of two edits with the same range the later one counts, and a rule knows its context better.
+    return [...known.find(text, kind), ...edits];
+  };
+  const findAll: EditFinder = (text) => addRepeats(text, find(text), 'text');
+
   return {
-    text: (text) => applyEdits(text, find(text)),
-    find: (text) => toFindings(text, find(text)),
-    value: (value) => redactValue(value, find),
+    text: (text) => applyEdits(text, findAll(text)),
+    find: (text) => toFindings(text, findAll(text)),
+    value: (value) => redactValue(value, find, addRepeats),
+    remembering: (kept = new SecretMemory()) => ({
+      ...toRedactor(find, kept),
+      memory: kept,
+      learn(value) {
+        const text = skim(value);
+        remember(kept, text, find(text));
+      },
+    }),
   };
 }
 
+/** Adds the other places of the secrets that some edits remove, and of those found earlier. */
+type RepeatFinder = (
+  text: string,
+  edits: readonly Edit[],
+  kind: 'text' | 'json',
+) => readonly Edit[];
 type EditFinder = (text: string) => readonly Edit[];
 
 /** Number and maximum length of the strings whose edits are remembered. */
@@ -115,7 +165,7 @@ function createFinder(pipeline: Pipeline): EditFinder {
   };
 }
 
-function redactValue<T>(value: T, find: EditFinder): Redacted<T> {
+function redactValue<T>(value: T, find: EditFinder, addRepeats: RepeatFinder): Redacted<T> {
   const source = JSON.stringify(toJson(value)) as string | undefined;
   if (source === undefined) throw new TypeError('the value must be JSON');
 
@@ -124,7 +174,7 @@ function redactValue<T>(value: T, find: EditFinder): Redacted<T> {
   if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
 
   // Never return the value itself: JSON leaves out hidden properties, so no rule has seen them.
-  return JSON.parse(applyEdits(source, reader.edits)) as Redacted<T>;
+  return JSON.parse(applyEdits(source, addRepeats(source, reader.edits, 'json'))) as Redacted<T>;
 }
 
 /** Fills in the defaults. Throws TypeError or RangeError for invalid options. */

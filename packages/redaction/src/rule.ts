@@ -82,10 +82,10 @@ const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
 /**
  * Ends a value without quotes: the next pair of a list (`&name=`), the closing quote of a
- * surrounding string, an escape such as `\n`, or a tag.
+ * surrounding string, an escape such as `\n` or `^@`, or a tag.
  */
 const STOP =
-  /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
+  /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\^@|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
 /** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
@@ -165,7 +165,7 @@ function closingAt(text: string, from: number, mark: string): number {
  */
 function wordAt(text: string, start: number, from: number): Value {
   let at = from;
-  while (at < text.length && !/\s/.test(text.charAt(at))) {
+  while (at < text.length && !/[\s\0]/.test(text.charAt(at))) {
     const character = text.charAt(at);
     const skipped = matchAt(PLAIN, text, at) ?? matchAt(CONTINUED, text, at);
     if (skipped !== null) {

@@ -189,8 +189,8 @@ describe('a redacted string', () => {
 describe('createRedactor', () => {
   it('removes tokens with configured prefixes', () => {
     const own = createRedactor({ tokenPrefixes: ['acme_'] });
-    expect(own.text('acme_0123456789abcdef0123, acme_0123, xacme_0123456789abcdef0123')).toBe(
-      `${R}, acme_0123, xacme_0123456789abcdef0123`,
+    expect(own.text('acme_0123456789abcdef0123, acme_0123, xacme_9123456789abcdef0123')).toBe(
+      `${R}, acme_0123, xacme_9123456789abcdef0123`,
     );
   });
 

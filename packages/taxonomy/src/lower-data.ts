@@ -52,6 +52,21 @@ export function lowerData(
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
 
+  const given = context.redactor;
+  const redactor = given?.memory === undefined ? (given?.remembering?.() ?? given) : given;
+  const lower = (): LoweredData => lowerWithDigest(type, original, level, { ...context, redactor });
+  const known = redactor?.memory?.added;
+  const lowered = lower();
+  // A secret that turns up in a later member may also be in one that has been redacted already.
+  return lowered.capture === 'redacted' && redactor?.memory?.added !== known ? lower() : lowered;
+}
+
+function lowerWithDigest(
+  type: string,
+  original: JsonObject,
+  level: Capture,
+  context: LowerContext,
+): LoweredData {
   const lowered = lowerContent(type, original, level, context);
   const name = DIGESTED_MEMBERS.get(type);
   const content = name === undefined ? undefined : own(original, name);

@@ -14,6 +14,13 @@ export interface Redactor {
    * The value keeps its shape.
    */
   value(value: JsonValue): JsonValue;
+  /**
+   * Optional. Returns a pipeline that also removes the secrets it has found before, so that a
+   * secret in one member of a payload doesn't survive in another.
+   */
+  remembering?(): Redactor;
+  /** Only in such a pipeline: `added` grows with each secret that it remembers. */
+  readonly memory?: { readonly added: number };
 }
 
 /**

@@ -166,7 +166,8 @@ const PROGRAMS: readonly (readonly [
     'curl -b cookies.txt x',
   ],
 ];
-const ANY_PROGRAM = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 'i');
+/** Matches the name of any program that takes a secret as an argument. */
+export const ANY_PROGRAM: RegExp = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 'i');
 
 /** Secrets in command lines. */
 export const COMMANDS: readonly Rule[] = [

@@ -177,6 +177,13 @@ export const NAMED_VALUES: readonly Rule[] = [
     harmless: ['LANG=C\nSECRET_KEY=$KEY npm test'],
   },
   {
+    finds: 'values with spaces in the environment of a process',
+    ...afterName('', raw`(?<=(?:^|\0|\^@)\w{1,128})=`),
+    value: /(?:(?!\^@)[^\0\n]){1,1000}(?=\0|\^@)/y,
+    secret: ['LANG=C\0DB_PASSWORD=⟦a b⟧\0TERM=xterm\0', 'API_TOKEN=⟦a b⟧^@LANG=C^@'],
+    harmless: ['LANG=C\0TERM=a b\0'],
+  },
+  {
     finds: 'passphrases of several words',
     needs: NAMED,
     before: /(?:pass[-_ ]?phrase|mnemonic|(?:seed|recovery)[-_ ]?phrase)[ \t]*[=:][ \t]*/iy,
@@ -275,6 +282,40 @@ export const NAMED_VALUES: readonly Rule[] = [
     accepts: (value) => looksSecret(value, 6),
     secret: ["define('DB_PASSWORD', '⟦Rzx2dPlEa⟧');"],
     harmless: ["t('password', 'Password')"],
+  },
+  {
+    finds: 'fallbacks for variables with such a name',
+    ...afterName('', raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}(?=["'${'`'}])`),
+    // In prose, "or" comes between two quoted names.
+    accepts: (value, { match }) => isLiteral(value) && !/^\w+ or $/.test(match),
+    secret: [
+      "const key = process.env.JWT_SECRET || '⟦dev secret⟧';",
+      'sign(env["API_KEY"] ?? "⟦abc⟧")',
+      'os.getenv("DB_PASSWORD") or "⟦swordfish⟧"',
+    ],
+    harmless: ["send(token ?? '')", 'use a token or "guest"', 'token || `${a}b`'],
+  },
+  {
+    finds: 'passwords that a browser test types',
+    ...afterName(
+      '',
+      raw`[^\n(]{0,40}?(?:["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(|(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*)(?=["'${'`'}])`,
+    ),
+    accepts: isLiteral,
+    secret: [
+      "await page.getByLabel('Password').fill('⟦a b⟧');",
+      "page.getByRole('textbox', { name: 'Password' }).fill('⟦swordfish⟧')",
+      'page.fill(\'input[type="password"]\', \'⟦swordfish⟧\')',
+      'driver.find_element(By.ID, "password").send_keys("⟦swordfish⟧")',
+    ],
+    harmless: ["page.getByLabel('Password').fill(password)", "page.fill('#user', 'kim')"],
+  },
+  {
+    finds: 'passwords in the accessibility tree of a page',
+    ...afterName(raw`textbox "[^"\n]{0,40}`, raw`[^"\n]{0,40}"(?: \[[\w=]{1,20}\]){0,4}: `),
+    value: /[^\n]+/y,
+    secret: ['- textbox "Your password" [active] [ref=e5]: ⟦a b⟧'],
+    harmless: ['- textbox "Name" [ref=e4]: Kim'],
   },
   {
     finds: 'keys of `jwt.sign` and `jwt.verify`',
@@ -385,7 +426,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'passwords and tokens in sentences',
     ...afterName(
       '',
-      raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
+      raw`${MARKS}[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:(?:is|was|are|will be)(?: now)?(?: set to)?|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
     ),
     accepts: (value) => isSecretInProse(value) || PHRASE.test(value),
     secret: [
@@ -393,12 +434,14 @@ export const NAMED_VALUES: readonly Rule[] = [
       'password for bob: ⟦S3cretS3cret⟧',
       'the password is ⟦correct-horse-battery-staple⟧',
       'change the password from ⟦Old1!pass⟧',
+      'I set `JWT_SECRET` to `⟦{a20}⟧`.',
+      '**DB_PASSWORD** is now set to "⟦hunter22⟧"',
     ],
     harmless: ['the password is wrong', 'the token is base64 text', 'secret "db-creds" not found'],
   },
   {
     finds: 'new passwords in sentences',
-    ...afterName('', raw`[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
+    ...afterName('', raw`${MARKS}[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
     accepts: isSecretInProse,
     secret: ['change the password from ⟦Old1!pass⟧ to ⟦New2!pass⟧'],
     harmless: ['move the token from a to b'],

@@ -1,0 +1,139 @@
+// A secret is usually recognized by its name, and later repeated without it. So the values that the
+// rules find are remembered, and removed wherever else they appear.
+import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
+
+import { decode } from './decode.js';
+import { isDistinctive } from './distinctive.js';
+import { type Edit, SECRET } from './edit.js';
+
+/** Each remembered secret costs a search of every text, so this limit keeps the work linear. */
+const MAX_SECRETS = 200;
+/** Longer secrets, such as private keys, have a form that the rules recognize anywhere. */
+const MAX_SECRET_CHARS = 256;
+/** A shorter secret could be part of an unrelated word or hash, so it must stand alone. */
+const MIN_CHARS_INSIDE_WORD = 8;
+const MAX_SESSIONS = 1000;
+/** Limit for all sessions together. */
+const MAX_TOTAL_SECRETS = 5000;
+
+/** The ways to write a secret in text, and inside a JSON string. */
+type Spellings = Readonly<Record<'text' | 'json', readonly string[]>>;
+
+/**
+ * The 200 secrets that were found last in one session. Pass it to `Redactor.remembering`. Printing
+ * or serializing it shows none of them.
+ */
+export class SecretMemory {
+  readonly #secrets = new BoundedMap<Spellings>(MAX_SECRETS);
+  readonly #onAdd: (() => void) | undefined;
+
+  /** @param onAdd called after each new secret */
+  constructor(onAdd?: () => void) {
+    this.#onAdd = onAdd;
+  }
+
+  /** Number of secrets that were ever added, including those that have been forgotten since. */
+  get added(): number {
+    return this.#secrets.size + this.#secrets.evicted;
+  }
+
+  /** Returns the secrets, oldest first, to hand them to another thread. Never store them. */
+  values(): string[] {
+    return [...this.#secrets.keys()];
+  }
+
+  /** Remembers a secret, unless it is short or could be ordinary text or code. */
+  add(secret: string): void {
+    if (secret.length > MAX_SECRET_CHARS || this.#secrets.touch(secret) !== undefined) return;
+    if (!isDistinctive(secret)) return;
+    // A part of a string keeps the whole string in memory, so this makes a copy.
+    const copy = JSON.parse(JSON.stringify(secret)) as string;
+    const text = unique(copy, toJsonSource(copy), ignoreErrors(() => encodeURIComponent(copy)));
+    this.#secrets.set(copy, { text, json: text.map(toJsonSource) });
+    this.#onAdd?.();
+  }
+
+  /** Returns where the remembered secrets occur in a text, or in the source of a JSON value. */
+  find(text: string, kind: keyof Spellings): Edit[] {
+    const edits: Edit[] = [];
+    for (const spellings of this.#secrets.values()) {
+      for (const spelling of spellings[kind]) addOccurrences(edits, text, spelling);
+    }
+    return edits;
+  }
+}
+
+/**
+ * A {@link SecretMemory} for each session. Beyond 1000 sessions or 5000 secrets, the session that
+ * has been idle the longest is forgotten.
+ */
+export class SessionSecrets {
+  readonly #sessions = new BoundedMap<SecretMemory>(MAX_SESSIONS, { maxSize: MAX_TOTAL_SECRETS });
+
+  /** Returns the memory of a session. It takes no room until it has a secret. */
+  of(session: string): SecretMemory {
+    const known = this.#sessions.touch(session);
+    if (known !== undefined) return known;
+    const memory = new SecretMemory(() => {
+      this.#sessions.set(session, memory, Math.min(memory.added, MAX_SECRETS));
+    });
+    return memory;
+  }
+
+  /** Returns all secrets by session, to hand them to another thread. Never store them. */
+  entries(): [session: string, secrets: string[]][] {
+    const sessions = [...this.#sessions.keys()];
+    return sessions.map((session) => [session, this.#sessions.get(session)?.values() ?? []]);
+  }
+
+  /** Adds the {@link entries} of another thread. */
+  addAll(entries: Iterable<readonly [session: string, secrets: readonly string[]]>): void {
+    for (const [session, secrets] of entries) {
+      const memory = this.of(session);
+      for (const secret of secrets) memory.add(secret);
+    }
+  }
+}
+
+/** Text around an operand in a program, such as `token = user2Token;`. A secret would be quoted. */
+const BEFORE_OPERAND = /[=:] $/;
+const AFTER_OPERAND = /^(?:[);]|,\r?\n|,\\n)/;
+
+/** Remembers the secrets that some edits remove from a text. */
+export function remember(memory: SecretMemory, text: string, edits: readonly Edit[]): void {
+  for (const { start, end, text: replacement } of edits) {
+    if (replacement !== SECRET || end - start > MAX_SECRET_CHARS) continue;
+    const found = text.slice(start, end);
+    const isOperand =
+      /^[A-Za-z_$]+\d?[A-Za-z_$]*$/.test(found) &&
+      BEFORE_OPERAND.test(text.slice(Math.max(0, start - 2), start)) &&
+      AFTER_OPERAND.test(text.slice(end, end + 3));
+    if (isOperand) continue;
+    // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
+    memory.add(found);
+    memory.add(decode(found, 'any')?.text ?? found);
+  }
+}
+
+function addOccurrences(edits: Edit[], text: string, secret: string): void {
+  for (let at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + secret.length)) {
+    const end = at + secret.length;
+    if (secret.length < MIN_CHARS_INSIDE_WORD && isInsideWord(text, at, end)) continue;
+    // Cutting an escape such as `\n` in half would break JSON.
+    const isInEscape = /[bfnrtu/]/.test(secret.charAt(0)) && isEscaped(text, at);
+    edits.push({ start: isInEscape ? at - 1 : at, end, text: SECRET });
+  }
+}
+
+function isInsideWord(text: string, start: number, end: number): boolean {
+  const before = text.slice(Math.max(0, start - 2), start);
+  return /(?<!\\)[A-Za-z\d]$/.test(before) || /[A-Za-z\d]/.test(text.charAt(end));
+}
+
+function toJsonSource(text: string): string {
+  return JSON.stringify(text).slice(1, -1);
+}
+
+function unique(...strings: readonly (string | undefined)[]): string[] {
+  return [...new Set(strings)].filter((string) => string !== undefined);
+}

@@ -1,0 +1,40 @@
+// Content that is not stored, such as a file that an agent reads, can still have secrets that come
+// up later. Running all rules over it would double the work, so only promising lines are searched.
+import { CREDENTIAL, credentialName } from './names.js';
+import { matchAt } from './rule.js';
+
+const HINT = new RegExp(
+  String.raw`${CREDENTIAL}|(?:pass|pwd?|psk|key|salt|auth)["']? ?[=:]|://[^\s/@]{1,200}@`,
+  'gi',
+);
+/** The rest of a line, and the next one, where YAML can have the value. */
+const REST = /[^\n]{0,400}(?:\n[^\n]{0,400})?/y;
+const MAX_CHARS_BEFORE = 200;
+const MAX_EXCERPT_CHARS = 100_000;
+const MAX_DEPTH = 64;
+
+/** Returns the parts of a JSON value that may name a secret, as one text. */
+export function skim(value: unknown): string {
+  let excerpt = '';
+
+  function addLines(text: string): void {
+    let hint = matchAt(HINT, text, 0);
+    while (hint !== null && excerpt.length < MAX_EXCERPT_CHARS) {
+      const before = text.slice(Math.max(0, hint.index - MAX_CHARS_BEFORE), hint.index);
+      const rest = matchAt(REST, text, hint.index)?.[0] ?? '';
+      excerpt += `${before.slice(before.lastIndexOf('\n') + 1)}${rest}\n\n`;
+      hint = matchAt(HINT, text, hint.index + rest.length);
+    }
+  }
+
+  function visit(item: unknown, name: string, depth: number): void {
+    if (typeof item === 'string') {
+      addLines(credentialName(name) === undefined ? item : JSON.stringify({ [name]: item }));
+    } else if (typeof item === 'object' && item !== null && depth < MAX_DEPTH) {
+      for (const [key, member] of Object.entries(item)) visit(member, key, depth + 1);
+    }
+  }
+
+  visit(value, '', 0);
+  return excerpt;
+}

@@ -1,0 +1,46 @@
+// Other ways to read a text, in which a secret stands next to its name again. The rules read each
+// view too, and their edits are moved back to the original.
+import { decode, type Decoded, replaceAll } from './decode.js';
+import type { Edit } from './edit.js';
+import { ANY_PROGRAM } from './rules/commands.js';
+
+const DIFF = /^@@(?: |$)|^\*\*\* Begin Patch|^-.*\r?\n\+/m;
+const ALL_BUT_OLD = /^(?:\+|@@).*\r?\n?|^[- ]/gm;
+const ALL_BUT_NEW = /^(?:-|@@).*\r?\n?|^[+ ]/gm;
+
+/** A line that is only a flag or a program, as when `tr '\0' '\n'` prints a command line. */
+const WORD_OF_COMMAND = new RegExp(
+  String.raw`^(?:--?\w\S{0,256}|(?:\S{0,128}/)?(?:${ANY_PROGRAM.source}))\r?\n`,
+  'm',
+);
+const BETWEEN_WORDS = /\r?\n(?<=(?:^|\n)\S{1,256}\r?\n)(?=\S)/g;
+
+/** Whether a text has a unified diff. */
+export function isDiff(text: string): boolean {
+  return DIFF.test(text);
+}
+
+/**
+ * Returns the views of a text. Those of a diff are its two sides, because an old line can come
+ * between a name and its new value.
+ */
+export function findViews(text: string): Decoded[] {
+  const views = isDiff(text)
+    ? [ALL_BUT_NEW, ALL_BUT_OLD].map((others) => replaceAll(text, others, () => ''))
+    : [decode(text, 'any'), joinWords(text)];
+  return views.filter((view) => view !== undefined);
+}
+
+function joinWords(text: string): Decoded | undefined {
+  return WORD_OF_COMMAND.test(text) ? replaceAll(text, BETWEEN_WORDS, () => ' ') : undefined;
+}
+
+/** After `token:` at the end of a line, the rules take the sign of the next line for the value. */
+export function keepSign(diff: string, edit: Edit): Edit[] {
+  const { start, end } = edit;
+  if (start > 0 && diff[start - 1] !== '\n') return [edit];
+  const beginning = diff.slice(start, start + 2);
+  if (beginning === '@@' && end === start + 2) return [];
+  if (!/^[+-](?!-)/.test(beginning)) return [edit];
+  return end > start + 1 ? [{ ...edit, start: start + 1 }] : [];
+}

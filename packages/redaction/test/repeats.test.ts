@@ -1,0 +1,128 @@
+import { inspect } from 'node:util';
+
+import { expect, it } from 'vitest';
+
+import { createRedactor, SecretMemory, SessionSecrets } from '../src/index.js';
+
+const redactor = createRedactor();
+const SECRET = '[REDACTED:secret]';
+
+it.each([
+  'hunter2',
+  'Tr0ub4dor&3',
+  'p@ss/word',
+  'xKqPzLmWvBnR',
+  'correct-horse-battery-staple',
+  'tiger lily window marble',
+  'Sommer2024!',
+  's3cr3t-v4lue',
+  'a3f9c2e17b4d8a60',
+  'Grüße!2024',
+  '3f2a1b4c-0d5e-4f60-8a7b-9c8d7e6f5a4b',
+])('removes %s from later text, and only in its own session', (secret) => {
+  const session = redactor.remembering();
+  const later = `Sign in as admin with ${secret}.`;
+  session.text(`DB_PASSWORD="${secret}"`);
+  expect(session.text(later)).toBe(`Sign in as admin with ${SECRET}.`);
+  expect(session.value([secret])).toEqual([SECRET]);
+  expect(redactor.text(later)).toBe(later);
+  expect(redactor.remembering().text(later)).toBe(later);
+});
+
+it.each([
+  ['const token = await read();', 'await'],
+  ['password: string', 'string'],
+  ['password: Uint8Array', 'Uint8Array'],
+  ['POSTGRES_PASSWORD=postgres', 'postgres'],
+  ['password=admin', 'admin'],
+  ['SECRET=development', 'development'],
+  ['token=a1b2', 'a1b2'],
+  ['password=123456', '123456'],
+  ['password=********', '********'],
+  ['token = req.body.token2', 'req.body.token2'],
+  ['const token = user2Token;', 'user2Token'],
+  ['token = createAccessTokenForUser', 'createAccessTokenForUser'],
+  ['token = sha256(input)', 'sha256(input'],
+  ['token: DEFAULT_ACCESS_TOKEN_NAME', 'DEFAULT_ACCESS_TOKEN_NAME'],
+  ['TOKEN=$GITHUB_TOKEN', '$GITHUB_TOKEN'],
+  ['secret: /run/secrets/db1', '/run/secrets/db1'],
+  ['password: "This field is required"', 'This field is required'],
+  ['token: token1', 'token1'],
+])('after %s, ordinary text keeps %s', (found, word) => {
+  const session = redactor.remembering();
+  expect(session.text(found)).toContain(SECRET);
+  expect(session.text(`see ${word} here`)).toBe(`see ${word} here`);
+});
+
+it('leaves a short secret alone inside another word', () => {
+  const text = 'password=abc123 in commit 9fabc1234';
+  expect(redactor.text(text)).toBe(`password=${SECRET} in commit 9fabc1234`);
+});
+
+it('removes a secret from the rest of its string or value, also before its name', () => {
+  expect(redactor.text('use tiger-42: PASSWORD=tiger-42')).toBe(
+    `use ${SECRET}: PASSWORD=${SECRET}`,
+  );
+  expect(redactor.value({ old: 'ti"ger\\42', password: 'ti"ger\\42' }).old).toBe(SECRET);
+});
+
+it('recognizes a secret with and without its escapes', () => {
+  const session = redactor.remembering();
+  session.text('postgres://app:p%40ss-w0rd@db/shop PASSWORD=n0t/so&safe');
+  expect(session.text('p@ss-w0rd n0t%2Fso%26safe')).toBe(`${SECRET} ${SECRET}`);
+  // Here the `n` belongs to a line break.
+  expect(session.value('\n0t/so&safe')).toBe(SECRET);
+});
+
+it('learns from content that it does not redact', () => {
+  const session = redactor.remembering();
+  const file = `${'x\n'.repeat(1000)}  - name: DB_PASSWORD\n    value: tiger-42\nURL=a://b:lily-42@c`;
+  session.learn({ file, nested: [{ api_key: 'maple-42' }] });
+  expect(session.text('tiger-42 lily-42 maple-42')).toBe(`${SECRET} ${SECRET} ${SECRET}`);
+});
+
+it('forgets the oldest secrets and sessions, and shows none when it is logged', () => {
+  const memory = new SecretMemory();
+  for (let index = 0; index < 300; index += 1) memory.add(`tiger-${index}-lily`);
+  expect(memory.values()).toHaveLength(200);
+  expect(memory.values().at(-1)).toBe('tiger-299-lily');
+  expect(inspect(memory, { depth: 9 }) + JSON.stringify(memory)).not.toContain('tiger');
+
+  const sessions = new SessionSecrets();
+  sessions.of('first').add('tiger-42');
+  for (let index = 0; index < 2000; index += 1) sessions.of(`empty ${index}`);
+  expect(sessions.entries()).toEqual([['first', ['tiger-42']]]);
+  for (let index = 0; index < 30; index += 1) sessions.addAll([[`${index}`, memory.values()]]);
+  expect(sessions.entries()).toHaveLength(25);
+});
+
+it.each([
+  [
+    '@@ -1,2 +1,2 @@\n   - name: DB_PASSWORD\n-    value: tiger\n+    value: lily\n',
+    `@@ -1,2 +1,2 @@\n   - name: DB_PASSWORD\n-    value: ${SECRET}\n+    value: ${SECRET}\n`,
+  ],
+  [
+    '@@ -1 +1 @@\n password:\n-  tiger\n+  lily',
+    `@@ -1 +1 @@\n password:\n-  ${SECRET}\n+  ${SECRET}`,
+  ],
+  ['mysql\n-u\nroot\n-ptiger\nshop\n', `mysql\n-u\nroot\n-p${SECRET}\nshop\n`],
+  ['sync\r\n--password\r\ntiger\r\n-v', `sync\r\n--password\r\n${SECRET}\r\n-v`],
+  ['/bin/curl\n-u\nkim:tiger\nx', `/bin/curl\n-u\nkim:${SECRET}\nx`],
+  ['rabbitmqctl\nadd_user\napp\ntiger', `rabbitmqctl\nadd_user\napp\n${SECRET}`],
+  ['A=1\0TOKEN=tiger\0LANG=C\0', `A=1\0TOKEN=${SECRET}\0LANG=C\0`],
+  ['A=1^@SECRET_KEY=tiger^@LANG=C', `A=1^@SECRET_KEY=${SECRET}^@LANG=C`],
+])('finds secrets across the lines of %j', (text, redacted) => {
+  expect(redactor.text(text)).toBe(redacted);
+});
+
+it.each([
+  { db_password: ['tiger and lily', 1, null] },
+  { clientSecrets: [{ id: 1 }, 'tiger and lily'] },
+  { env: ['DB_PASSWORD=a tiger', null] },
+  { args: ['mysql', '-P', 3306, '-ptiger'] },
+  { element: 'Password field', ref: 'e5', text: 'tiger' },
+  { selector: 'input[type=password]', value: 'tiger' },
+  { fields: [{ name: 'Your password', type: 'textbox', value: 'tiger' }] },
+])('finds the secret in %j', (value) => {
+  expect(JSON.stringify(redactor.value(value))).not.toContain('tiger');
+});
