@@ -51,7 +51,9 @@ export class EventMaker {
   readonly #origin: Pick<AepEvent, 'source' | 'session' | 'epoch'>;
 
   constructor(settings: EmitterSettings, origin: Pick<AepEvent, 'source' | 'session' | 'epoch'>) {
-    this.#settings = settings;
+    // A secret that one Event of this session has named is removed from the later ones too.
+    const { redactor } = settings;
+    this.#settings = { ...settings, redactor: redactor?.remembering?.() ?? redactor };
     this.#origin = origin;
   }
 

@@ -27,7 +27,8 @@ export function withoutFiles(
   }
   if (type === 'tool.completed') {
     const call = { input, result: data.result, hasFailed: data.status === 'error' };
-    return defined({ ...data, result: toStoredResult(name, call) });
+    const result = toStoredResult(name, call);
+    return result === data.result ? data : defined({ ...data, result });
   }
   if (!touchesSecretFile(input)) return data;
 

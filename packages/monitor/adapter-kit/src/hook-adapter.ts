@@ -1,11 +1,12 @@
 import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
-import type { Redactor } from '@aepkit/taxonomy';
+import type { SessionSecrets } from '@aepkit/redaction';
 import type { CeilingOptions, Ceilings, RequestMemory } from '@aepkit/taxonomy/producer';
 
 import type { HookEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { Observation } from './observation.js';
 import type { SentAnswer } from './sent-answers.js';
+import type { SessionRedactor } from './session-secrets.js';
 
 /**
  * When an agent asks in its own terminal: while its hook waits for an answer, or after that. With
@@ -29,7 +30,12 @@ export interface AdapterOptions extends CeilingOptions {
   /** Host part of `source`. The same in every process that may continue a session. */
   readonly host: string;
   /** Redaction pipeline for `redacted`. Default: `createRedactor()` of `@aepkit/redaction`. */
-  readonly redactor?: Redactor | undefined;
+  readonly redactor?: SessionRedactor | undefined;
+  /**
+   * The secrets found so far, which are removed from the later text of their session. Adapters that
+   * read the same sessions should share it. Default: a new one.
+   */
+  readonly secrets?: SessionSecrets | undefined;
   /**
    * Maximum size of the content of one Event in bytes of JSON. Longer strings are cut. Default
    * 262,144.
@@ -73,6 +79,11 @@ export interface ReadOptions {
   readonly time?: number | undefined;
   /** The agent in whose settings the hook is. Default: the agent that calls. */
   readonly hooksOf?: string | undefined;
+  /**
+   * The sender, unless that is one of the owner's own hooks. Its secrets are remembered separately,
+   * so that it can't blank out words in someone else's session by naming that session.
+   */
+  readonly stranger?: string | undefined;
   /** Events of this call, in place of those that the adapter maps its hook to. */
   readonly events?: readonly HookEvent[] | undefined;
   /**
@@ -175,7 +186,7 @@ export interface HookAdapter {
    * Checks a record from a disk or a network, and lowers it to the levels of this adapter. Throws
    * {@link AdapterError} `invalid-record`.
    */
-  parse(record: unknown): HookRecord;
+  parse(record: unknown, options?: Pick<ReadOptions, 'stranger'>): HookRecord;
   /**
    * Makes the Events of a record, with their positions. A duplicate may give no Event. If it
    * throws, the session is forgotten.

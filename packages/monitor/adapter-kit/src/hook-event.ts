@@ -7,13 +7,7 @@ import {
   type JsonValue,
   type Severity,
 } from '@aepkit/envelope';
-import {
-  type FieldSpec,
-  gateData,
-  lowerData,
-  mayHaveSecret,
-  type Redactor,
-} from '@aepkit/taxonomy';
+import { type FieldSpec, gateData, lowerData, mayHaveSecret } from '@aepkit/taxonomy';
 import {
   type AgentType,
   ceilingOf,
@@ -27,6 +21,7 @@ import { defined, own, ownString } from '@aepkit/utils';
 import { withoutFiles, writesSecretFile } from './file-contents.js';
 import { answerMarks } from './forms.js';
 import type { Proposal } from './preview/proposal.js';
+import type { SessionRedactor } from './session-secrets.js';
 
 /** Payload of a {@link HookEvent}. Members that are undefined are left out. */
 export interface HookData {
@@ -137,7 +132,7 @@ export interface LowerInput {
 export interface LowerOptions {
   readonly agent: string;
   readonly ceilings: Ceilings;
-  readonly redactor: Redactor;
+  readonly redactor: SessionRedactor;
   readonly maxContentBytes: number;
 }
 
@@ -165,6 +160,8 @@ export interface CallContext {
   readonly request: JsonObject;
   /** Id of the subagent that called the hook. */
   readonly subagent: string | undefined;
+  /** Whether parts of the payload were too large to read. Digests would be wrong then. */
+  readonly isOversized: boolean;
 }
 
 /** Lowers an Event of a mapping to its capture level. */
@@ -180,15 +177,16 @@ export function recordEvent(
   const fields = event.fields === undefined ? undefined : withoutContent(event.fields);
   const input = { type, data, subject, prompt, fields };
   const payload = lowerCall(event, input, options);
+  const hasDigests = !context.isOversized && (tool === undefined || !writesSecretFile(tool));
   const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
 
   return defined({
     type,
     subject,
     severity: event.severity ?? DEFAULT_SEVERITIES[type],
-    ...payload,
+    ...(hasDigests ? payload : withoutDigests(payload)),
     // `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
-    tool: type === 'tool.requested' ? undefined : recordTool(tool, level, options),
+    tool: type === 'tool.requested' ? undefined : recordTool(tool, { level, hasDigests }, options),
     ...hints,
     unless: event.unless,
     endsCalls: onlyTrue(event.endsCalls),
@@ -201,7 +199,7 @@ export function recordEvent(
 
 /**
  * Like {@link recordEvent}, for `ReadOptions.isStored`. Of the details of a turn, it keeps only
- * what a session remembers. So their content need not be searched for secrets.
+ * what a session remembers. So their content need not be redacted.
  */
 export function recordStoredEvent(
   event: HookEvent,
@@ -214,6 +212,8 @@ export function recordStoredEvent(
   const needsPayload = tool === undefined ? type.startsWith('tool.') : !hasId;
   if (needsPayload || !isTurnDetail(type)) return recordEvent(event, context, options);
 
+  // The lines that follow may repeat a secret from this one.
+  options.redactor.learn?.(type === 'tool.requested' ? tool?.input : event.data);
   const data = defined({
     tool: tool && defined({ name: tool.name, call_id: tool.call }),
     subagent: ownString(event.data, 'subagent') ?? context.subagent,
@@ -241,17 +241,21 @@ function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerO
 function lowerCall(event: HookEvent, input: LowerInput, options: LowerOptions): Payload {
   const { tool } = event;
   const { type } = input;
-  if (tool === undefined) return lowerEvent(event, input, options);
-
   const isRedacted = ceilingOf(options.ceilings, type) === 'redacted';
-  const data = isRedacted ? withoutFiles(type, input.data, tool) : input.data;
+  const data = isRedacted && tool !== undefined ? withoutFiles(type, input.data, tool) : input.data;
+  // A secret in content that is dropped, such as a file that was read, may be repeated elsewhere.
+  if (!isRedacted || data !== input.data) options.redactor.learn?.(input.data);
+
   const payload = lowerEvent(event, { ...input, data }, options);
   // A digest has to be that of the original. But nothing has searched the original result for
   // secrets, which its digest could give away.
-  const hasDigests = data.result === input.data.result && !writesSecretFile(tool);
-  if (hasDigests || payload.data === undefined) return payload;
-  const { args_digest: _args, result_digest: _result, ...others } = payload.data;
-  return { ...payload, data: others };
+  return data.result === input.data.result ? payload : withoutDigests(payload);
+}
+
+function withoutDigests(payload: Payload): Payload {
+  if (payload.data === undefined) return payload;
+  const { args_digest: _args, result_digest: _result, ...data } = payload.data;
+  return { ...payload, data };
 }
 
 /** Returns a flag in the form of a record, which leaves out false. */
@@ -268,13 +272,13 @@ function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {
 /** At `none` there is no digest and no id of a call. */
 function recordTool(
   tool: ToolCall | undefined,
-  level: Capture,
+  { level, hasDigests }: { readonly level: Capture; readonly hasDigests: boolean },
   { redactor }: LowerOptions,
 ): RecordedEvent['tool'] {
   if (tool === undefined) return undefined;
   const { name, call, input } = tool;
   if (level === 'none') return { name };
-  if (writesSecretFile(tool) || mayHaveSecret(input, redactor)) return defined({ name, call });
+  if (!hasDigests || mayHaveSecret(input, redactor)) return defined({ name, call });
   const command = own(input, 'description') === undefined ? undefined : ownString(input, 'command');
   return defined({ name, call, input: digest(input), command: command && digest(command) });
 }

@@ -4,7 +4,8 @@ export { AdapterError } from './errors.js';
 export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
 export { isToken, MAX_PAYLOAD_DEPTH, toJsonValue } from './hook-call.js';
-export { parsePayload } from './parse-payload.js';
+export { parseEmbedded, parsePayload } from './parse-payload.js';
+export { secretsKey } from './session-secrets.js';
 export {
   ADDED_PROMPT,
   addedPromptEvent,

@@ -1,5 +1,6 @@
 // The first step of an adapter: from the payload of a hook call to its record.
 import type { JsonObject } from '@aepkit/envelope';
+import type { SessionSecrets } from '@aepkit/redaction';
 import {
   ceilingOf,
   type Ceilings,
@@ -23,14 +24,19 @@ import {
 } from './hook-event.js';
 import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
 import { isIdempotencyKey } from './idempotency-key.js';
+import { findDamage } from './parse-payload.js';
 import type { Proposal } from './preview/proposal.js';
 import { addPreview } from './preview/record-preview.js';
 import { findTerminalPrompt } from './questions.js';
+import { forSession, secretsKey } from './session-secrets.js';
+
+const WITHOUT_CONTENT = resolveCeilings({ ceiling: 'metadata' });
 
 /** The parts of an adapter that {@link readCall} needs. */
 export interface CallReader {
   readonly spec: AdapterSpec;
   readonly lowering: LowerOptions;
+  readonly secrets: SessionSecrets;
   readonly now: () => number;
 }
 
@@ -40,7 +46,7 @@ export interface CallReader {
 export function readCall(
   payload: unknown,
   options: ReadOptions,
-  { spec, lowering, now }: CallReader,
+  { spec, lowering, secrets, now }: CallReader,
 ): HookRecord {
   const { idempotencyKey } = options;
   if (idempotencyKey !== undefined && !isIdempotencyKey(idempotencyKey)) {
@@ -52,15 +58,21 @@ export function readCall(
     options.events === undefined ? mapCall(spec, call) : { events: options.events };
   const terminal = options.isWaiting === true ? findTerminalPrompt(spec, payload) : undefined;
   const ceilings = limitCeilings(lowering.ceilings, options);
+  const isOversized = findDamage(payload) === 'oversized';
   const run = spec.run?.(call);
   const time = options.time ?? spec.time?.(call);
   const context = {
     defaultType: toVendorType(spec.agent, call.hook),
     request: describeResponding(terminal, options.expiresAt),
     subagent: spec.subagent?.(call),
+    isOversized,
   };
   const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
-  const limited = { ...lowering, ceilings };
+  const limited = forSession(
+    { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
+    secrets,
+    secretsKey(call.session, options.stranger),
+  );
   const record = options.isStored === true ? recordStoredEvent : recordEvent;
   const recorded = kept.map((event) => record(event, context, limited));
   const waiting = { proposal: findProposal(kept), cwd: call.text('cwd') };

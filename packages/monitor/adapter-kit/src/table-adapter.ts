@@ -8,7 +8,7 @@ import {
   timeMs,
   type WireEvent,
 } from '@aepkit/envelope';
-import { createRedactor } from '@aepkit/redaction';
+import { createRedactor, SessionSecrets } from '@aepkit/redaction';
 import {
   ceilingOf,
   type Ceilings,
@@ -35,7 +35,7 @@ import type {
   RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
-import { DEFAULT_SEVERITIES, lowerPayload } from './hook-event.js';
+import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
@@ -45,6 +45,7 @@ import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
 import { BUSY, CONTINUED, IDLE, LATE_PROMPT, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
+import { forSession, secretsKey } from './session-secrets.js';
 import { NAMED } from './transcript.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;
@@ -99,7 +100,8 @@ export class TableAdapter implements HookAdapter {
       ...VENDOR_STATE_TYPES.map((type) => `x.${agent}.${type}`),
     ];
     this.#host = options.host;
-    this.#reader = { spec, lowering, now: options.now ?? Date.now };
+    const secrets = options.secrets ?? new SessionSecrets();
+    this.#reader = { spec, lowering, secrets, now: options.now ?? Date.now };
     this.#createId = options.createId ?? (() => createId());
     this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
     this.#sessions = new BoundedMap(maxSessions);
@@ -140,8 +142,8 @@ export class TableAdapter implements HookAdapter {
     return !hasEvents && events.every(({ type }) => type.startsWith('x.'));
   }
 
-  parse(record: unknown): HookRecord {
-    return parseRecord(record, this.#reader.lowering);
+  parse(record: unknown, { stranger }: Pick<ReadOptions, 'stranger'> = {}): HookRecord {
+    return parseRecord(record, this.#lowering(ownString(record, 'session') ?? '', stranger));
   }
 
   place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
@@ -151,7 +153,8 @@ export class TableAdapter implements HookAdapter {
   }
 
   reconcile(name: string, observation: Observation, levels?: Ceilings): readonly WireEvent[] {
-    const { lowering, now } = this.#reader;
+    const { now } = this.#reader;
+    const lowering = this.#lowering(name);
     const ceilings = lowerCeilings(lowering.ceilings, levels ?? lowering.ceilings);
     return this.#update(name, (session) =>
       reconcile(observation, {
@@ -196,7 +199,8 @@ export class TableAdapter implements HookAdapter {
   }
 
   createEvent(name: string, { type, subject, run, cause, prompt, data }: EventDraft): WireEvent {
-    const { lowering, now } = this.#reader;
+    const { now } = this.#reader;
+    const lowering = this.#lowering(name);
     const session = this.#sessions.get(name);
     if (session === undefined) {
       throw new AdapterError(
@@ -230,7 +234,7 @@ export class TableAdapter implements HookAdapter {
       data: defined({ option: ownString(answer, 'option'), by }),
     });
 
-    const { lowering } = this.#reader;
+    const lowering = this.#lowering(name);
     const type = 'attention.answered';
     const fields = memory?.fields as readonly JsonObject[] | undefined;
     const given = { type, subject: request, fields, data: { answer, by, via: 'control' } };
@@ -256,6 +260,11 @@ export class TableAdapter implements HookAdapter {
 
   output(payload: unknown, decision: Decision): string {
     return createOutput(this.#reader.spec, payload, decision);
+  }
+
+  #lowering(session: string, stranger?: string): LowerOptions {
+    const { lowering, secrets } = this.#reader;
+    return forSession(lowering, secrets, secretsKey(session, stranger));
   }
 
   #linkOptions(session: HookSession): LinkOptions {

@@ -40,6 +40,7 @@ export const redactPlugin = definePlugin({
 
     const pipeline = new Pipeline({
       maxBytes,
+      isAtIngest: at === 'ingest',
       readOptions: () => options,
       onError: (error) => log.error({ err: error }, 'the thread for redaction has failed'),
     });

@@ -13,6 +13,8 @@ const TASK_CHARS = 65_536;
 export interface PipelineOptions {
   /** Maximum size of a copy in bytes. */
   readonly maxBytes: number;
+  /** Whether the callers are the senders of the Events, and not their readers. */
+  readonly isAtIngest: boolean;
   readonly readOptions: () => RedactorOptions;
   readonly onError: (error: unknown) => void;
 }
@@ -42,9 +44,11 @@ export class Pipeline {
     const callerQueue = this.#callerQueues.get(sender) ?? serial();
     this.#callerQueues.set(sender, callerQueue);
 
+    // The hub has yet to check who owns a session, and a sender must not blank out another's words.
+    const scope = this.#options.isAtIngest ? sender : '';
     const copies: WireEvent[] = [];
     for (const texts of splitTasks(events)) {
-      const results = await callerQueue(() => this.#threadQueue(() => this.#run(texts)));
+      const results = await callerQueue(() => this.#threadQueue(() => this.#run(texts, scope)));
       for (const json of results) copies.push({ json, event: parseStored(json) });
     }
     return copies;
@@ -56,7 +60,7 @@ export class Pipeline {
     return this.#thread.close();
   }
 
-  async #run(texts: readonly string[]): Promise<readonly string[]> {
+  async #run(texts: readonly string[], scope: string): Promise<readonly string[]> {
     const { maxBytes, readOptions, onError } = this.#options;
     const options = readOptions();
     const isKnown = this.#thread.isRunning && options === this.#sent;
@@ -64,8 +68,7 @@ export class Pipeline {
     try {
       const copies = await this.#thread.call(
         'redact',
-        texts,
-        maxBytes,
+        { texts, maxBytes, scope },
         isKnown ? undefined : options,
       );
       this.#sent = options;

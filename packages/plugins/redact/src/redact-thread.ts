@@ -1,6 +1,6 @@
 // Entry of the thread that redacts. `Pipeline` starts it. Other files may import only its types.
 import { parseStored } from '@aepkit/envelope';
-import { createRedactor, type RedactorOptions } from '@aepkit/redaction';
+import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { serveTasks } from '@aepkit/utils/threads';
 
 import { redactEvent } from './redact-event.js';
@@ -12,15 +12,27 @@ export interface RedactTasks {
    *
    * @param options only present in the first call, and if they have changed
    */
-  redact(texts: readonly string[], maxBytes: number, options?: RedactorOptions): string[];
+  redact(task: RedactTask, options?: RedactorOptions): string[];
+}
+
+/** Some Events of one caller. */
+export interface RedactTask {
+  readonly texts: readonly string[];
+  readonly maxBytes: number;
+  /** Secrets are remembered separately for each scope and session. */
+  readonly scope: string;
 }
 
 let redactor = createRedactor();
+const secrets = new SessionSecrets();
 
 serveTasks<RedactTasks>(() => ({
-  redact(texts, maxBytes, options) {
+  redact({ texts, maxBytes, scope }, options) {
     if (options !== undefined) redactor = createRedactor(options);
-    const events = texts.map((json) => ({ json, event: parseStored(json) }));
-    return events.map((wire) => redactEvent(wire, redactor, maxBytes));
+    return texts.map((json) => {
+      const event = parseStored(json);
+      const memory = secrets.of(`${scope}\n${event.session ?? event.source}`);
+      return redactEvent({ json, event }, redactor.remembering(memory), maxBytes);
+    });
   },
 }));

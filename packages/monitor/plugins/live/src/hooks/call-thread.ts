@@ -2,43 +2,51 @@
 // imports little. The thread only turns calls into records. The main thread creates the Events and
 // gives them their positions.
 import {
-  type AdapterDefinition,
+  type AdapterOptions,
   commonSpec,
   defineAdapter,
-  type HookAdapter,
   parsePayload,
+  secretsKey,
 } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
-import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protocol';
+import { captureOptions } from '@aepkit/hook-client/protocol';
+import { SessionSecrets } from '@aepkit/redaction';
 import { serial } from '@aepkit/utils';
 import { serveTasks } from '@aepkit/utils/threads';
 
-import type { CallTasks, LargeCall, LargeRecord } from './large-calls.js';
+import type { CallTasks, LargeCall, LargeRecord, Secrets } from './large-calls.js';
 import { type ReadCall, readPayload } from './read-payload.js';
 
 // The calls of a session must keep their order.
 const inOrder = serial();
-serveTasks<CallTasks>(() => ({ read: (call) => inOrder(() => read(call)) }));
+serveTasks<CallTasks>(() => ({ read: (call, known) => inOrder(() => read(call, known)) }));
 
-async function read(call: LargeCall | LargeRecord): Promise<ReadCall | undefined> {
-  if (!('json' in call)) return await readLargeCall(call);
-  const { adapter } = await loadAgent(call.agent);
-  return { record: createAdapter(adapter, call.settings).parse(JSON.parse(call.json)) };
+async function read(call: LargeCall | LargeRecord, known: Secrets): ReturnType<CallTasks['read']> {
+  const secrets = new SessionSecrets();
+  secrets.addAll(known);
+  // A record has no host, so any name works here.
+  const options = { host: 'localhost', ...captureOptions(call.settings), secrets };
+  const read = await ('json' in call ? readRecord(call, options) : readLargeCall(call, options));
+  const key = secretsKey(read?.record.session ?? '', call.options.stranger);
+  return { read, found: [[key, secrets.of(key).values()]] };
 }
 
-async function readLargeCall(call: LargeCall): Promise<ReadCall | undefined> {
-  const { agent, options, settings } = call;
+async function readRecord(call: LargeRecord, options: AdapterOptions): Promise<ReadCall> {
+  const { adapter } = await loadAgent(call.agent);
+  return { record: adapter.create(options).parse(JSON.parse(call.json), call.options) };
+}
+
+async function readLargeCall(
+  call: LargeCall,
+  options: AdapterOptions,
+): Promise<ReadCall | undefined> {
   const payload = parsePayload(call.bytes);
   if (call.hasCommonHooks === true) {
-    return readPayload(createAdapter(defineAdapter(commonSpec(agent)), settings), payload, options);
+    const common = defineAdapter(commonSpec(call.agent));
+    return readPayload(common.create(options), payload, call.options);
   }
-  const caller = await findCaller(agent, payload);
+  const caller = await findCaller(call.agent, payload);
   if (caller === undefined) return undefined;
   const { adapter } = await loadAgent(caller);
-  return readPayload(createAdapter(adapter, settings), payload, options);
-}
-
-function createAdapter(definition: AdapterDefinition, settings: CaptureSettings): HookAdapter {
-  // A record has no host, so any name works here.
-  return definition.create({ host: 'localhost', ...captureOptions(settings) });
+  return readPayload(adapter.create(options), payload, call.options);
 }

@@ -23,7 +23,7 @@ import {
   writeCommandSettings,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
-import type { RedactorOptions } from '@aepkit/redaction';
+import { type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { defined } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
@@ -35,7 +35,7 @@ import { ControlTargets } from './control-targets.js';
 import { HOOKS } from './hook-principal.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest, type HookIngest } from './ingest.js';
-import { LargeCalls } from './large-calls.js';
+import { LargeCalls, strangerOf } from './large-calls.js';
 import { LastCalls } from './last-calls.js';
 import { markArmed, NEVER_PAUSE } from './pause-points.js';
 import { Previews } from './previews.js';
@@ -97,7 +97,9 @@ export class HookServer {
   readonly #targets: ControlTargets;
   readonly #approvals: Approvals;
   readonly #reconciler: Reconciler;
-  readonly #largeCalls = new LargeCalls();
+  /** Shared by all adapters and threads, and kept when the settings change. */
+  readonly #secrets = new SessionSecrets();
+  readonly #largeCalls = new LargeCalls(this.#secrets);
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
   #pauseController = NEVER_PAUSE;
@@ -110,7 +112,7 @@ export class HookServer {
     const adapters = this.#adapters;
     this.#deps = deps;
     this.values = values;
-    this.#adapterOptions = loadAdapterOptions(values);
+    this.#adapterOptions = loadAdapterOptions(values, this.#secrets);
     this.redaction = redactorOptions(values);
     this.#createAdapters();
     this.#lastCalls = new LastCalls(history);
@@ -121,7 +123,7 @@ export class HookServer {
       history,
       hub,
       parseLarge: async (agent, json, caller) => {
-        const call = { agent, json, settings: this.values };
+        const call = { agent, json, options: { stranger: strangerOf(caller) }, settings: this.values };
         return (await this.#largeCalls.read(call, caller)).record;
       },
       onRejected: (agent, code, caller) => {
@@ -350,7 +352,7 @@ export class HookServer {
    * force.
    */
   async reload(values: HookValues): Promise<void> {
-    const options = loadAdapterOptions(values);
+    const options = loadAdapterOptions(values, this.#secrets);
     const redaction = redactorOptions(values);
     await this.#informCommands(values);
     this.values = values;
@@ -416,6 +418,6 @@ function findConnection(c: Context): object {
   return (c.env as { readonly incoming: IncomingMessage }).incoming.socket;
 }
 
-function loadAdapterOptions(values: HookValues): AdapterOptions {
-  return { host: hostname() || 'localhost', ...loadCapture(values) };
+function loadAdapterOptions(values: HookValues, secrets: SessionSecrets): AdapterOptions {
+  return { host: hostname() || 'localhost', ...loadCapture(values), secrets };
 }

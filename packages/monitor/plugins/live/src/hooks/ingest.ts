@@ -20,6 +20,7 @@ import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/util
 import { Slices } from '@aepkit/utils/slices';
 
 import { DuplicateCalls } from './duplicate-calls.js';
+import { strangerOf } from './large-calls.js';
 import { HOOKS } from './hook-principal.js';
 
 /**
@@ -310,7 +311,9 @@ export function createHookIngest({
     const adapter = findAdapter('agent' in record ? record.agent : undefined);
     // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
     const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
-    if (parseLarge === undefined || json.length <= LARGE_RECORD_CHARS) return adapter.parse(record);
+    if (parseLarge === undefined || json.length <= LARGE_RECORD_CHARS) {
+ return adapter.parse(record, { stranger: strangerOf(caller) });
+}
     return await parseLarge(adapter.agent, json, caller);
   };
 

@@ -1,4 +1,4 @@
-import type { Principal } from '@aepkit/access';
+import { emitsAs, OWNER, type Principal } from '@aepkit/access';
 import {
   AdapterError,
   type HookAdapter,
@@ -7,6 +7,7 @@ import {
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
 import type { CaptureSettings } from '@aepkit/hook-client/protocol';
+import type { SessionSecrets } from '@aepkit/redaction';
 import { ownString } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 
@@ -32,13 +33,28 @@ export interface LargeCall {
 export interface LargeRecord {
   readonly agent: string;
   readonly json: string;
+  readonly options: Pick<ReadOptions, 'stranger'>;
   readonly settings: CaptureSettings;
 }
 
+/** Secrets by session, as they travel between threads. */
+export type Secrets = ReturnType<SessionSecrets['entries']>;
+
 /** The work of the thread. */
 export interface CallTasks {
-  /** Undefined: a program without an adapter has called. */
-  read(call: LargeCall | LargeRecord): Promise<ReadCall | undefined>;
+  /**
+   * `read` is undefined if a program without an adapter has called. Only reading a call shows its
+   * session, so the thread gets the secrets of all, and returns those of that one.
+   */
+  read(
+    call: LargeCall | LargeRecord,
+    known: Secrets,
+  ): Promise<{ readonly read: ReadCall | undefined; readonly found: Secrets }>;
+}
+
+/** Returns `ReadOptions.stranger` for a caller. */
+export function strangerOf(caller: Principal): string | undefined {
+  return emitsAs(caller) === OWNER ? undefined : emitsAs(caller);
 }
 
 /** How {@link LargeCalls.readStep} reads a step. */
@@ -57,6 +73,11 @@ export interface StepReading extends Pick<LargeCall, 'settings' | 'hasCommonHook
 export class LargeCalls {
   readonly #ofOwner = createThread();
   readonly #ofOthers = createThread();
+  readonly #secrets: SessionSecrets;
+
+  constructor(secrets: SessionSecrets) {
+    this.#secrets = secrets;
+  }
 
   /**
    * Rejects with AdapterError `invalid-payload` or `invalid-record`, and with another error if the
@@ -75,7 +96,9 @@ export class LargeCalls {
   ): Promise<ReadCall | undefined> {
     const thread = caller.isHook === true ? this.#ofOwner : this.#ofOthers;
     try {
-      return await thread.call('read', call);
+      const { read, found } = await thread.call('read', call, this.#secrets.entries());
+      this.#secrets.addAll(found);
+      return read;
     } catch (error) {
       if (ownString(error, 'name') !== 'AdapterError') throw error;
       const { code, path, message } = error as AdapterError;
@@ -90,7 +113,7 @@ export class LargeCalls {
     { adapter, caller, ...reading }: StepReading,
   ): Promise<HookRecord> {
     const { time, payload, events } = step;
-    const options = { ...reading.options, time, events };
+    const options = { ...reading.options, time, events, stranger: strangerOf(caller) };
     if (JSON.stringify(step).length <= LARGE_CALL_BYTES) return adapter.read(payload, options);
     const bytes = Buffer.from(JSON.stringify(payload));
     return (await this.read({ ...reading, agent: adapter.agent, bytes, options }, caller)).record;

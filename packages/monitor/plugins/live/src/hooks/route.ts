@@ -15,12 +15,12 @@ import {
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
-import { defined, ignoreErrors, ownString } from '@aepkit/utils';
+import { countJsonValues, defined, ignoreErrors, MAX_JSON_VALUES, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
 import type { HookIngest } from './ingest.js';
-import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import { LARGE_CALL_BYTES, type LargeCalls, strangerOf } from './large-calls.js';
 import type { PausePointId } from './pause-points.js';
 import type { Previews } from './previews.js';
 import { readPayload } from './read-payload.js';
@@ -137,6 +137,7 @@ export function hookRoute({
     const options = {
       idempotencyKey: c.req.header(IDEMPOTENCY_KEY_HEADER),
       hooksOf,
+      stranger: strangerOf(principal),
       ceiling,
       isWaiting: deadline !== undefined,
       expiresAt: deadline,
@@ -166,6 +167,9 @@ export function hookRoute({
     if (lines.at(-1) === '') lines.pop();
     if (lines.length > maxRecords) {
       throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
+    }
+    if (ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined) {
+      throw new RouteError(413, 'too-large', `a request has at most ${MAX_JSON_VALUES} values`);
     }
     const records = lines.map(parseLine);
     // A new call is stored after the older calls that wait on disk.

@@ -5,7 +5,7 @@ import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/target-name';
-import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
+import { backgroundTimers, delay, tryParseJson, own, serial } from '@aepkit/utils';
 
 import { HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';
@@ -169,9 +169,12 @@ export class HookSpools {
   }
 }
 
+/** The content of a record is cut to 256 KiB, which leaves no room for more values than this. */
+const MAX_RECORD_VALUES = 150_000;
+
 /** Parses a line of JSON. Other text becomes undefined, which is not a record either. */
 export function parseLine(line: string): unknown {
-  return ignoreErrors<unknown>(() => JSON.parse(line));
+  return tryParseJson(line, { maxValues: MAX_RECORD_VALUES });
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { AdapterOptions } from '@aepkit/adapter-kit';
+import { type AdapterOptions, secretsKey } from '@aepkit/adapter-kit';
 import { type WireEvent, wireEvent } from '@aepkit/envelope';
 import { lowerData } from '@aepkit/taxonomy';
 import { ceilingOf, lowerLevel, resolveCeilings } from '@aepkit/taxonomy/producer';
@@ -12,16 +12,17 @@ const MAX_CONTENT_BYTES = 65_536;
  * without such text stays as it is.
  */
 export function lowerCommand(command: WireEvent, options: AdapterOptions): WireEvent {
-  const { type, agent, data } = command.event;
+  const { type, agent, session = '', data } = command.event;
   if (data === undefined) return command;
 
   // An answer belongs to its question, so it never shows more than questions do.
   const ceilings = resolveCeilings(options);
   const level = lowerLevel(ceilingOf(ceilings, type), ceilingOf(ceilings, 'attention.answered'));
+  const { redactor, secrets } = options;
   // A command is invalid without its payload (AEP-0004 §5), so `none` counts as `metadata`.
   const lowered = lowerData(type, data, level === 'none' ? 'metadata' : level, {
     agent,
-    redactor: options.redactor,
+    redactor: redactor?.remembering?.(secrets?.of(secretsKey(session))) ?? redactor,
     maxBytes: MAX_CONTENT_BYTES,
   });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return command;

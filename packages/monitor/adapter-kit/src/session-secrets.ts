@@ -1,0 +1,22 @@
+import type { RememberingRedactor, SecretMemory, SessionSecrets } from '@aepkit/redaction';
+import type { Redactor } from '@aepkit/taxonomy';
+
+/** A redaction pipeline. That of `@aepkit/redaction` can remember the secrets of a session. */
+export interface SessionRedactor extends Redactor, Partial<Pick<RememberingRedactor, 'learn'>> {
+  remembering?(memory?: SecretMemory): SessionRedactor;
+}
+
+/** Returns the name of a session in {@link SessionSecrets}. */
+export function secretsKey(session: string, stranger = ''): string {
+  return `${stranger}\n${session}`;
+}
+
+/** Returns options whose redactor knows the secrets that were found in a session. */
+export function forSession<Options extends { readonly redactor: SessionRedactor }>(
+  options: Options,
+  secrets: SessionSecrets,
+  key: string,
+): Options {
+  const { redactor } = options;
+  return { ...options, redactor: redactor.remembering?.(secrets.of(key)) ?? redactor };
+}
