@@ -1706,6 +1706,9 @@ importers:
       '@aepkit/plugin-core':
         specifier: workspace:^
         version: link:../core
+      '@aepkit/plugin-redact':
+        specifier: workspace:^
+        version: link:../../../plugins/redact
       '@aepkit/preview':
         specifier: workspace:^
         version: link:../../preview
@@ -1731,9 +1734,6 @@ importers:
       '@aepkit/plugin-live':
         specifier: workspace:*
         version: link:../live
-      '@aepkit/plugin-redact':
-        specifier: workspace:*
-        version: link:../../../plugins/redact
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit
@@ -1995,6 +1995,9 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:*
         version: link:../../../endpoint
+      '@aepkit/plugin-redact':
+        specifier: workspace:*
+        version: link:../../../plugins/redact
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit

@@ -158,6 +158,15 @@ describe('readEvents of a batch', () => {
     });
   });
 
+  it('readEvents refuses a batch with too many values, although each Event is small enough', async () => {
+    const dense = buildWire({ data: { items: Array.from({ length: 300_000 }, () => ({})) } }).json;
+    expect(await read(`${dense}\n`.repeat(4), 'batch')).toHaveLength(4);
+    expect(await read(`${dense}\n`.repeat(6), 'batch')).toMatchObject({
+      status: 413,
+      code: 'too-many-values',
+    });
+  });
+
   it('readEvents measures a line in bytes', async () => {
     const size = Buffer.byteLength(b);
     expect(b.length).toBeLessThan(size);

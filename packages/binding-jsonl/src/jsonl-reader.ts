@@ -6,7 +6,7 @@ import {
   parseEvent,
   type WireEvent,
 } from '@aepkit/envelope';
-import { checkInteger, checkLimit, ignoreErrors, LineBuffer, own } from '@aepkit/utils';
+import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
 import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';
 
@@ -233,7 +233,7 @@ function findOtherVersion(text: string, code: EnvelopeError['code']): string | u
   if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') {
     return undefined;
   }
-  const value = ignoreErrors((): unknown => JSON.parse(text));
+  const value = tryParseJson(text, { maxDepth: Infinity });
   const aep = own(value, 'aep');
   if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
   return aep.length <= MAX_VERSION_LENGTH ? aep : `${aep.slice(0, MAX_VERSION_LENGTH)}…`;

@@ -10,10 +10,12 @@ import {
 import { decodeUtf8, type Position } from '@aepkit/envelope';
 import {
   type BufferedLine,
+  elementsOf,
   ignoreErrors,
   isCount,
   isObject,
   LineBuffer,
+  tryParseJson,
   utf8Length,
 } from '@aepkit/utils';
 
@@ -97,7 +99,7 @@ export class WeidaSubscription extends StreamSubscription {
       const code = size > maxBytes ? 'too-large' : 'invalid-utf8';
       this.push({ type: 'invalid', code, detail: 'cannot read a line' });
     } else if (text.startsWith('[')) {
-      this.#readNotice(ignoreErrors(() => JSON.parse(text) as unknown[]) ?? []);
+      this.#readNotice(elementsOf(tryParseJson(text)));
     } else {
       this.receiveText(text);
     }

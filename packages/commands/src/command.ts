@@ -1,6 +1,6 @@
 // Parts that all commands share: exit codes, errors and flags.
 import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
-import { ignoreErrors, isObject } from '@aepkit/utils';
+import { isObject, tryParseJson } from '@aepkit/utils';
 import {
   Command,
   type CommandUnknownOpts,
@@ -195,7 +195,7 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
 
 /** Parses the value of a flag: a JSON object. Throws CliError. */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
-  const value = ignoreErrors((): unknown => JSON.parse(text));
+  const value = tryParseJson(text);
   if (!isObject(value)) {
     throw new CliError(`--${flag} must be a JSON object, such as '{"name":"value"}'`, EXIT.usage);
   }

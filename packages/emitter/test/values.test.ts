@@ -160,3 +160,13 @@ it.each([2 ** 20, 2 ** 24])('a question or state of %i characters is never cut',
     expect(thrownCode(() => emitAny(session, type, { data }))).toBe('too-large');
   }
 });
+
+it('a secret is removed from the other members of its Event, and from the rest of its session', async () => {
+  const { session, events } = await open({ ceiling: 'redacted' });
+  const fields = [{ id: 'a', type: 'string', label: 'PASSWORD=tiger-42' }];
+  emitAny(session, 'attention.requested', { data: { kind: 'form', prompt: 'tiger-42?', fields } });
+  emitAny(session, 'tool.requested', { data: { tool, args: { user: 'admin tiger-42' } } });
+  const sent = JSON.stringify(await events());
+  expect(sent).toContain('admin [REDACTED:secret]');
+  expect(sent).not.toContain('tiger');
+});

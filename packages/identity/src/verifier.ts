@@ -1,5 +1,12 @@
 import { canonicalJson, timeMs } from '@aepkit/envelope';
-import { elementsOf, ignoreErrors, isObject, own, ownString } from '@aepkit/utils';
+import {
+  elementsOf,
+  ignoreErrors,
+  isObject,
+  own,
+  ownString,
+  parseBoundedJson,
+} from '@aepkit/utils';
 import { base64url, compactVerify } from 'jose';
 
 import { type IdentityClaims, readClaims } from './claims.js';
@@ -73,7 +80,7 @@ function toCompact(card: unknown): string[] {
 function readPayload(jws = ''): unknown {
   const parts = jws.length > MAX_CARD_CHARS ? [] : jws.split('.');
   const parse = (): unknown =>
-    JSON.parse(new TextDecoder().decode(base64url.decode(parts[1] ?? '')));
+    parseBoundedJson(new TextDecoder().decode(base64url.decode(parts[1] ?? '')));
   const payload = parts.length === 3 ? ignoreErrors(parse) : undefined;
   if (own(payload, 'agent') !== undefined) return payload;
   throw new IdentityError(

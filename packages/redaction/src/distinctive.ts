@@ -53,5 +53,9 @@ function isPassphrase(value: string): boolean {
 /** Names in code have whole words between their capitals. */
 function isRandomLetters(value: string): boolean {
   const changes = value.match(/[a-z][A-Z]/g)?.length ?? 0;
-  return value.length >= MIN_RANDOM_LETTERS && /^[A-Za-z\d]+$/.test(value) && changes * 5.5 > value.length;
+  return (
+    value.length >= MIN_RANDOM_LETTERS &&
+    /^[A-Za-z\d]+$/.test(value) &&
+    changes * 5.5 > value.length
+  );
 }

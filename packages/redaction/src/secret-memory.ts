@@ -48,7 +48,11 @@ export class SecretMemory {
     if (!isDistinctive(secret)) return;
     // A part of a string keeps the whole string in memory, so this makes a copy.
     const copy = JSON.parse(JSON.stringify(secret)) as string;
-    const text = unique(copy, toJsonSource(copy), ignoreErrors(() => encodeURIComponent(copy)));
+    const text = unique(
+      copy,
+      toJsonSource(copy),
+      ignoreErrors(() => encodeURIComponent(copy)),
+    );
     this.#secrets.set(copy, { text, json: text.map(toJsonSource) });
     this.#onAdd?.();
   }

@@ -1,4 +1,4 @@
-import { after, checkLimit, systemTimers } from '@aepkit/utils';
+import { after, checkLimit, parseBoundedJson, systemTimers } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
   type DataFrame,
@@ -91,7 +91,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   async json(options?: ReadOptions): Promise<unknown> {
     const text = await this.text(options);
     try {
-      return JSON.parse(text);
+      return parseBoundedJson(text);
     } catch (cause) {
       throw new WeidaError('invalid-payload', undefined, { cause });
     }

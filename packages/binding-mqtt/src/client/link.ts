@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events';
 import { PassThrough } from 'node:stream';
 
 import type { EndpointResponse } from '@aepkit/client/resume';
-import { ignoreErrors } from '@aepkit/utils';
+import { tryParseJson } from '@aepkit/utils';
 import { connect, ErrorWithReasonCode, type MqttClient } from 'mqtt';
 
 import { EVENTS_TOPIC, type Status, STATUS_TOPIC } from '../protocol.js';
@@ -70,9 +70,7 @@ export class Link {
 
   #receive(topic: string, payload: Buffer, next: () => void): void {
     const status =
-      topic === STATUS_TOPIC
-        ? ignoreErrors(() => JSON.parse(String(payload)) as Status)
-        : undefined;
+      topic === STATUS_TOPIC ? (tryParseJson(String(payload)) as Status | undefined) : undefined;
     if (status?.type === 'error') {
       this.#rejection = { status: status.status, body: { ...status, error: status.code } };
       next();

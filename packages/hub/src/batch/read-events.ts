@@ -3,6 +3,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { countJsonValues } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { type EventLocation, toRejection } from './rejection.js';
@@ -38,6 +39,8 @@ interface Line {
 
 /** Bytes that are parsed in one tick. A large body must not make other clients wait. */
 const TICK_BYTES = 131_072;
+/** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
+const MAX_BATCH_VALUES = 1_500_000;
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
@@ -61,6 +64,9 @@ export async function readEvents(
   const parse = lineParser(bytes, bounds);
   const events: WireEvent[] = [];
   const sessions = new Set<string | undefined>();
+  // A value takes at least two bytes, so most batches are too short to need a count.
+  const isCounted = bytes.length > 2 * MAX_BATCH_VALUES;
+  let values = 0;
   let tickStart = 0;
   for (const next of found) {
     if (next.start - tickStart >= TICK_BYTES) {
@@ -71,6 +77,12 @@ export async function readEvents(
       events.push(parse(next));
     } catch (error) {
       throw toRejection(error, { index: events.length, line: next.line });
+    }
+    if (isCounted) values += countJsonValues(events.at(-1)?.json ?? '');
+    if (values > MAX_BATCH_VALUES) {
+      throw tooLarge(`the batch has more than ${MAX_BATCH_VALUES} JSON values`, {
+        code: 'too-many-values',
+      });
     }
     sessions.add(events.at(-1)?.event.session);
     if (sessions.size > bounds.maxSessions) throw tooManySessions(bounds);

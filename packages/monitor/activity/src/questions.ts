@@ -1,6 +1,6 @@
 // Reads the calls in which an agent asks a person, with the answers in their results.
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf, ignoreErrors } from '@aepkit/utils';
+import { elementsOf, tryParseJson } from '@aepkit/utils';
 
 import { memberAt, stringAt } from './activity.js';
 import { findResultText, findString } from './payloads.js';
@@ -29,7 +29,7 @@ export function findQuestions(
   }
 
   // Codex and Gemini CLI have JSON in a string.
-  const parsed = ignoreErrors(() => JSON.parse(text) as JsonValue);
+  const parsed = tryParseJson(text);
   const answers = memberAt(result, 'answers') ?? memberAt(parsed, 'answers');
   return listed.map((entry, index) => ({
     question: stringAt(findString(entry, 'question')),

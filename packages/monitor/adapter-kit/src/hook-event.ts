@@ -161,7 +161,7 @@ export interface CallContext {
   /** Id of the subagent that called the hook. */
   readonly subagent: string | undefined;
   /** Whether parts of the payload were too large to read. Digests would be wrong then. */
-  readonly isOversized: boolean;
+  readonly isOversized?: boolean;
 }
 
 /** Lowers an Event of a mapping to its capture level. */
@@ -177,7 +177,8 @@ export function recordEvent(
   const fields = event.fields === undefined ? undefined : withoutContent(event.fields);
   const input = { type, data, subject, prompt, fields };
   const payload = lowerCall(event, input, options);
-  const hasDigests = !context.isOversized && (tool === undefined || !writesSecretFile(tool));
+  const hasDigests =
+    context.isOversized !== true && (tool === undefined || !writesSecretFile(tool));
   const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
 
   return defined({

@@ -1,4 +1,11 @@
-import { countJsonValues, endOfString, ignoreErrors, type JsonLimits, type JsonValue, tryParseJson } from '@aepkit/utils';
+import {
+  countJsonValues,
+  endOfString,
+  ignoreErrors,
+  type JsonLimits,
+  type JsonValue,
+  tryParseJson,
+} from '@aepkit/utils';
 
 import { AdapterError } from './errors.js';
 

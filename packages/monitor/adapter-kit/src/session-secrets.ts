@@ -6,9 +6,9 @@ export interface SessionRedactor extends Redactor, Partial<Pick<RememberingRedac
   remembering?(memory?: SecretMemory): SessionRedactor;
 }
 
-/** Returns the name of a session in {@link SessionSecrets}. */
-export function secretsKey(session: string, stranger = ''): string {
-  return `${stranger}\n${session}`;
+/** Returns the name of a session in {@link SessionSecrets}: for the owner, its id. */
+export function secretsKey(session: string, stranger?: string): string {
+  return stranger === undefined ? session : `${stranger}\n${session}`;
 }
 
 /** Returns options whose redactor knows the secrets that were found in a session. */

@@ -4,6 +4,7 @@ import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
 import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
+import { countJsonValues } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { findAccounts } from './accounts.js';
@@ -306,10 +307,7 @@ async function listFolder(
 
 /** Maximum size of the JSON files of one session in bytes. They are parsed whole. */
 const MAX_DOCUMENT_BYTES = 67_108_864;
-/**
- * Maximum number of commas and opening brackets in them. Each can stand for a value of 60 bytes in
- * memory. If `JSON.parse` exceeds the memory limit of a thread, the whole process ends.
- */
+/** Maximum number of values in them. */
 const MAX_DOCUMENT_VALUES = 4_000_000;
 
 /** Returns the rows of a query. The agent may write to its database meanwhile. */
@@ -344,21 +342,9 @@ async function documentsBeside(path: string): Promise<readonly unknown[]> {
       throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
     }
     if (!stats.isFile()) continue;
-    const content = await readFile(file);
-    values += countValues(content);
-    if (values > MAX_DOCUMENT_VALUES) {
-      throw new RangeError(`the session has more than ${MAX_DOCUMENT_VALUES} values`);
-    }
-    documents.push(JSON.parse(content.toString()));
+    const text = await readFile(file, 'utf8');
+    values += countJsonValues(text, { maxValues: MAX_DOCUMENT_VALUES - values });
+    documents.push(JSON.parse(text));
   }
   return documents;
-}
-
-/** Returns an upper bound for the values inside a JSON text. Characters in strings count, too. */
-function countValues(json: Buffer): number {
-  let count = 0;
-  for (const byte of Buffer.from(',[{')) {
-    for (let at = json.indexOf(byte); at >= 0; at = json.indexOf(byte, at + 1)) count += 1;
-  }
-  return count;
 }

@@ -3,8 +3,12 @@ import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 import { isLoopbackHost } from '@aepkit/access';
+import { parseBoundedJson } from '@aepkit/utils';
 
 import type { FetchInit, FetchResponse } from './client/client.js';
+
+/** A response with diffs can have a value for each of millions of short lines. */
+const LIMITS = { maxValues: 4_000_000 };
 
 /** 80 MiB. The largest response is a page of an export, whose last Event can have 64 MiB. */
 const MAX_RESPONSE_BYTES = 83_886_080;
@@ -48,7 +52,7 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
     status: response.statusCode ?? 500,
     headers: response.headers,
     body,
-    json: () => Promise.resolve(body.toString()).then((text): unknown => JSON.parse(text)),
+    json: () => Promise.resolve(body.toString()).then((text) => parseBoundedJson(text, LIMITS)),
   };
 }
 

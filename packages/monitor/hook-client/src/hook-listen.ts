@@ -1,7 +1,7 @@
 // Fetches the messages of the collector for a plugin, with one long poll for each session.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ownString } from '@aepkit/utils';
+import { ownString, parseBoundedJson } from '@aepkit/utils';
 
 import { type HookRequest, postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
@@ -50,5 +50,5 @@ export async function poll(
   if (!target.isOwn) return undefined;
   const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, ...options };
   const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, RETRY_MS);
-  return (JSON.parse(body) as { readonly message?: unknown }).message;
+  return (parseBoundedJson(body) as { readonly message?: unknown }).message;
 }

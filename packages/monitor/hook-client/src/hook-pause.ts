@@ -1,4 +1,6 @@
 // Waits at an armed pause point: see `protocol/pause-point.ts`.
+import { parseBoundedJson } from '@aepkit/utils';
+
 import { postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
 import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
@@ -25,7 +27,7 @@ export async function waitAtPausePoint(
     const approvalWaitMs = await findWaitMs(agent);
     const request = { type: TICKET_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;
     const { body } = await postHook(target, request, TICKET_MS);
-    return JSON.parse(body) as PauseResponse;
+    return parseBoundedJson(body) as unknown as PauseResponse;
   } catch (error) {
     report(error);
     return { verdict: 'go' };

@@ -26,7 +26,7 @@ import {
   SpoolError,
   type SpoolLine,
 } from '@aepkit/spool';
-import { defined } from '@aepkit/utils';
+import { defined, parseBoundedJson } from '@aepkit/utils';
 
 import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
@@ -189,7 +189,7 @@ interface ApprovalResponse {
 
 /** Prints the decision for the agent, if the response of the collector has one. */
 export async function printOutput({ agent, payload }: HookCall, response: string): Promise<void> {
-  const { held: outcome, decision } = JSON.parse(response) as ApprovalResponse;
+  const { held: outcome, decision } = parseBoundedJson(response) as ApprovalResponse;
   // Only a clear `allow` or `deny` may reach the agent.
   const isClear = decision?.behavior === 'allow' || decision?.behavior === 'deny';
   if (outcome !== 'answered' || !isClear) {

@@ -1,6 +1,8 @@
 // A question of an agent outlasts a collector that is busy or restarts.
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { parseBoundedJson } from '@aepkit/utils';
+
 import { exitWithParent } from './exit-with-parent.js';
 import { type HookRequest, postHook, StatusError } from './hook-post.js';
 import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js';
@@ -69,7 +71,7 @@ async function findTargetAgain({ agent, target }: HookCall): Promise<HookTarget>
 }
 
 function isStopping(response: string): boolean {
-  return response !== '' && (JSON.parse(response) as { held?: unknown }).held === STOPPING;
+  return response !== '' && (parseBoundedJson(response) as { held?: unknown }).held === STOPPING;
 }
 
 /** A collector that starts or stops, or the proxy before it, responds with a server error. */

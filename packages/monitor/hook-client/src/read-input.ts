@@ -1,4 +1,4 @@
-import { ignoreErrors } from '@aepkit/utils';
+import { tryParseJson } from '@aepkit/utils';
 
 /** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
 const MAX_HOOK_BYTES = 67_108_864;
@@ -49,5 +49,5 @@ export async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
 }
 
 function isJson(bytes: Buffer): boolean {
-  return ignoreErrors<unknown>(() => JSON.parse(bytes.toString())) !== undefined;
+  return tryParseJson(bytes.toString()) !== undefined;
 }

@@ -1,14 +1,14 @@
 // An empty span takes two bytes in a body, and some hundred once it is decoded. So a body is
 // counted first, which allocates nothing.
-import { endOfString } from '@aepkit/utils';
+import { JsonLimitError, type JsonValue, parseBoundedJson } from '@aepkit/utils';
 import protobuf from 'protobufjs';
 
 import { OtlpError } from './errors.js';
 
 /** Enough for a usual batch of 512 spans with 128 attributes each. */
 const MAX_MESSAGES = 200_000;
-/** JSON has no schema, so its containers and commas are counted. */
-const MAX_JSON_PARTS = 2 * MAX_MESSAGES;
+/** JSON has no schema, so all of its values are counted. */
+const MAX_JSON_VALUES = 2 * MAX_MESSAGES;
 /** The limit of protobufjs. It also bounds the recursion of those who read the result. */
 const MAX_DEPTH = 100;
 
@@ -41,31 +41,13 @@ export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void
   walk(type, bytes.length, 1);
 }
 
-/** Throws {@link OtlpError} if a JSON text exceeds the limits. */
-export function checkJsonParts(text: string): void {
-  let parts = 0;
-  let depth = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    switch (text[at]) {
-      case '"':
-        at = endOfString(text, at);
-        break;
-      case '{':
-      case '[':
-        depth += 1;
-        parts += 1;
-        break;
-      case '}':
-      case ']':
-        depth -= 1;
-        break;
-      case ',':
-        parts += 1;
-        break;
-      default:
-    }
-    if (depth > MAX_DEPTH) throw tooDeep();
-    if (parts > MAX_JSON_PARTS) throw tooManyParts();
+/** Throws {@link OtlpError} if the text exceeds the limits, and SyntaxError if it is not JSON. */
+export function parseOtlpJson(text: string): JsonValue {
+  try {
+    return parseBoundedJson(text, { maxValues: MAX_JSON_VALUES, maxDepth: MAX_DEPTH });
+  } catch (error) {
+    if (!(error instanceof JsonLimitError)) throw error;
+    throw error.code === 'too-deep' ? tooDeep() : tooManyParts();
   }
 }
 

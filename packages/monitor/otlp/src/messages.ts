@@ -1,7 +1,7 @@
 // Both encodings of OTLP have the same messages. Only ids differ: hex in JSON, bytes in protobuf.
 import { isObject } from '@aepkit/utils';
 
-import { checkJsonParts, checkProtobufParts } from './count-parts.js';
+import { checkProtobufParts, parseOtlpJson } from './count-parts.js';
 import { OtlpError } from './errors.js';
 import { findType, type MessageName } from './schema.js';
 
@@ -40,8 +40,7 @@ export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: En
   try {
     if (encoding === 'json') {
       const text = new TextDecoder().decode(bytes);
-      checkJsonParts(text);
-      const message: unknown = JSON.parse(text);
+      const message = parseOtlpJson(text);
       return /"(?:resource|scope)_spans"/.test(text) ? toCamelCase(message) : message;
     }
     const type = findType(name);

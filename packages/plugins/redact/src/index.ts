@@ -1,6 +1,6 @@
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
-import { createRedactor, type RedactorOptions } from '@aepkit/redaction';
+import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 
 import { Pipeline } from './pipeline.js';
 import { pickRedactionValues, settings } from './settings.js';
@@ -11,6 +11,13 @@ export interface Redaction {
   values(): RedactionValues;
   /** Calls `apply` before new values take effect. If it rejects, the old ones stay in force. */
   onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
+  /** The secrets that plugins have found so far, by session id. They are only ever in memory. */
+  readonly secrets: SessionSecrets;
+  /**
+   * Removes the secrets from text of a session that is about to leave the endpoint, whatever level
+   * it was stored at. Home folders and personal data stay.
+   */
+  hideSecrets(text: string, session: string): string;
 }
 
 /** The service that gives a plugin the {@link Redaction} settings. */
@@ -33,9 +40,20 @@ export const redactPlugin = definePlugin({
     const listeners: Parameters<Redaction['onChange']>[0][] = [];
     let current = pickRedactionValues(values);
     let options = loadOptions(current);
+    let redactor = createRedactor(options);
+    const secrets = new SessionSecrets();
     host.provide(REDACTION, {
       values: () => current,
       onChange: (apply) => void listeners.push(apply),
+      secrets,
+      hideSecrets(text, id) {
+        // Any sender can write this text, so what is found in it goes into a copy of the memory.
+        const session = redactor.remembering();
+        for (const secret of secrets.of(id).values()) session.memory.add(secret);
+        const hidden = session.find(text).filter(({ kind }) => kind === 'secret');
+        const kept = hidden.map(({ start }, index) => text.slice(hidden[index - 1]?.end, start));
+        return [...kept, text.slice(hidden.at(-1)?.end)].join('[REDACTED:secret]');
+      },
     });
 
     const pipeline = new Pipeline({
@@ -62,6 +80,7 @@ export const redactPlugin = definePlugin({
         for (const apply of listeners) await apply(next);
         current = next;
         options = nextOptions;
+        redactor = createRedactor(options);
       },
       close: () => pipeline.close(),
     };

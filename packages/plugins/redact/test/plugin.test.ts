@@ -73,3 +73,15 @@ it('redact-at ingest keeps the secrets of a full Event out of the store [B-150]'
   expect(JSON.stringify(endpoint.events)).not.toMatch(SECRETS);
   expect((await replay(endpoint)).join()).not.toMatch(SECRETS);
 });
+
+it.each(['ingest', 'fan-out'] as const)(
+  'redact-at %s removes a secret that an earlier Event of the session has named',
+  async (at) => {
+    await using endpoint = await start(at);
+    const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+    const body = [call(0, 'PASSWORD=tiger-42 make'), call(1, 'login admin tiger-42')].join('\n');
+    await endpoint.call('POST /events', { body, headers });
+    const [, later] = await replay(endpoint, 'capture=redacted');
+    expect(later).toContain('login admin [REDACTED:secret]');
+  },
+);

@@ -305,7 +305,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     secret: [
       "await page.getByLabel('Password').fill('⟦a b⟧');",
       "page.getByRole('textbox', { name: 'Password' }).fill('⟦swordfish⟧')",
-      'page.fill(\'input[type="password"]\', \'⟦swordfish⟧\')',
+      "page.fill('input[type=\"password\"]', '⟦swordfish⟧')",
       'driver.find_element(By.ID, "password").send_keys("⟦swordfish⟧")',
     ],
     harmless: ["page.getByLabel('Password').fill(password)", "page.fill('#user', 'kim')"],

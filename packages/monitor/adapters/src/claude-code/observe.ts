@@ -1,7 +1,7 @@
 // Claude Code keeps a status file for each of its processes. It is not documented, so anything
 // unexpected in it means "unknown".
 import { type Observation, type Observe, own, ownString, UNKNOWN } from '@aepkit/adapter-kit';
-import { ignoreErrors, isCount } from '@aepkit/utils';
+import { isCount, tryParseJson } from '@aepkit/utils';
 
 /** By the `status` of the file. With `shell`, only a command in the background still runs. */
 const STATES = new Map<unknown, Observation['state']>([
@@ -17,7 +17,7 @@ export const observe: Observe = (sources) => {
   const text = pid === undefined ? undefined : sources.readFile(`sessions/${pid}.json`);
   if (text === undefined) return UNKNOWN;
 
-  const file = ignoreErrors<unknown>(() => JSON.parse(text));
+  const file = tryParseJson(text);
   // After `/clear` or `/resume`, the file is about another session.
   if (ownString(file, 'sessionId') !== session) return UNKNOWN;
   const state = STATES.get(own(file, 'status'));

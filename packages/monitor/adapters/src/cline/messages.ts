@@ -6,11 +6,11 @@ import {
   own,
   ownCount,
   ownString,
+  parseEmbedded,
   type SessionCalls,
   thinkingText,
 } from '@aepkit/adapter-kit';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
 
 /**
  * Returns what a person has typed. Undefined for results of tools, and for reminders that Cline
@@ -86,7 +86,7 @@ function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
  */
 function toResults(output: JsonValue | undefined): JsonValue | undefined {
   const isJson = typeof output === 'string' && output.startsWith('{"query":');
-  const result = isJson ? ignoreErrors(() => JSON.parse(output) as JsonValue) : output;
+  const result = isJson ? parseEmbedded(output) : output;
   return result !== undefined && own(result, 'query') !== undefined ? [result] : output;
 }
 

@@ -1,6 +1,6 @@
 // Nothing here is documented by Codex, so anything unexpected means "unknown".
 import { firstString, type Observe, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
-import { ignoreErrors } from '@aepkit/utils';
+import { tryParseJson } from '@aepkit/utils';
 
 /**
  * Says what Codex does, from its transcript and its commands. Read by the collector. Neither shows
@@ -19,6 +19,6 @@ function readName(sources: Sources): string | undefined {
   const start = index.lastIndexOf(`{"id":"${sources.session}"`);
   const end = index.indexOf('\n', start);
   if (start < 0 || end < 0) return undefined;
-  const line = ignoreErrors<unknown>(() => JSON.parse(index.slice(start, end)));
+  const line = tryParseJson(index.slice(start, end));
   return firstString(line, 'thread_name');
 }

@@ -1,7 +1,6 @@
 // Reads tool calls from single lines of a Codex transcript.
-import { objects, own, ownString } from '@aepkit/adapter-kit';
+import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
 
 /** A call of a tool, with the name and input that hooks report. */
 export interface ToolUse {
@@ -118,7 +117,5 @@ export function isRejection(output: JsonValue): boolean {
 
 /** Arguments and some outputs are JSON in a string. Any other string stays as it is. */
 function parseIfJson(text: JsonValue | undefined): JsonValue {
-  return typeof text === 'string'
-    ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text)
-    : (text ?? null);
+  return typeof text === 'string' ? (parseEmbedded(text) ?? text) : (text ?? null);
 }

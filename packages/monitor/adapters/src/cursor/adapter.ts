@@ -11,12 +11,13 @@ import {
   messageEvent,
   own,
   ownNumber,
+  parseEmbedded,
   promptEvent,
   toJsonValue,
   usageEvent,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf, ignoreErrors } from '@aepkit/utils';
+import { elementsOf } from '@aepkit/utils';
 
 /** Name of the agent on every Event, and in its own Event types: `x.cursor.…`. */
 export const AGENT = 'cursor';
@@ -141,7 +142,7 @@ function completeCall(call: HookCall): HookEvent {
 /** The output of a tool is JSON in a string. */
 function parseOutput(output: JsonValue): JsonValue {
   if (typeof output !== 'string') return output;
-  return ignoreErrors(() => toJsonValue(JSON.parse(output))) ?? output;
+  return toJsonValue(parseEmbedded(output) ?? output);
 }
 
 function failCall(call: HookCall): HookEvent {

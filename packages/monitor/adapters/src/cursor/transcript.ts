@@ -12,7 +12,7 @@ import {
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
+import { tryParseJson } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 
@@ -27,7 +27,7 @@ export const transcript: TranscriptFormat = {
 
 function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptReader {
   const session = /([^\\/]+)\.jsonl$/.exec(path)?.[1];
-  const trust = ignoreErrors<unknown>(() => JSON.parse(trustFile));
+  const trust = tryParseJson(trustFile);
   const cwd = ownString(trust, 'workspacePath');
   let lines = 0;
   let time = 0;

@@ -14,14 +14,14 @@ import {
   objects,
   own,
   ownString,
+  parseEmbedded,
   permissionAnswer,
   permissionPrompt,
   promptEvent,
   questionAnswers,
   questionFields,
 } from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
+import type { JsonObject } from '@aepkit/envelope';
 
 /** Name of the agent on every Event, and in its own Event types: `x.kimi-code.…`. */
 export const AGENT = 'kimi-code';
@@ -168,7 +168,7 @@ function ask(call: HookCall): readonly HookEvent[] {
 function takeAnswers(call: HookCall): readonly HookEvent[] {
   const input = readQuestions(call);
   if (input === undefined) return [];
-  const output = ignoreErrors(() => JSON.parse(call.text('tool_output') ?? '') as JsonValue);
+  const output = parseEmbedded(call.text('tool_output') ?? '');
   // Long answers are cut, and are not valid JSON then. The end of the call closes their request.
   if (output === undefined) return [];
 

@@ -1,6 +1,6 @@
 // Nothing here is documented by Kimi Code, so anything unexpected means "unknown".
 import { firstString, type Observe, own, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
-import { ignoreErrors } from '@aepkit/utils';
+import { tryParseJson } from '@aepkit/utils';
 
 /** Finds the folder of a workspace in the absolute path of one of its sessions. */
 const WORKSPACE = /[\\/]sessions[\\/](\w[^\\/]*)[\\/][^\\/]+$/;
@@ -36,5 +36,5 @@ function findWorkspace(sources: Sources): string | undefined {
 }
 
 function parse(json = ''): unknown {
-  return ignoreErrors<unknown>(() => JSON.parse(json));
+  return tryParseJson(json);
 }

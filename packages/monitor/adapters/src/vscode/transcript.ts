@@ -9,7 +9,7 @@ import {
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, parseBoundedJson } from '@aepkit/utils';
 
 import { AGENT, USER_FOLDERS } from './adapter.js';
 
@@ -35,7 +35,7 @@ function parseHeader(line: JsonValue, workspace: string): SessionHeader {
 
 /** Returns the path in `{ "folder": "file:///c%3A/shop" }`. Throws for any other text. */
 function parseFolder(workspace: string): string {
-  const url = ownString(JSON.parse(workspace), 'folder') ?? '';
+  const url = ownString(parseBoundedJson(workspace), 'folder') ?? '';
   return decodeURIComponent(new URL(url).pathname).replace(/^\/(?=[a-z]:)/i, '');
 }
 

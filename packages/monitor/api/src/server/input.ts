@@ -1,5 +1,5 @@
 // Reads the parameters and the body of a request.
-import { ignoreErrors, isObject } from '@aepkit/utils';
+import { isObject, tryParseJson } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
@@ -65,7 +65,7 @@ export function createBodyReader(contract: Contract): InputReader {
 
   return async (c) => {
     const text = await readText(c.req.raw, maxBodyBytes);
-    const body = ignoreErrors((): unknown => JSON.parse(text));
+    const body = tryParseJson(text);
     if (!isObject(body)) {
       throw new RouteError(400, 'invalid-body', 'the body must be a JSON object');
     }

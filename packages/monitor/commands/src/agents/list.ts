@@ -7,6 +7,7 @@ import { escapeText, EXIT, paint, resolveEndpoint } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import { collectorLog, isListening } from '@aepkit/hook-client';
 import { formatCount } from '@aepkit/utils';
+import { responseObject } from '@aepkit/utils/http';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
@@ -98,7 +99,7 @@ async function findCollectorStatus(context: MonitorContext): Promise<CollectorSt
       redirect: 'error',
     });
     // A collector that wants a token answers with an error, in JSON as well.
-    const { role } = (await response.json()) as { readonly role?: unknown };
+    const { role } = await responseObject(response);
     if (role === 'relay') return { address: url, answers: true, relay: true };
     return { address: url, answers: true };
   } catch {

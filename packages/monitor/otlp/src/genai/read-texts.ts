@@ -9,7 +9,7 @@ import {
   ownString,
 } from '@aepkit/utils';
 
-import { checkJsonParts } from '../count-parts.js';
+import { parseOtlpJson } from '../count-parts.js';
 import type { Span } from '../span.js';
 import { DETAIL_EVENTS, FLAT_PROMPTS, type Meaning, NAMES } from './names.js';
 
@@ -38,10 +38,7 @@ export function findString(attributes: JsonObject, meaning: Meaning): string | u
 /** Senders put JSON into strings. Returns any other value as it is. */
 export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefined {
   if (typeof value !== 'string') return value;
-  const parsed = ignoreErrors(() => {
-    checkJsonParts(value);
-    return JSON.parse(value) as JsonValue;
-  });
+  const parsed = ignoreErrors(() => parseOtlpJson(value));
   return parsed ?? value;
 }
 

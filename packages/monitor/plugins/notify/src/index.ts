@@ -8,6 +8,7 @@ import {
   type SettingsControl,
 } from '@aepkit/plugin';
 import { API, DECISIONS, NOTIFY } from '@aepkit/plugin-core';
+import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
 import type { Channel } from './channel.js';
@@ -35,15 +36,15 @@ export const CHANNELS = defineService<Channels>('@aepkit/plugin-notify/channels'
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
-  needs: { api: API, history: HISTORY, decide: DECISIONS, control: SETTINGS },
+  needs: { api: API, history: HISTORY, decide: DECISIONS, control: SETTINGS, redaction: REDACTION },
   provides: [NOTIFY, CHANNELS],
   check: checkNotifySettings,
   doctor: checkTopicReaders,
-  async setup(host, values, { api, history, decide, control }) {
+  async setup(host, values, { api, history, decide, control, redaction }) {
     const sent = await SentLog.load(host);
     const lists: (() => readonly Channel[])[] = [];
     const listAdded = (): readonly Channel[] => lists.flatMap((list) => list());
-    const parts = { history, decide, sent, log: host.log, listAdded };
+    const parts = { history, redaction, decide, sent, log: host.log, listAdded };
     let current = values;
     let notifier = new Notifier(current, parts);
 

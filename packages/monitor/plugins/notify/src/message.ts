@@ -12,6 +12,7 @@ import {
 import { AGENTS } from '@aepkit/agents';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+import type { Redaction } from '@aepkit/plugin-redact';
 import { leavesSandbox, SANDBOX_WARNING, toMarkedString } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { cutText } from '@aepkit/utils';
@@ -46,6 +47,8 @@ export interface Message {
 
 /** A phone shows about this much of a notification. */
 const MAX_CHARS = 300;
+/** A secret that begins in the part that is shown may end much later. */
+const MAX_SEARCHED_CHARS = 16_384;
 const MAX_LINES = 5;
 const MAX_NAME_CHARS = 60;
 
@@ -56,13 +59,18 @@ export function createMessage(reason: Message['reason'], title: string, text: st
 
 /** Returns the message for a trigger, and the ids of the options that its buttons may choose. */
 export async function composeMessage(
-  history: Pick<History, 'event'>,
+  {
+    history,
+    redaction,
+  }: { readonly history: Pick<History, 'event'>; readonly redaction: Redaction },
   trigger: Trigger,
   values: { readonly 'notify-text': boolean },
 ) {
   const { reason, activity, name } = trigger;
   const agent = await findAgentTitle(activity.agent);
-  const session = shortenName(name ?? toOverview(activity, Date.now()).name);
+  // A notification passes through other people's servers, even if the history is stored at `full`.
+  const hide = (text: string): string => redaction.hideSecrets(text, activity.session);
+  const session = shortenName(hide(name ?? toOverview(activity, Date.now()).name));
   const {
     titleEnd,
     action,
@@ -74,7 +82,7 @@ export async function composeMessage(
   } = await readDetails(history, trigger);
 
   const whole = values['notify-text'] ? content : '';
-  const beginning = cutText(whole, MAX_CHARS);
+  const beginning = cutText(hide(cutText(whole, MAX_SEARCHED_CHARS)), MAX_CHARS);
   const mark = reason === 'asks-you' ? toMarkedString : visibleText;
   // Codes for invisible characters make the text longer again.
   const visible = mark(beginning);

@@ -6,6 +6,7 @@ import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Announcement, Decide } from '@aepkit/plugin-core';
+import type { Redaction } from '@aepkit/plugin-redact';
 import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
@@ -28,6 +29,7 @@ const ATTEMPTS_MS = [0, 5000, 60_000];
 /** Dependencies of the collector that {@link Notifier} needs. */
 interface NotifierDeps {
   readonly history: History;
+  readonly redaction: Redaction;
   readonly decide: Decide;
   readonly sent: SentLog;
   readonly log: Log;
@@ -156,7 +158,7 @@ export class Notifier {
   async #notify(trigger: Trigger): Promise<void> {
     if (await this.#repeatsQuestion(trigger)) return;
     if (!(await this.#waitUntilDue(trigger))) return;
-    const { message, options } = await composeMessage(this.#deps.history, trigger, this.#values);
+    const { message, options } = await composeMessage(this.#deps, trigger, this.#values);
     const [publicUrl] = this.#values['public-url'];
     const url =
       publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);

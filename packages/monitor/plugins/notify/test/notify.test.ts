@@ -439,3 +439,19 @@ it('a test needs the owner, follows no redirect, and reports each failure withou
   });
   expect(await configure({ 'notify-quiet': 'night' })).toMatchObject({ error: 'invalid-value' });
 });
+
+it('a notification has no secret of its session, even at the level full, and then no Allow', async () => {
+  await useWebhook({ 'notify-text': true, capture: 'full' });
+  const first = ask('full', 'DB_PASSWORD=tiger-42 make');
+  const named = (await server.next()).json;
+  await press(named.buttons[0]);
+  await first;
+
+  const second = ask('full', 'login admin tiger-42');
+  const { text, buttons } = (await server.next()).json;
+  expect(named.text + text).not.toContain('tiger');
+  expect(text).toContain('login admin [REDACTED:secret]');
+  expect(buttons.map(({ label }) => label)).toEqual(['Deny']);
+  await press(buttons[0]);
+  await second;
+});

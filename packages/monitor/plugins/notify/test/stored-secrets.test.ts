@@ -2,6 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { apiPlugin, auditPlugin, historyApiPlugin, settingsPlugin } from '@aepkit/plugin-core';
+import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
@@ -13,7 +14,14 @@ async function start() {
   onTestFinished(() => dir.remove());
   const config = dir.file('config.toml');
   await writeFile(config, '', { mode: 0o600 });
-  const plugins = [apiPlugin, auditPlugin, settingsPlugin, historyApiPlugin, notifyPlugin];
+  const plugins = [
+    apiPlugin,
+    auditPlugin,
+    settingsPlugin,
+    historyApiPlugin,
+    redactPlugin,
+    notifyPlugin,
+  ];
   const endpoint = await startPlugins(plugins, { store: historyStore, sources: { config } });
   onTestFinished(() => endpoint.close());
   return {

@@ -2,6 +2,7 @@
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { notifyPlugin } from '@aepkit/plugin-notify';
+import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { openPairingLink } from '@aepkit/testkit/browser-keys';
@@ -17,7 +18,14 @@ let service: PushService;
 let endpoint: TestEndpoint;
 
 async function start(): Promise<void> {
-  const plugins = [apiPlugin, browserKeysPlugin, historyApiPlugin, notifyPlugin, webPushPlugin];
+  const plugins = [
+    apiPlugin,
+    browserKeysPlugin,
+    historyApiPlugin,
+    redactPlugin,
+    notifyPlugin,
+    webPushPlugin,
+  ];
   const settings = {
     data: data.path,
     'public-url': [ORIGIN],

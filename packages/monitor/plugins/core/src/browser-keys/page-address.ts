@@ -1,5 +1,5 @@
 import type { OwnerToken } from '@aepkit/access/owner-token';
-import { resolveBelow } from '@aepkit/utils/http';
+import { resolveBelow, responseObject } from '@aepkit/utils/http';
 
 const TIMEOUT_MS = 5000;
 
@@ -17,7 +17,7 @@ export async function pageAddress({
     redirect: 'error',
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  const { path } = (await response.json()) as { readonly path?: unknown };
+  const { path } = await responseObject(response);
   if (typeof path !== 'string') throw new Error(`the collector answered ${response.status}`);
   return resolveBelow(url, path);
 }

@@ -23,7 +23,7 @@ import {
   writeCommandSettings,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
-import { type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
+import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { defined } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
@@ -66,6 +66,8 @@ export interface HookServerDeps {
   readonly data: string;
   readonly limits: BatchLimits;
   readonly agents: readonly Agent[];
+  /** Shared by all adapters and threads, and kept when the settings change. */
+  readonly secrets: SessionSecrets;
   readonly startCommand: (() => Promise<CommandSettings['start']>) | undefined;
 }
 
@@ -97,9 +99,7 @@ export class HookServer {
   readonly #targets: ControlTargets;
   readonly #approvals: Approvals;
   readonly #reconciler: Reconciler;
-  /** Shared by all adapters and threads, and kept when the settings change. */
-  readonly #secrets = new SessionSecrets();
-  readonly #largeCalls = new LargeCalls(this.#secrets);
+  readonly #largeCalls: LargeCalls;
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
   #pauseController = NEVER_PAUSE;
@@ -112,7 +112,8 @@ export class HookServer {
     const adapters = this.#adapters;
     this.#deps = deps;
     this.values = values;
-    this.#adapterOptions = loadAdapterOptions(values, this.#secrets);
+    this.#largeCalls = new LargeCalls(deps.secrets);
+    this.#adapterOptions = loadAdapterOptions(values, deps.secrets);
     this.redaction = redactorOptions(values);
     this.#createAdapters();
     this.#lastCalls = new LastCalls(history);
@@ -123,7 +124,12 @@ export class HookServer {
       history,
       hub,
       parseLarge: async (agent, json, caller) => {
-        const call = { agent, json, options: { stranger: strangerOf(caller) }, settings: this.values };
+        const call = {
+          agent,
+          json,
+          options: { stranger: strangerOf(caller) },
+          settings: this.values,
+        };
         return (await this.#largeCalls.read(call, caller)).record;
       },
       onRejected: (agent, code, caller) => {
@@ -352,7 +358,7 @@ export class HookServer {
    * force.
    */
   async reload(values: HookValues): Promise<void> {
-    const options = loadAdapterOptions(values, this.#secrets);
+    const options = loadAdapterOptions(values, this.#deps.secrets);
     const redaction = redactorOptions(values);
     await this.#informCommands(values);
     this.values = values;

@@ -312,8 +312,8 @@ export function createHookIngest({
     // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
     const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
     if (parseLarge === undefined || json.length <= LARGE_RECORD_CHARS) {
- return adapter.parse(record, { stranger: strangerOf(caller) });
-}
+      return adapter.parse(record, { stranger: strangerOf(caller) });
+    }
     return await parseLarge(adapter.agent, json, caller);
   };
 

@@ -80,7 +80,7 @@ export const hooksPlugin = definePlugin({
     const startCommand = program?.startCommand;
     const limits = toBatchLimits(values);
     const server = new HookServer(
-      { host, history, data, limits, agents, startCommand },
+      { secrets: redaction.secrets, host, history, data, limits, agents, startCommand },
       { ...values, ...redaction.values() },
     );
     await server.load();

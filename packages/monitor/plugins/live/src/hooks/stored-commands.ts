@@ -1,4 +1,4 @@
-import { type AdapterOptions, secretsKey } from '@aepkit/adapter-kit';
+import type { AdapterOptions } from '@aepkit/adapter-kit';
 import { type WireEvent, wireEvent } from '@aepkit/envelope';
 import { lowerData } from '@aepkit/taxonomy';
 import { ceilingOf, lowerLevel, resolveCeilings } from '@aepkit/taxonomy/producer';
@@ -22,7 +22,7 @@ export function lowerCommand(command: WireEvent, options: AdapterOptions): WireE
   // A command is invalid without its payload (AEP-0004 §5), so `none` counts as `metadata`.
   const lowered = lowerData(type, data, level === 'none' ? 'metadata' : level, {
     agent,
-    redactor: redactor?.remembering?.(secrets?.of(secretsKey(session))) ?? redactor,
+    redactor: redactor?.remembering?.(secrets?.of(session)) ?? redactor,
     maxBytes: MAX_CONTENT_BYTES,
   });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return command;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 
 import type { CallServer } from '@aepkit/adapter-kit';
-import { ignoreErrors, own } from '@aepkit/utils';
+import { own, tryParseJson } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
 /** Longest life of a connection, in milliseconds. */
@@ -27,7 +27,7 @@ export async function withServer<T>(
     socket.on('error', reject).on('close', () => reject(new Error('the connection has ended')));
   });
   socket.on('message', (data: Buffer) => {
-    const message = ignoreErrors<unknown>(() => JSON.parse(data.toString()));
+    const message = tryParseJson(data.toString());
     // The requests of the server have ids, too.
     if (own(message, 'method') === undefined) responses.get(own(message, 'id'))?.(message);
   });

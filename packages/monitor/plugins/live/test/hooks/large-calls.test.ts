@@ -1,5 +1,6 @@
 import { adapter as definition } from '@aepkit/adapters/claude-code';
 import { captureOptions } from '@aepkit/hook-client/protocol';
+import { SessionSecrets } from '@aepkit/redaction';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { LARGE_CALL_BYTES, LargeCalls } from '../../src/hooks/large-calls.js';
@@ -20,7 +21,7 @@ it('a large step of a transcript is redacted in a thread, with the same result',
   const payload = { session_id: 's', hook_event_name: 'UserPromptSubmit', prompt };
   const expected = adapter.read(payload, { time: 1000 });
   const read = vi.spyOn(adapter, 'read');
-  const calls = new LargeCalls();
+  const calls = new LargeCalls(new SessionSecrets());
   onTestFinished(() => calls.close());
 
   const reading = { adapter, caller: FROM_TRANSCRIPTS.principal, settings, options: {} };

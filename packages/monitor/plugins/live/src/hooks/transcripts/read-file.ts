@@ -26,7 +26,7 @@ import type { LeftOutReason } from '@aepkit/api';
 import { isInFolder } from '@aepkit/config/folders';
 import { EnvelopeError } from '@aepkit/envelope';
 import type { Redactor } from '@aepkit/redaction';
-import { ignoreErrors, ownString } from '@aepkit/utils';
+import { ownString, tryParseJson } from '@aepkit/utils';
 
 import {
   advanceCheckpoint,
@@ -137,7 +137,7 @@ async function* convertLines(
 }
 
 function isJson(text: string): boolean {
-  return ignoreErrors(() => JSON.parse(text) as unknown) !== undefined;
+  return tryParseJson(text) !== undefined;
 }
 
 /** The steps of one line, and the version of the agent that wrote it. */
