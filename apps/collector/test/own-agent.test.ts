@@ -9,6 +9,7 @@ import type { Emitter, Session } from '@aepkit/emitter';
 import type { AgentKey } from '@aepkit/emitter/agent-key';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -86,7 +87,7 @@ it('the agent key is private, and can neither answer, read, become the owner nor
     return (await fetch(collector.url + path, init)).status;
   };
   const call = { session_id: 'of-hooks', hook_event_name: 'SessionStart' };
-  await request('POST', '/hooks/claude-code', call, await ownerToken());
+  await fetchAsHook(`${collector.url}/hooks/claude-code`, { body: JSON.stringify(call) });
   const forged = createEvent('run.started', 'of-hooks', { seq: 9, run: 'r' });
   expect({
     read: await request('GET', '/api/sessions'),
@@ -113,6 +114,24 @@ it('a question can be answered after the collector has restarted on another port
   const token = await ownerToken();
   await expect.poll(() => respond(session, { text: 'main' }, token)).toEqual({ type: 'sent' });
   expect(await decision).toEqual({ outcome: 'answered', text: 'main' });
+});
+
+it('a program sends the real text of its question again after the collector has restarted', async () => {
+  const session = await openSession();
+  const decision = session.ask('Refund kim@example.com?');
+  const read = async () => {
+    const query = `session=${session.name}&event=${session.openRequests[0]}`;
+    const headers = { authorization: `Bearer ${await ownerToken()}` };
+    return (await fetch(`${collector.url}/api/preview?${query}`, { headers })).text();
+  };
+  await expect.poll(read).toContain('kim@example.com');
+  await collector.close();
+  collector = await start();
+
+  await expect.poll(read).toContain('kim@example.com');
+  const token = await ownerToken();
+  await expect.poll(() => respond(session, { option: 'allow' }, token)).toEqual({ type: 'sent' });
+  expect(await decision).toEqual({ outcome: 'answered', option: 'allow' });
 });
 
 /** Returns why an Event of a new session is not delivered. */

@@ -4,11 +4,13 @@ import { writeFileSync } from 'node:fs';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
+import { createLocalEmitter } from '@aepkit/emitter/local';
 import type { JsonObject } from '@aepkit/envelope';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { openData } from '@aepkit/storage/maintenance';
 import { type TempDir, tempDir } from '@aepkit/testkit';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { type Collector, type CollectorSettings, startCollector } from '../src/index.js';
 import { type Receiver, receiver } from './notify-support.js';
@@ -17,7 +19,6 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 const PATIENT = { timeout: 30_000 };
 const LAPTOP_TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
-const HIDDEN_CODE = { command: 'PASSWORD="$(rm -rf ~/work)" npm test' };
 
 let dir: TempDir;
 let phone: Receiver;
@@ -98,9 +99,18 @@ async function ask(tool: string, input: object, headers: object = {}, members: o
     tool_input: input,
     ...members,
   };
-  const agent = call(laptop, '/hooks/claude-code', payload, { 'aep-hold': '60000', ...headers })
+  const authorization = `Bearer ${await ownerToken(laptop)}`;
+  const agent = fetchAsHook(`${laptop.url}/hooks/claude-code`, {
+    headers: { authorization, 'aep-hold': '60000', ...headers },
+    body: JSON.stringify(payload),
+  })
     .then((response) => response.json())
     .catch(() => undefined);
+  return follow(session, agent);
+}
+
+/** Waits for the request of a session. `agent` settles with what the agent gets. */
+async function follow(session: string, agent: Promise<unknown>) {
   const { event } = await vi.waitUntil(() => findRequest(laptop, session), PATIENT);
 
   return {
@@ -145,11 +155,41 @@ async function ask(tool: string, input: object, headers: object = {}, members: o
   };
 }
 
+async function askAsProgram(prompt: string) {
+  vi.stubEnv('AEP_DATA', laptop.data);
+  const emitter = createLocalEmitter({ agent: 'refunds' });
+  onTestFinished(async () => {
+    await emitter.close({ timeoutMs: 0 });
+    vi.unstubAllEnvs();
+  });
+  const session = await emitter.session();
+  return follow(session.name, session.ask(prompt));
+}
+
 it.each([
-  ['hidden code', HIDDEN_CODE, {}],
-  ['no text', { command: 'ls' }, { 'aep-capture': 'metadata' }],
-])('no client can allow a command with %s, and each can deny it', async (_name, input, headers) => {
-  const asked = await ask('Bash', input, headers);
+  ['a hook', (text: string) => ask('Bash', { command: text })],
+  ['a local program', askAsProgram],
+])('a redacted request of %s can be allowed only where its real text is', async (_name, start) => {
+  const text = 'TOKEN=papaya77 refund kim@example.com';
+  const asked = await start(text);
+  const read = async (collector: Collector) => (await call(collector, asked.previewPath)).text();
+  await expect.poll(() => read(laptop), PATIENT).toContain(text);
+  const notification = await asked.notification();
+  expect(notification.labels).toEqual(['Deny']);
+
+  await vi.waitUntil(() => findRequest(central, asked.session), PATIENT);
+  expect(await asked.decide({ option: 'allow' }, central)).toMatchObject({ error: 'not-accepted' });
+  const elsewhere = [JSON.stringify(notification), await read(central)];
+
+  expect(await asked.decide({ option: 'allow' })).toMatchObject({ outcome: { type: 'accepted' } });
+  expect(JSON.stringify(await asked.agent)).toContain('allow');
+  await expect.poll(() => read(laptop), PATIENT).not.toContain(text);
+  const stored = await Promise.all([laptop, central].map(readHistory));
+  expect([...elsewhere, ...stored].join()).not.toMatch(/papaya77|kim@/);
+});
+
+it('no client can allow a command without text, and each can deny it', async () => {
+  const asked = await ask('Bash', { command: 'ls' }, { 'aep-capture': 'metadata' });
   expect((await asked.notification()).labels).toEqual(['Deny']);
   expect(await asked.decide({ option: 'allow' })).toMatchObject({ error: 'not-shown' });
   for (const answer of [{ option: 'allow' }, { text: 'Allow' }]) {

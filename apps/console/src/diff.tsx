@@ -21,7 +21,7 @@ export function Diff({ lines, showsOld = false }: { lines: readonly Line[]; show
   const width = highest === 0 ? '0px' : `${Math.max(2, String(highest).length) + 1.5}ch`;
   return (
     <div class={showsOld ? 'diff mono with-old' : 'diff mono'} style={{ '--numbers': width }}>
-      {lines.map(({ type, text, number, oldNumber, change }, index) => (
+      {lines.map(({ type, text, number, oldNumber, change, isRedacted }, index) => (
         <div key={index} class={type}>
           {showsOld && (
             <i class="desktop" aria-hidden="true">
@@ -38,6 +38,11 @@ export function Diff({ lines, showsOld = false }: { lines: readonly Line[]; show
           )}
           <code>
             <MarkedText text={text} change={change} />
+            {isRedacted && (
+              <span class="hidden-part" title="This isn't the real line: part of it wasn't stored">
+                redacted line
+              </span>
+            )}
           </code>
         </div>
       ))}

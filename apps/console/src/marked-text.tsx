@@ -4,8 +4,8 @@ import { useContext } from 'preact/hooks';
 
 import { Text } from './text.js';
 
-/** On a card: the characters that stand for removed secrets in its texts. Otherwise undefined. */
-export const Secrets = createContext<string | undefined>(undefined);
+/** Whether a text is on a card, where a person decides about it. */
+export const OnCard = createContext(false);
 
 interface MarkedTextProps {
   readonly text: string;
@@ -13,14 +13,9 @@ interface MarkedTextProps {
   readonly change?: { readonly start: number; readonly end: number } | undefined;
 }
 
-/**
- * Text of an agent. On a card, where a person decides about it, removed secrets and misleading
- * characters are marked.
- */
+/** Text of an agent. On a card, misleading characters are marked. */
 export function MarkedText({ text, change }: MarkedTextProps) {
-  const secrets = useContext(Secrets);
-  const segments: Segment[] =
-    secrets === undefined ? [{ type: 'text', text }] : markText(text, secrets);
+  const segments: Segment[] = useContext(OnCard) ? markText(text) : [{ type: 'text', text }];
   // A highlight would draw the eye away from a mark.
   if (change === undefined || segments.some(({ type }) => type !== 'text')) {
     return <>{segments.map(drawSegment)}</>;
@@ -38,7 +33,6 @@ export function MarkedText({ text, change }: MarkedTextProps) {
 
 function drawSegment({ type, text }: Segment) {
   if (type === 'text') return <Text text={text} />;
-  if (type === 'secret') return <span class="hidden-part">{text}</span>;
   return (
     <span class="odd" title="This character is invisible, or looks like another">
       {text}

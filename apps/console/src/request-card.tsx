@@ -13,7 +13,7 @@ import { describeGuardrailEnd, GuardrailQuestion } from './card/guardrail-card.j
 import { type Part, toParts, truncateParts } from './card/parts.js';
 import { PreviewView } from './card/preview-view.js';
 import { findDisabledReason, Remarks } from './card/remarks.js';
-import { describeAction, usePreview } from './card/use-preview.js';
+import { describeAction, toRealQuestion, usePreview } from './card/use-preview.js';
 import { CopyButton } from './controls.js';
 import { DecisionForm, readItems } from './decision-form.js';
 import { formatDuration, visible } from './format.js';
@@ -29,7 +29,7 @@ import {
   withAgentName,
 } from './live.js';
 import { useAction } from './load.js';
-import { Secrets } from './marked-text.js';
+import { OnCard } from './marked-text.js';
 import { team } from './senders.js';
 import { SessionName } from './strip.js';
 import { Text } from './text.js';
@@ -78,16 +78,17 @@ function GuardrailCard({
   );
 }
 
-function AgentCard({ question, onDecide }: RequestCardProps) {
+function AgentCard({ question: stored, onDecide }: RequestCardProps) {
   const { run, isBusy, alert } = useAction();
   const [isOpen, setOpen] = useState(false);
   const open = (): void => setOpen(true);
 
-  const isReadable = hasContent(question);
+  const isReadable = hasContent(stored);
   // `control` means that the agent accepts a decision from aepkit, not only from its terminal.
-  const mayDecide = question.respondVia === 'control' && hasBrowserKey() && isReadable;
-  const preview = usePreview(question, mayDecide);
-  const disabledReason = mayDecide ? findDisabledReason(question, preview) : undefined;
+  const mayDecide = stored.respondVia === 'control' && hasBrowserKey() && isReadable;
+  const preview = usePreview(stored, mayDecide);
+  const disabledReason = mayDecide ? findDisabledReason(stored, preview) : undefined;
+  const question = toRealQuestion(stored, preview);
 
   const text = questionText(question);
   const blocks = question.kind === 'permission' ? findBlocks(question, preview) : undefined;
@@ -100,7 +101,7 @@ function AgentCard({ question, onDecide }: RequestCardProps) {
   );
 
   return (
-    <Secrets value={preview?.secrets ?? ''}>
+    <OnCard value>
       <article
         class={isOpen ? 'card box wrap whole' : 'card box wrap'}
         tabIndex={-1}
@@ -133,7 +134,7 @@ function AgentCard({ question, onDecide }: RequestCardProps) {
           <HowToAnswer question={question} isReadable={isReadable} />
         </p>
       </article>
-    </Secrets>
+    </OnCard>
   );
 }
 

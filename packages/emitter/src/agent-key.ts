@@ -1,5 +1,5 @@
 // Entry `@aepkit/emitter/agent-key`: how a collector and the agents of its user find each other.
-import { createHmac } from 'node:crypto';
+import { createHmac, hash } from 'node:crypto';
 import { join } from 'node:path';
 
 /** Content of {@link agentKeyFile}, as JSON. Each start of a collector writes a new one. */
@@ -25,4 +25,20 @@ export function agentKeyFile(hookFolder: string): string {
 /** Returns the proof for a nonce, in hex digits. It cannot be computed without the token. */
 export function createProof(token: string, nonce: string): string {
   return createHmac('sha256', token).update(nonce).digest('hex');
+}
+
+/**
+ * Path at which a collector takes the real text of a redacted question: `POST` with the agent key,
+ * the parameters `source` and `id` of its Event, and the JSON `{ salt, request }`. The response
+ * stays open for as long as the collector shows that text to people who may decide.
+ */
+export const PREVIEW_PATH = '/agent-key/preview';
+/** Maximum size of the body for {@link PREVIEW_PATH}, in bytes. */
+export const MAX_PREVIEW_BYTES = 524_288;
+/** Member of `attention.requested` with the {@link digestPreview} of its real text. */
+export const PREVIEW_DIGEST = 'aepkit.preview';
+
+/** Returns the digest of a body for {@link PREVIEW_PATH}. Its salt keeps the text unguessable. */
+export function digestPreview(body: string | Uint8Array): string {
+  return hash('sha256', body);
 }

@@ -19,7 +19,7 @@ import {
   validatePayload,
 } from '@aepkit/taxonomy';
 import { ceilingOf, lowerLevel } from '@aepkit/taxonomy/producer';
-import { ownString } from '@aepkit/utils';
+import { own } from '@aepkit/utils';
 
 import { canShorten, type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
@@ -34,6 +34,7 @@ const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
 
 /** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
 const HIDDEN = /\[REDACTED:|…/;
+const QUESTION_TEXTS = ['prompt', 'options', 'fields'];
 
 /**
  * Creates and numbers the Events of one session. Without a session, it creates the Events about the
@@ -97,17 +98,24 @@ export class EventMaker {
       : { event, json: JSON.stringify(event) };
   }
 
-  /** Returns whether the ceiling or redaction would hide a part of a permission prompt. */
-  hidesPrompt(prompt: unknown): boolean {
-    // `make` reports an invalid prompt.
-    if (typeof prompt !== 'string') return false;
+  /**
+   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`, `redaction`
+   * here, or only redaction by the `endpoint`, because this emitter sends it in full.
+   */
+  findHider(request: JsonObject): 'ceiling' | 'redaction' | 'endpoint' | undefined {
     const { agent, redactor } = this.#settings;
     const type = 'attention.requested';
-    const request = { kind: 'permission', prompt };
     const ceiling = ceilingOf(this.#settings, type);
-    const { capture, data } = lowerData(type, request, ceiling, { agent, redactor });
-    const shown = ownString(data, 'prompt') ?? '';
-    return shown !== prompt && (capture !== 'redacted' || HIDDEN.test(shown));
+    const level = lowerLevel(ceiling, 'redacted');
+    const { capture, data } = lowerData(type, request, level, { agent, redactor });
+    if (capture !== 'redacted') return ceiling === 'full' ? undefined : 'ceiling';
+
+    const isHidden = QUESTION_TEXTS.some((name) => {
+      const shown = JSON.stringify(own(data, name) ?? null);
+      return shown !== JSON.stringify(own(request, name) ?? null) && HIDDEN.test(shown);
+    });
+    if (!isHidden) return undefined;
+    return ceiling === 'full' ? 'endpoint' : 'redaction';
   }
 
   #assemble(draft: Draft, { capture, data }: LoweredData): AepEvent {

@@ -30,6 +30,7 @@ export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
 export type {
   MemoryTransport,
+  QuestionPreview,
   Transport,
   TransportFailure,
   TransportOptions,

@@ -4,13 +4,24 @@ import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 
 import type { Address } from '@aepkit/client';
-import { ignoreErrors, ownString } from '@aepkit/utils';
+import type { JsonObject } from '@aepkit/envelope';
+import { backgroundTimers, delay, ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
-import { resolveBelow, responseObject } from '@aepkit/utils/http';
+import { bearer, resolveBelow, responseObject } from '@aepkit/utils/http';
 
-import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-key.js';
+import {
+  type AgentKey,
+  agentKeyFile,
+  createProof,
+  digestPreview,
+  MAX_PREVIEW_BYTES,
+  PREVIEW_DIGEST,
+  PREVIEW_PATH,
+  PROOF_PATH,
+} from './agent-key.js';
 import { createEmitter, type Emitter } from './emitter.js';
 import { type EmitterOptions, SESSION_COMMANDS } from './options.js';
+import type { QuestionPreview } from './transport.js';
 import { webSocketTransport } from './websocket.js';
 
 /** Options of {@link createLocalEmitter}. */
@@ -21,11 +32,15 @@ const MAX_KEY_BYTES = 4096;
 const PROOF_TIMEOUT_MS = 5000;
 /** Longest delay before the next look for the collector, in milliseconds. A look costs little. */
 const MAX_BACKOFF_MS = 2000;
+/** Delay before a preview is sent again, in milliseconds. */
+const PREVIEW_RETRY_MS = 500;
 
 /**
  * Creates an emitter that finds the collector of this user, also after its restart. It signs in
  * with the agent key, which can send Events and ask, but neither read nor answer. Its sessions
  * obey answers, cancel, pause and resume: see `ask`, `signal` and `resumed` of a session.
+ *
+ * Questions are stored redacted, but whoever may answer one sees its real text.
  *
  * `AEP_DATA` names another data folder. With `AEP_URL` and `AEP_TOKEN`, it uses that collector
  * instead. The emitter keeps your program running until you close it.
@@ -40,14 +55,56 @@ const MAX_BACKOFF_MS = 2000;
 export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   const transport = webSocketTransport({ url: findCollector, maxBackoffMs: MAX_BACKOFF_MS });
   const defaults = { host: hostname() || 'localhost', accepts: SESSION_COMMANDS };
-  return createEmitter({ ...defaults, ...options, transport });
+  return createEmitter({ ...defaults, ...options, transport: { ...transport, preview } });
+}
+
+/** Real text goes only to a collector that has proved the agent key, never to one with a token. */
+function preview(request: JsonObject): QuestionPreview | undefined {
+  const body = JSON.stringify({ salt: randomUUID(), request });
+  if (findConfigured() !== undefined || Buffer.byteLength(body) > MAX_PREVIEW_BYTES)
+    return undefined;
+  let isShown = false;
+
+  async function post(query: URLSearchParams, signal: AbortSignal): Promise<void> {
+    const { url, token } = await findOwnCollector();
+    const response = await fetch(`${resolveBelow(url, PREVIEW_PATH)}?${query.toString()}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', ...bearer(token) },
+      body,
+      redirect: 'error',
+      signal,
+    });
+    isShown = response.ok;
+    await response.arrayBuffer();
+  }
+
+  return {
+    members: { [PREVIEW_DIGEST]: digestPreview(body) },
+    get isShown() {
+      return isShown;
+    },
+    async show(event, signal) {
+      // A collector that restarts has forgotten the text.
+      do {
+        await post(new URLSearchParams(event), signal).catch(() => undefined);
+        isShown = false;
+      } while (await delay(backgroundTimers, PREVIEW_RETRY_MS, signal));
+    },
+  };
+}
+
+function findConfigured(): Address | undefined {
+  const { AEP_URL: url = '', AEP_TOKEN: token = '' } = process.env;
+  return url !== '' && token !== '' ? { url, token } : undefined;
 }
 
 /** Rejects with an error for people. Its message has no secret. */
 async function findCollector(): Promise<Address> {
-  const { AEP_URL: url = '', AEP_TOKEN: token = '' } = process.env;
-  if (url !== '' && token !== '') return { url, token };
+  return findConfigured() ?? (await findOwnCollector());
+}
 
+async function findOwnCollector(): Promise<AgentKey> {
+  const { AEP_URL: url = '' } = process.env;
   const key = await readKey();
   if (url !== '' && !isSameCollector(url, key?.url)) {
     throw new Error(

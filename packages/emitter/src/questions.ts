@@ -1,21 +1,28 @@
 // `session.ask`: the questions of a session that its program waits for.
 import type { EffectiveAnswer } from '@aepkit/client/control';
-import type { PayloadOf } from '@aepkit/taxonomy';
+import type { JsonObject } from '@aepkit/envelope';
+import { type PayloadOf, SHOWN_IN } from '@aepkit/taxonomy';
 import { type EventInfo, REQUEST_ENDS } from '@aepkit/taxonomy/producer';
 import { after, checkDuration, defined, own, systemTimers } from '@aepkit/utils';
 
 import type { Decision, Question, Session } from './emission.js';
 import { EmitterError } from './errors.js';
 import type { EventMaker } from './event-maker.js';
+import type { QuestionPreview, Transport } from './transport.js';
 import type { Uploader } from './uploader.js';
 
 type Request = PayloadOf<'attention.requested'>;
 
+interface Hidden {
+  /** Without one, the question can only be denied. */
+  readonly preview?: QuestionPreview;
+}
+
 interface OpenQuestion {
   readonly run: string | undefined;
   readonly result: PromiseWithResolvers<Decision>;
-  /** Whether it asks for a permission, and people cannot see all of its prompt. */
-  readonly isHidden: boolean;
+  /** Set if its Event doesn't show all of it. */
+  readonly hidden: Hidden | undefined;
   answer?: EffectiveAnswer;
   isLost?: true;
 }
@@ -24,31 +31,37 @@ const PERMISSION_OPTIONS = [
   { id: 'allow', label: 'Allow' },
   { id: 'deny', label: 'Deny' },
 ];
-/** Tells clients to offer no Allow. See `shownIn` of `@aepkit/taxonomy`. */
-const NOT_SHOWN = { 'aepkit.shown_in': 'terminal' };
 /** Time for the endpoint to take a question, in milliseconds. A collector restarts within it. */
 const DELIVERY_MS = 10_000;
 
 /** The open questions of `session.ask`. */
 export class Questions {
-  readonly #session: Pick<Session, 'emit'>;
+  readonly #session: Pick<Session, 'emit' | 'source'>;
   readonly #uploader: Uploader;
   readonly #events: EventMaker;
+  readonly #transport: Transport;
   readonly #open = new Map<string, OpenQuestion>();
 
-  constructor(session: Pick<Session, 'emit'>, uploader: Uploader, events: EventMaker) {
+  constructor(
+    session: Pick<Session, 'emit' | 'source'>,
+    uploader: Uploader,
+    events: EventMaker,
+    transport: Transport,
+  ) {
     this.#session = session;
     this.#uploader = uploader;
     this.#events = events;
+    this.#transport = transport;
   }
 
   has(id: string): boolean {
     return this.#open.has(id);
   }
 
-  /** Returns whether nobody may allow a question, because a part of its prompt is hidden. */
+  /** Returns whether nobody may allow a question, because nobody can see all of it now. */
   isHidden(id: string): boolean {
-    return this.#open.get(id)?.isHidden === true;
+    const hidden = this.#open.get(id)?.hidden;
+    return hidden !== undefined && hidden.preview?.isShown !== true;
   }
 
   /** Emits a question, and waits until an Event closes it. */
@@ -58,22 +71,26 @@ export class Questions {
     if (signal?.aborted === true) return { outcome: 'dismissed' };
 
     const data = toRequest(question, timeoutMs);
-    const isHidden = data.kind === 'permission' && this.#events.hidesPrompt(question.prompt);
-    const members = isHidden ? NOT_SHOWN : undefined;
+    const hidden = this.#findHidden(data);
+    const place = hidden?.preview === undefined ? 'terminal' : 'preview';
+    const members = hidden && { [SHOWN_IN]: place, ...hidden.preview?.members };
     const id = this.#session.emit(
       'attention.requested',
       defined({ subject, run, cause, data, members }),
     );
     const result = Promise.withResolvers<Decision>();
-    this.#open.set(id, { run, result, isHidden });
+    this.#open.set(id, { run, result, hidden });
 
     const dismiss = (): void => this.#close(id, 'dismissed');
     const cancelTimer = after(systemTimers, timeoutMs, () => this.#close(id, 'timeout'));
     signal?.addEventListener('abort', dismiss);
-    void this.#checkDelivery(id);
+    const closed = new AbortController();
+    const request = { source: this.#session.source, id };
+    void this.#checkDelivery(id).then(() => hidden?.preview?.show(request, closed.signal));
     try {
       return await result.promise;
     } finally {
+      closed.abort();
       cancelTimer();
       signal?.removeEventListener('abort', dismiss);
     }
@@ -101,6 +118,21 @@ export class Questions {
   dismiss(run?: string): void {
     for (const [id, open] of this.#open) {
       if (run === undefined || open.run === run) this.#close(id, 'dismissed');
+    }
+  }
+
+  #findHidden({ kind, prompt, options, fields }: Request): Hidden | undefined {
+    const onlyDeny = kind === 'permission' ? {} : undefined;
+    try {
+      const request = JSON.parse(JSON.stringify({ kind, prompt, options, fields })) as JsonObject;
+      const hider = this.#events.findHider(request);
+      if (hider === undefined) return undefined;
+      const preview = hider === 'ceiling' ? undefined : this.#transport.preview?.(request);
+      if (preview !== undefined) return { preview };
+      return hider === 'endpoint' ? undefined : onlyDeny;
+    } catch {
+      // `emit` reports invalid input, or else sends a part of it.
+      return onlyDeny;
     }
   }
 

@@ -64,7 +64,7 @@ export class OwnedSession implements Session {
     this.epoch = epoch;
     this.state = state;
     this.events = new EventMaker(host.settings, { session: name, source, epoch });
-    this.questions = new Questions(this, host.uploader, this.events);
+    this.questions = new Questions(this, host.uploader, this.events, host.settings.transport);
     this.steering = new Steering(this, this.questions);
     this.#host = host;
   }

@@ -78,13 +78,15 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
  * const http = httpTransport({ url });
  * const transport = await spoolTransport({ path: '/var/lib/me/spool', transport: http });
  */
-export async function spoolTransport(options: SpoolTransportOptions): Promise<Required<Transport>> {
+export async function spoolTransport(
+  options: SpoolTransportOptions,
+): Promise<Required<Omit<Transport, 'preview'>>> {
   const transport = new SpoolTransport(options, await openSpool(options));
   await transport.begin();
   return transport;
 }
 
-class SpoolTransport implements Required<Transport> {
+class SpoolTransport implements Required<Omit<Transport, 'preview'>> {
   readonly #options: SpoolTransportOptions & typeof TIMES;
   readonly #spool: Spool;
   readonly #closed = new AbortController();

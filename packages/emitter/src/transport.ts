@@ -1,4 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
@@ -23,6 +23,19 @@ export interface TransportPeer {
   readonly onCommand?: (command: WireEvent) => void;
 }
 
+/** The real text of a redacted question. It travels beside the Event, and is never stored. */
+export interface QuestionPreview {
+  /** Members for the payload of the question, which tie it to this text. */
+  readonly members: JsonObject;
+  /** Whether people who may decide can see the text right now. */
+  readonly isShown: boolean;
+  /** Offers the text of a delivered question until the signal is aborted. Never rejects. */
+  show(
+    request: { readonly source: string; readonly id: string },
+    signal: AbortSignal,
+  ): Promise<void>;
+}
+
 /** Sends Events. The emitter makes one call at a time, with all Events in order. */
 export interface Transport {
   /**
@@ -41,6 +54,11 @@ export interface Transport {
   pending?(): number;
   /** Called once, before the first `send`. Transports with this function can receive commands. */
   attach?(peer: TransportPeer): void;
+  /**
+   * Prepares to show the `prompt`, `options` and `fields` of a question unredacted. Returns
+   * undefined if it can't. Without a preview, a redacted permission prompt can only be denied.
+   */
+  preview?(request: JsonObject): QuestionPreview | undefined;
   /** Called once, after the last `send` has settled or timed out. */
   close?(): Promise<void>;
 }

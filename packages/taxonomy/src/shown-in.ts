@@ -1,6 +1,6 @@
 // Nobody should allow what they can't see, so whatever hides part of a request has to say so. The
 // member holds no content, and survives at the capture level `metadata`.
-import { own } from '@aepkit/utils';
+import { own, ownString } from '@aepkit/utils';
 
 /** Member of `attention.requested` with a {@link ShownIn}. */
 export const SHOWN_IN = 'aepkit.shown_in';
@@ -13,10 +13,15 @@ export type ShownIn = 'prompt' | 'preview' | 'terminal';
 
 /**
  * Returns where a request is shown completely. Undefined if its payload does not say so, as with
- * other emitters. An unknown value counts as `terminal`.
+ * other emitters. An unknown value counts as `terminal`. A redacted permission prompt never counts
+ * as complete, whatever its emitter claims.
  */
 export function shownIn(payload: unknown): ShownIn | undefined {
   const place = own(payload, SHOWN_IN);
-  if (place === undefined || place === 'prompt' || place === 'preview') return place;
-  return 'terminal';
+  const isRedacted =
+    own(payload, 'kind') === 'permission' &&
+    (ownString(payload, 'prompt') ?? '').includes('[REDACTED:');
+  if (place === undefined) return isRedacted ? 'terminal' : undefined;
+  if (place === 'prompt') return isRedacted ? 'preview' : place;
+  return place === 'preview' ? place : 'terminal';
 }

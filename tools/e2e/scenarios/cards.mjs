@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
 
+import { takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const CARD = '.card:not(.settled)';
 const BUTTONS = `${CARD} .btn`;
 const DONE = { text: 'That was all.' };
+const WITHOUT_AWAIT = 'const token = createToken(user, password);';
+const WITH_AWAIT = 'const token = await createToken(user, password);';
 
 /** An MCP server with the tool `query`, which writes its arguments into a file. */
 const MCP_SERVER = `import { writeFileSync } from 'node:fs';
@@ -32,23 +35,58 @@ export const scenarios = [
     name: 'hidden-command',
     agents: ['claude', 'codex'],
     answersFromElsewhere: true,
-    expects: 'A command that redaction hides cannot be allowed. A reason arrives as it was typed.',
+    expects: 'A command that redaction would hide is shown as it is. A reason arrives as typed.',
     async run(t) {
-      await steps.proposeCommand(t, 'TOKEN="$(touch MARK)" git status');
+      const command = 'TOKEN="$(touch MARK)" git status';
+      await steps.proposeCommand(t, command);
       await t.openPage();
-      await t.shows('the card', CARD, [/secret removed[^]*can run a command/]);
-      await t.shows('the buttons', BUTTONS, ['Deny', 'Deny, and say why']);
+      await t.shows('the command', `${CARD} .well`, [/TOKEN="\$\(touch MARK\)" git status/]);
+      await steps.expectOnCard(t, [command]);
 
       const question = await t.question('git status');
-      t.expectNow(
-        'aep inbox answer',
-        await t.aep.respond(question, '--option', 'allow'),
-        'refused',
-      );
       await t.respond(question, '--option', 'deny', '--text', 'use password=papaya42');
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the hidden command has run', t.exists('MARK'), false);
       t.expectNow('the model has the reason', t.model.hasRead('password=papaya42'), true);
+    },
+  },
+  {
+    name: 'real-text-of-an-edit',
+    agents: ['claude'],
+    answersFromElsewhere: true,
+    expects: 'A card shows code that looks like a secret. The stored diff marks it as redacted.',
+    prepare(t) {
+      t.write('login.js', `async function login(user, password) {\n  ${WITHOUT_AWAIT}\n}\n`);
+    },
+    async run(t) {
+      const page = await t.openPage();
+      const file_path = t.path('login.js');
+      const edit = { file_path, old_string: WITHOUT_AWAIT, new_string: WITH_AWAIT };
+      await t.say('Fix the login', [
+        { calls: [{ name: 'Read', input: { file_path } }] },
+        { calls: [{ name: 'Edit', input: edit }] },
+        DONE,
+      ]);
+
+      await t.shows('the card', `${CARD} .diff code`, [WITHOUT_AWAIT, WITH_AWAIT]);
+      await t.shows('the change', `${CARD} .added mark`, [/^await ?$/]);
+      await steps.expectOnCard(t, [WITH_AWAIT]);
+      await takePictures(page, 'real-text', ['half', 'phone']);
+      await click(t, 'Allow');
+      await t.goesOn('the terminal goes on', DONE.text);
+
+      const [{ sessionId }] = await t.aep.sessions();
+      await page.goto(new URL(`/s/${sessionId}`, page.url()).href);
+      await page
+        .getByRole('button', { name: /^Changes/ })
+        .first()
+        .click();
+      await t.shows('the stored diff', '.diff :is(.removed, .added) .hidden-part', [
+        'redacted line',
+        'redacted line',
+      ]);
+      await t.shows('highlighted words', '.diff mark', []);
+      await takePictures(page, 'redacted-diff', ['half']);
     },
   },
   {

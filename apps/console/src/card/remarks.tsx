@@ -1,11 +1,5 @@
 // Remarks of the collector about the input of a call. An agent cannot write in these footers.
-import {
-  describeObstacle,
-  leavesSandbox,
-  PLAIN_SECRET_NOTE,
-  type Preview,
-  SANDBOX_WARNING,
-} from '@aepkit/preview';
+import { describeObstacle, leavesSandbox, type Preview, SANDBOX_WARNING } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 
 import type { Question } from '../live.js';
@@ -51,12 +45,6 @@ export function Remarks({ question, preview, disabledReason }: RemarksProps) {
       {disabledReason !== undefined && preview !== undefined && (
         <footer class="note">
           <b>{disabledReason.text}</b> {disabledReason.remedy}
-        </footer>
-      )}
-      {disabledReason === undefined && Boolean(preview?.secrets) && (
-        <footer class="note">
-          {PLAIN_SECRET_NOTE}
-          {preview?.blocks[0]?.type === 'command' && ' The command runs with it.'}
         </footer>
       )}
     </>

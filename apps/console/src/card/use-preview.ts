@@ -1,11 +1,13 @@
-import { type Block, type BlockType, type Preview } from '@aepkit/preview';
+import { readPermission } from '@aepkit/activity';
+import { type Block, type BlockType, type Preview, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
+import { ownString } from '@aepkit/utils';
 import { useRef } from 'preact/hooks';
 
 import { now, type Question } from '../live.js';
 import { useLoad } from '../load.js';
 
-const RETRY_MS = 3000;
+const RETRY_MS = 1000;
 
 /**
  * Loads the preview of a question, if this browser may answer it. Returns null if the collector
@@ -14,7 +16,7 @@ const RETRY_MS = 3000;
 export function usePreview(question: Question, mayDecide: boolean): Preview | null | undefined {
   const { session, event } = question;
   const found = useRef<Preview | undefined>(undefined);
-  // After a restart, the collector gets the preview again from the hook command.
+  // A program sends its preview after its question, and again after a restart, as hooks do.
   const isMissing = found.current === undefined && shownIn(question.question) === 'preview';
   const { data, error } = useLoad(
     'GET /api/preview',
@@ -25,6 +27,17 @@ export function usePreview(question: Question, mayDecide: boolean): Preview | nu
   found.current ??= data?.preview ?? undefined;
   const hasResponse = data !== undefined || error !== undefined;
   return found.current ?? (hasResponse ? null : undefined);
+}
+
+/** Returns a question with the unredacted text of its preview. */
+export function toRealQuestion(stored: Question, preview: Preview | null | undefined): Question {
+  if (!preview || stored.question === null) return stored;
+  const question = withRealText(stored.question, preview);
+  const prompt = ownString(preview.request, 'prompt');
+  if (stored.kind !== 'permission' || prompt === undefined) return { ...stored, question };
+  // With blocks, the prompt is only the heading above them.
+  const { what, why } = readPermission(preview.blocks.length > 0 ? `${prompt}\n` : prompt);
+  return { ...stored, question, command: what, reason: why };
 }
 
 const ACTIONS: Partial<Record<BlockType, string>> = {

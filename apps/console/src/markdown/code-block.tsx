@@ -3,7 +3,7 @@ import { createContext } from 'preact';
 import { useContext, useEffect, useMemo } from 'preact/hooks';
 
 import { CopyButton } from '../controls.js';
-import { MarkedText, Secrets } from '../marked-text.js';
+import { MarkedText, OnCard } from '../marked-text.js';
 import type { highlight } from './highlight.js';
 
 /** False in an exported file, where a button would do nothing. */
@@ -20,7 +20,7 @@ export async function loadHighlighter(): Promise<void> {
 export function CodeBlock({ code, info }: { code: string; info: string }) {
   const hasScript = useContext(HasScript);
   // On a card, code that only looks like a comment must not become pale.
-  const isOnCard = useContext(Secrets) !== undefined;
+  const isOnCard = useContext(OnCard);
   const language = isOnCard ? undefined : /^[\w+#-]+/.exec(info)?.[0];
 
   useEffect(() => {

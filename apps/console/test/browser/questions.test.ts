@@ -133,20 +133,19 @@ it('a card shows an edit as a diff with its marks, and is accessible', async ({
   expect(await texts('.added code')).toEqual([
     'make two',
     'echo\\u00a0[REDACTED:secret]',
-    'TOKEN=secret removed',
+    'TOKEN=papaya42',
   ]);
-  expect(await texts('.hidden-part')).toHaveLength(1);
   expect(await accessibilityIssues(page, '.card')).toEqual([]);
   await button(page, 'Allow').click();
   expect(await agent).toContain('allow');
 });
 
-it('a card with hidden code has no Allow, and says where to allow it', async ({
+it("a card that can't show its call has no Allow, and says where to allow it", async ({
   collector,
   page,
 }) => {
-  const agent = collector.ask('hidden', 'TOKEN="$(touch MARK)" git status');
-  await page.getByText('can run a command. You can allow this only in the terminal').waitFor();
+  const agent = collector.ask('hidden', 'ls;'.repeat(200_000));
+  await page.getByText('too large to show. You can allow this only in the terminal').waitFor();
   expect(await button(page, 'Allow').count()).toBe(0);
   await button(page, 'Deny').click();
   await agent;

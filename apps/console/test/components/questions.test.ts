@@ -1,13 +1,7 @@
 // @vitest-environment happy-dom
 import { ANONYMOUS } from '@aepkit/access/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
-import {
-  ALWAYS_ALLOW,
-  formatRule,
-  LEAVES_SANDBOX,
-  PLAIN_SECRET_NOTE,
-  type Preview,
-} from '@aepkit/preview';
+import { ALWAYS_ALLOW, formatRule, LEAVES_SANDBOX, type Preview } from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
@@ -43,7 +37,7 @@ const RULE = { patterns: ['Bash(make *)'], scope: 'in this project' };
 const GUARD_MS = 500;
 
 function buildPreview(text = 'make', overrides: Partial<Preview> = {}): { preview: Preview } {
-  return { preview: { blocks: [{ type: 'command', name: '', text }], secrets: '', ...overrides } };
+  return { preview: { blocks: [{ type: 'command', name: '', text }], ...overrides } };
 }
 
 /** Returns a request from a hook that offers a rule. `shownIn` says where its whole input is. */
@@ -173,13 +167,13 @@ describe('a permission request', () => {
 });
 
 describe('nobody allows what they cannot see', () => {
-  it('a card says that a secret was removed only if one was', async ({ collector }) => {
-    collector.respond(PREVIEW, buildPreview());
-    await ask({ event: 'plain' });
-    expect(pageText()).not.toContain(PLAIN_SECRET_NOTE);
-    collector.respond(PREVIEW, buildPreview('TOKEN=\ue000 make', { secrets: '\ue000' }));
-    await ask({ event: 'with-secret' });
-    expect(pageText()).toContain(PLAIN_SECRET_NOTE);
+  it("a card shows the real text of a program's redacted question", async ({ collector }) => {
+    const request = { prompt: 'Refund kim@example.com?' };
+    collector.respond(PREVIEW, buildPreview('', { blocks: [], request }));
+    await ask({ ...offeringRule(), command: 'Refund [REDACTED:email]?' });
+    expect(pageText()).toContain(request.prompt);
+    expect(pageText()).not.toContain('REDACTED');
+    expect(enabledButtons()).toContain('Allow');
   });
 
   it('a browser that cannot decide does not ask for the preview', async ({ collector }) => {
@@ -194,7 +188,7 @@ describe('nobody allows what they cannot see', () => {
     ['a part is hidden', offeringRule('terminal'), buildPreview()],
     ['the preview has not loaded yet', offeringRule(), new Promise(() => undefined)],
     ['the collector has no preview', offeringRule(), { preview: null }],
-    ['the preview hides code', offeringRule(), buildPreview('make', { obstacle: 'hidden-code' })],
+    ['the call is too large', offeringRule(), buildPreview('make', { obstacle: 'too-large' })],
   ] as const)(
     'a request can only be denied if %s',
     async ([, question, preview], { collector }) => {

@@ -60,7 +60,7 @@ export interface HookRecord extends Ceilings {
   readonly endedCalls?: readonly string[];
   /** The process of the agent, as `@aepkit/agents/process` names it. It is in no Event. */
   readonly process?: string;
-  /** The whole input of a call that waits for a decision. Such a record must not be stored. */
+  /** The unredacted input of a call that waits for a decision. Never store such a record. */
   readonly preview?: Preview;
 }
 

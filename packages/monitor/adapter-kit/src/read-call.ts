@@ -25,7 +25,6 @@ import {
 import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
 import { isIdempotencyKey } from './idempotency-key.js';
 import { findDamage } from './parse-payload.js';
-import type { Proposal } from './preview/proposal.js';
 import { addPreview } from './preview/record-preview.js';
 import { findTerminalPrompt } from './questions.js';
 import { forSession, secretsKey } from './session-secrets.js';
@@ -75,7 +74,7 @@ export function readCall(
   );
   const record = options.isStored === true ? recordStoredEvent : recordEvent;
   const recorded = kept.map((event) => record(event, context, limited));
-  const waiting = { proposal: findProposal(kept), cwd: call.text('cwd') };
+  const waiting = { original: kept, cwd: call.text('cwd') };
 
   return defined({
     v: RECORD_VERSION,
@@ -90,10 +89,6 @@ export function readCall(
     ...(terminal === undefined ? { events: recorded } : addPreview(recorded, waiting, limited)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
-}
-
-function findProposal(events: readonly HookEvent[]): Proposal {
-  return events.find(({ proposal }) => proposal !== undefined)?.proposal ?? { blocks: undefined };
 }
 
 function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {

@@ -150,7 +150,9 @@ async function sendRecord(
   if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
     const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
-    const line = JSON.stringify({ ...waiting, process: record.process });
+    // The preview is unredacted, so it never leaves this machine.
+    const preview = target.isOwn ? waiting.preview : undefined;
+    const line = JSON.stringify({ ...waiting, preview, process: record.process });
     const result = await sendCall(call, toRequest([line]));
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary
     // call.

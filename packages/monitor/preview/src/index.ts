@@ -1,11 +1,6 @@
 export { markText, type Segment, toMarkedString } from './mark-text.js';
-export {
-  BLOCK_TYPES,
-  describeObstacle,
-  OBSTACLES,
-  PLAIN_SECRET_NOTE,
-  SANDBOX_WARNING,
-} from './preview.js';
+export { BLOCK_TYPES, describeObstacle, OBSTACLES, SANDBOX_WARNING } from './preview.js';
+export { withRealText } from './real-text.js';
 export { ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
 export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox } from './shown-in.js';
 

@@ -14,6 +14,11 @@ export interface Line {
   readonly oldNumber?: number | undefined;
   /** Offsets in `text` around the words that differ from the line's counterpart. */
   readonly change?: { readonly start: number; readonly end: number } | undefined;
+  /**
+   * Whether redaction has replaced a part of `text`, so that the real line differs. Only
+   * {@link hunksToLines} sets it.
+   */
+  readonly isRedacted?: true;
 }
 
 /** With more changed lines, the search takes too long. All lines then count as replaced. */
@@ -50,8 +55,8 @@ export interface Hunk {
 }
 
 /**
- * Returns the lines of a unified diff, with their numbers. Between two hunks, a line of the type
- * `hunk` says what was left out: `18 unchanged lines`.
+ * Returns the lines of a stored unified diff, with their numbers. Between two hunks, a line of the
+ * type `hunk` says what was left out: `18 unchanged lines`.
  */
 export function hunksToLines(hunks: readonly Hunk[]): Line[] {
   const result: Line[] = [];
@@ -65,7 +70,8 @@ export function hunksToLines(hunks: readonly Hunk[]): Line[] {
     for (const line of lines.map(parsePatchLine)) {
       const oldNumber = line.type === 'added' || nextOld === undefined ? undefined : nextOld++;
       const number = line.type === 'removed' || next === undefined ? undefined : next++;
-      result.push({ ...line, oldNumber, number });
+      const redaction = line.text.includes('[REDACTED:') ? ({ isRedacted: true } as const) : {};
+      result.push({ ...line, oldNumber, number, ...redaction });
     }
   }
   return withChanges(result);
@@ -122,7 +128,8 @@ function withChanges(lines: readonly Line[]): Line[] {
     }
     if (line.type !== 'added') removed = [];
     const old = removed.shift();
-    if (old === undefined) continue;
+    // Words next to a placeholder would seem to have changed, and the real change may be behind it.
+    if (old === undefined || old.line.isRedacted || line.isRedacted) continue;
 
     pairs += 1;
     if (pairs > MAX_CHANGED_LINES) break;

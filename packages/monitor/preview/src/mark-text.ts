@@ -1,12 +1,9 @@
 // Finds characters with which one string can look like another. With a no-break space before `#`,
 // the rest of a command looks like a comment, and still runs.
 
-/**
- * Part of a string. `code` is a character as its code, such as `\u00a0`. `secret` is a removed
- * secret, and has the words to show for it.
- */
+/** Part of a string. `code` is a character as its code, such as `\u00a0`. */
 export interface Segment {
-  readonly type: 'text' | 'code' | 'secret';
+  readonly type: 'text' | 'code';
   readonly text: string;
 }
 
@@ -40,10 +37,8 @@ const GREEK = /\p{Script=Greek}/gu;
 /**
  * Splits a string for the person who decides. Invisible characters, unusual spaces and the
  * foreign letters in a word that mixes scripts become codes. Line feeds and tabs stay.
- *
- * @param secrets `secrets` of the preview that has the text. Default: none
  */
-export function markText(text: string, secrets = ''): Segment[] {
+export function markText(text: string): Segment[] {
   const found = [...text.matchAll(UNUSUAL)].map(({ index }) => index);
   const offsets = new Set([...found, ...findForeignLetters(text)].sort((a, b) => a - b));
 
@@ -52,11 +47,7 @@ export function markText(text: string, secrets = ''): Segment[] {
   for (const offset of offsets) {
     const character = String.fromCodePoint(text.codePointAt(offset) ?? 0);
     if (offset > at) segments.push({ type: 'text', text: text.slice(at, offset) });
-    segments.push(
-      secrets.includes(character)
-        ? { type: 'secret', text: 'secret removed' }
-        : { type: 'code', text: toCode(character) },
-    );
+    segments.push({ type: 'code', text: toCode(character) });
     at = offset + character.length;
   }
   if (at < text.length) segments.push({ type: 'text', text: text.slice(at) });

@@ -42,30 +42,26 @@ export interface Block {
 }
 
 /** All values of {@link Obstacle}. */
-export const OBSTACLES = ['hidden-code', 'too-large', 'not-reported'] as const;
+export const OBSTACLES = ['too-large', 'not-reported'] as const;
 
 /**
  * Why a preview is not enough to allow its call.
- * - `hidden-code`: a removed secret could be code.
  * - `too-large`: the input exceeds the limits. The preview has no blocks.
  * - `not-reported`: the agent did not report the input.
  */
 export type Obstacle = (typeof OBSTACLES)[number];
 
-/** The whole input of a call that waits for a decision. It is never stored. */
+/** A request that waits for a decision, unredacted. It exists only in memory. */
 export interface Preview {
+  /** The whole input of its call. */
   readonly blocks: readonly Block[];
-  /**
-   * One character for each removed secret, which stands in its place in the blocks. The input has
-   * none of these characters, so an agent cannot imitate a removed part.
-   */
-  readonly secrets: string;
+  /** Its `prompt`, `options` and `fields` before redaction. Apply them with `withRealText`. */
+  readonly request?: Readonly<Record<string, unknown>> | undefined;
   /** Undefined if the blocks show everything that can act. */
   readonly obstacle?: Obstacle | undefined;
 }
 
 const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
-  'hidden-code': 'The hidden part can run a command.',
   'too-large': 'This call is too large to show.',
   'not-reported': 'The agent did not report what this call does.',
 };
@@ -74,9 +70,6 @@ const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
 export function describeObstacle(obstacle: Obstacle): string {
   return OBSTACLE_TEXTS[obstacle];
 }
-
-/** Explains removed secrets in a preview that has no obstacle. */
-export const PLAIN_SECRET_NOTE = 'The hidden part looks like a plain value, not code.';
 
 /** Warns of a request for which `leavesSandbox` is true. */
 export const SANDBOX_WARNING = 'This can run outside the sandbox, with all your rights.';

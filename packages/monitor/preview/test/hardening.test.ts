@@ -1,7 +1,7 @@
 import { shownIn } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
-import { markText, toMarkedString } from '../src/index.js';
+import { markText, toMarkedString, withRealText } from '../src/index.js';
 
 it.each([
   ['a no-break space', 'echo ok\u00a0#; reboot', 'echo ok\\u00a0#; reboot'],
@@ -27,9 +27,32 @@ it.each(['echo "Привет, мир"\n\tls', 'Größe café', 'npmで実行', '
   },
 );
 
-it('only a mark of the preview counts as a removed secret', () => {
-  const types = markText('[REDACTED:secret]\ue100\ue101', '\ue101').map(({ type }) => type);
-  expect(types).toEqual(['text', 'code', 'secret']);
+it('a preview replaces the text of a request, and nothing that an answer depends on', () => {
+  const choice = { id: 'a', label: '[REDACTED:email]' };
+  const stored = {
+    kind: 'form',
+    prompt: '…',
+    fields: [{ id: '1', label: '…', choices: [choice] }],
+  };
+  const choices = [
+    { id: 'a', label: 'kim@example.com' },
+    { id: 'extra', label: 'Extra' },
+  ];
+  const fields = [null, { id: '1', label: 'To whom?', required: true, choices }];
+  const request = { kind: 'permission', prompt: 'Mail', fields, options: choices };
+  expect(withRealText(stored, { blocks: [], request })).toEqual({
+    kind: 'form',
+    prompt: 'Mail',
+    fields: [{ id: '1', label: 'To whom?', choices: [choices[0]] }],
+  });
+});
+
+it.each([
+  [undefined, 'terminal'],
+  ['prompt', 'preview'],
+])('a redacted permission prompt that claims the place %s needs the %s', (claimed, place) => {
+  const request = { kind: 'permission', prompt: 'TOKEN=[REDACTED:secret] ls' };
+  expect(shownIn({ ...request, 'aepkit.shown_in': claimed })).toBe(place);
 });
 
 it('an unknown place counts as the terminal', () => {

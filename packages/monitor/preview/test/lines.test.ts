@@ -68,3 +68,24 @@ it('hunksToLines numbers both files, and says what lies between two hunks', () =
     '||f',
   ]);
 });
+
+it('a stored diff marks redacted lines, and highlights no words in them or their counterparts', () => {
+  const changes = [
+    [
+      '-const token = [REDACTED:secret] password);',
+      '+const token = [REDACTED:secret] create(user);',
+    ],
+    ['-let key = 1;', '+let key = [REDACTED:secret]'],
+    ['-let a = 1;', '+let a = 2;'],
+  ];
+  const marks = changes.map((lines) =>
+    hunksToLines([{ oldStart: 1, newStart: 1, lines }]).map(({ isRedacted, change }) =>
+      [isRedacted && 'redacted', change && 'highlighted'].join(''),
+    ),
+  );
+  expect(marks).toEqual([
+    ['redacted', 'redacted'],
+    ['', 'redacted'],
+    ['highlighted', 'highlighted'],
+  ]);
+});

@@ -1,5 +1,5 @@
-// Nobody allows for good what they cannot see. So a request offers a rule only if neither the rule
-// nor the call has a hidden part.
+// Nobody allows for good what they cannot see. So a request offers a rule only if redaction leaves
+// the rule alone, and the call has a preview.
 import type { JsonValue } from '@aepkit/envelope';
 import { ALWAYS_ALLOW, formatRule, markText, type Preview, type Rule } from '@aepkit/preview';
 import type { Redactor } from '@aepkit/taxonomy';
@@ -23,7 +23,7 @@ export function offerRule({ data, capture }: RecordedEvent, offer: Offer): JsonV
   if (data?.options === undefined) return undefined;
   const others = elementsOf(data.options).filter((option) => own(option, 'id') !== ALWAYS_ALLOW);
   const { rule, preview, redactor } = offer;
-  const isCallShown = preview?.secrets === '' && preview.obstacle === undefined;
+  const isCallShown = preview !== undefined && preview.obstacle === undefined;
   if (rule === undefined || !isCallShown || !isReadable(rule)) return others;
 
   const label = formatRule(rule);

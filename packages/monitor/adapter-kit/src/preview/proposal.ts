@@ -26,7 +26,7 @@ export interface ToolView {
   readonly hidden?: readonly string[];
 }
 
-/** The input of a call as blocks, before secrets are removed. */
+/** The input of a call as blocks. */
 export interface Proposal {
   /** Undefined if the agent did not report the input. */
   readonly blocks: readonly Block[] | undefined;

@@ -9,16 +9,14 @@ import {
   OBSTACLES,
   type Preview,
 } from '@aepkit/preview';
+import type { Redactor as FindingRedactor } from '@aepkit/redaction';
 import { type Redactor, SHOWN_IN, type ShownIn, shownIn } from '@aepkit/taxonomy';
 import { ceilingOf } from '@aepkit/taxonomy/producer';
-import { defined, elementsOf, own, ownString } from '@aepkit/utils';
+import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 import { AdapterError } from '../errors.js';
-import type { LowerOptions, RecordedEvent } from '../hook-event.js';
-import { findRedacted, hideSecrets } from './hide-secrets.js';
+import type { HookEvent, LowerOptions, RecordedEvent } from '../hook-event.js';
 import { offerRule } from './offer-rule.js';
-import { isPlainValue } from './plain-value.js';
-import type { Proposal } from './proposal.js';
 
 /** Limits of a preview: its text in UTF-16 units, and its blocks. */
 const MAX_CHARS = 524_288;
@@ -36,7 +34,8 @@ export interface Previewed {
 
 /** A call that waits for a decision. */
 interface WaitingCall {
-  readonly proposal: Proposal;
+  /** Its Events before redaction. */
+  readonly original: readonly HookEvent[];
   /** Working directory of the agent. */
   readonly cwd: string | undefined;
 }
@@ -44,15 +43,17 @@ interface WaitingCall {
 /** Returns the Events of a call that waits, with its preview. */
 export function addPreview(
   events: readonly RecordedEvent[],
-  { proposal, cwd }: WaitingCall,
+  { original, cwd }: WaitingCall,
   options: LowerOptions,
 ): Previewed {
-  const { blocks, wholePrompt, leavesSandbox, rule } = proposal;
-  const whole: Preview =
-    blocks === undefined
-      ? { blocks: [], secrets: '', obstacle: 'not-reported' }
-      : { blocks, secrets: '' };
-  const preview = lowerPreview(whole, options);
+  const proposal = original.find((event) => event.proposal !== undefined)?.proposal;
+  const { blocks, wholePrompt, leavesSandbox, rule } = proposal ?? {};
+  const whole: Preview = defined({
+    blocks: blocks ?? [],
+    request: readRealText(original.find(({ type }) => type === REQUEST)?.data),
+    obstacle: blocks === undefined ? ('not-reported' as const) : undefined,
+  });
+  const preview = limitPreview(whole, options);
 
   const describe = (request: RecordedEvent): JsonObject => {
     const isInPrompt =
@@ -67,7 +68,7 @@ export function addPreview(
 }
 
 /**
- * Checks the preview of a record from a network, and lowers it to `options`. Throws
+ * Checks the preview of a record from a network, and applies the limits of `options`. Throws
  * {@link AdapterError} `invalid-record`.
  *
  * @param sent the Events as they came, before `events` were lowered again
@@ -77,11 +78,13 @@ export function parsePreview(
   { events, sent }: Pick<Previewed, 'events'> & { readonly sent: readonly unknown[] },
   options: LowerOptions,
 ): Previewed {
-  const preview = value === undefined ? undefined : lowerPreview(readPreview(value), options);
+  // Hook commands of earlier versions replace secrets with marks, and list those in `secrets`.
+  const isReal = value !== undefined && !ownString(value, 'secrets');
+  const preview = isReal ? limitPreview(readPreview(value), options) : undefined;
   const checked = events.map((event, index) => {
     const data = own(sent[index], 'data');
     // Only a call that waits has this member.
-    if (shownIn(data) === undefined) return event;
+    if (own(data, SHOWN_IN) === undefined) return event;
     const isInPrompt = shownIn(data) === 'prompt' && own(data, 'prompt') === event.data?.prompt;
     const offer = { rule: findRule(data), preview, redactor: options.redactor };
     return withMembers(event, () =>
@@ -102,20 +105,24 @@ function withMembers(
   return { ...event, data: { ...event.data, ...describe(event) } };
 }
 
-/** Below `redacted` there is no preview. */
-function lowerPreview(preview: Preview, { ceilings, redactor }: LowerOptions): Preview | undefined {
-  const level = ceilingOf(ceilings, REQUEST);
-  if (!hasText(level)) return undefined;
+/** The blocks of a permission prompt show its call, so only its heading is needed. */
+function readRealText(data: HookEvent['data']): Preview['request'] {
+  const prompt = ownString(data, 'prompt');
+  return data?.kind === 'permission'
+    ? defined({ prompt: prompt?.split('\n', 1)[0] })
+    : defined({ prompt, fields: data?.fields });
+}
 
-  const { blocks } = preview;
+/** Whoever keeps requests below `redacted` wants no text to leave the agent, so none is shown. */
+function limitPreview(preview: Preview, { ceilings }: LowerOptions): Preview | undefined {
+  if (!hasText(ceilingOf(ceilings, REQUEST))) return undefined;
+  const { blocks, request = {} } = preview;
   const chars = blocks.reduce(
     (sum, { name, text, before = '' }) => sum + name.length + text.length + before.length,
-    0,
+    JSON.stringify(request).length,
   );
-  if (chars > MAX_CHARS || blocks.length > MAX_BLOCKS) {
-    return { blocks: [], secrets: '', obstacle: 'too-large' };
-  }
-  return level === 'full' ? preview : hideSecrets(preview, redactor);
+  const fits = chars <= MAX_CHARS && blocks.length <= MAX_BLOCKS;
+  return fits ? preview : { blocks: [], obstacle: 'too-large' };
 }
 
 function hasText(level: Capture): boolean {
@@ -127,13 +134,13 @@ function findPlace(
   preview: Preview | undefined,
   isInPrompt: boolean,
 ): ShownIn {
-  if (preview === undefined || preview.obstacle !== undefined) return 'terminal';
-  return isInPrompt && hasText(request.capture) ? 'prompt' : 'preview';
+  if (isInPrompt && hasText(request.capture)) return 'prompt';
+  return preview === undefined || preview.obstacle !== undefined ? 'terminal' : 'preview';
 }
 
 /**
- * Returns whether the stored prompt has all of a text. Only plain values may be missing, and
- * `~` may stand only for the home folder in which the agent works.
+ * Returns whether the stored prompt has all of a text. The one change that hides nothing is `~`
+ * for the home folder in which the agent works.
  */
 function showsText(
   { data }: RecordedEvent,
@@ -145,19 +152,25 @@ function showsText(
   if (stored === text) return true;
   if (text.length > MAX_REDACTED_PROMPT_CHARS || stored !== redactor.text(text)) return false;
 
-  return findRedacted(text, redactor).every(({ kind, ...span }) => {
-    if (kind === 'secret') return isPlainValue(text, span, true);
-    return kind === 'home' && `${cwd}/`.startsWith(`${text.slice(span.start, span.end)}/`);
-  });
+  // Another pipeline does not say where it changes a string.
+  const findings = (redactor as Partial<FindingRedactor>).find?.(text) ?? [];
+  return (
+    findings.length > 0 &&
+    findings.every(
+      ({ kind, start, end }) =>
+        kind === 'home' && `${cwd}/`.startsWith(`${text.slice(start, end)}/`),
+    )
+  );
 }
 
 function readPreview(value: unknown): Preview {
-  const secrets = ownString(value, 'secrets') ?? reject();
   const blocks = own(value, 'blocks');
+  const request = own(value, 'request');
   const given = own(value, 'obstacle');
   const obstacle = OBSTACLES.find((each) => each === given);
-  if (!Array.isArray(blocks) || given !== obstacle || !/^\p{Co}{0,6400}$/u.test(secrets)) reject();
-  return defined({ blocks: elementsOf(blocks).map(readBlock), secrets, obstacle });
+  if (!Array.isArray(blocks) || given !== obstacle) reject();
+  if (request !== undefined && !isObject(request)) reject();
+  return defined({ blocks: elementsOf(blocks).map(readBlock), request, obstacle });
 }
 
 function readBlock(value: unknown): Block {

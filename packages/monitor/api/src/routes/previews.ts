@@ -3,7 +3,7 @@ import { BLOCK_TYPES, OBSTACLES } from '@aepkit/preview';
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { nullable, NUMBER } from '../schema.js';
+import { ANY_OBJECT, nullable, NUMBER } from '../schema.js';
 import { string } from './parameters.js';
 
 const BLOCK = Type.Object({
@@ -17,7 +17,7 @@ const BLOCK = Type.Object({
 /** Schema of `Preview` in `@aepkit/preview`. */
 const PREVIEW = Type.Object({
   blocks: Type.Array(BLOCK),
-  secrets: Type.String(),
+  request: Type.Optional(ANY_OBJECT),
   obstacle: Type.Optional(Type.Enum(OBSTACLES)),
 });
 
@@ -25,7 +25,7 @@ const PREVIEW = Type.Object({
 export const PREVIEW_ROUTES = routeTable(
   defineRoute('GET /api/preview', {
     summary:
-      'the whole input of a call that waits for your answer. ' +
+      'a request that waits for your answer, unredacted and with the whole input of its call. ' +
       'Null if it does not wait at this collector, or the capture level has no text',
     scope: 'control',
     parameters: {

@@ -14,7 +14,7 @@ import {
 } from '@aepkit/commands';
 import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
-import { findAllowProblem } from '@aepkit/preview';
+import { findAllowProblem, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
@@ -72,21 +72,30 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
   if (requests.list().length === 0) context.say('no agent waits for an answer');
 }
 
-/** Prints a question. Returns why it cannot be allowed here, if there is a reason. */
+/** A question as a person has seen it. */
+interface Shown {
+  /** With its real text, if this caller may have that. */
+  readonly event: AepEvent;
+  /** Why it cannot be allowed here, if there is a reason. */
+  readonly allowProblem: string | undefined;
+}
+
+/** Prints a question. */
 async function show(
   context: MonitorContext,
   event: AepEvent,
   requests: Requests,
   endpoint: Endpoint,
-): Promise<string | undefined> {
+): Promise<Shown> {
   const preview = await loadPreview(context, endpoint, event);
   const allowProblem = findAllowProblem(shownIn(event.data), preview !== undefined);
-  await context.print(requestLines(event, Date.now(), preview));
+  const real = event.data ? { ...event, data: withRealText(event.data, preview) } : event;
+  await context.print(requestLines(real, Date.now(), preview));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) {
     await context.print('  answer it in the terminal of the agent');
   } else if (allowProblem !== undefined) await context.print(paint.red(`  ${allowProblem}`));
-  return allowProblem;
+  return { event: real, allowProblem };
 }
 
 /** Asks for the answer to each open question, oldest first. */
@@ -120,7 +129,7 @@ async function answerAll(
   await requests.load();
 
   /** Returns false if the person quits. */
-  async function answerOne(event: AepEvent, allowProblem: string | undefined): Promise<boolean> {
+  async function answerOne(event: AepEvent, shown: Shown): Promise<boolean> {
     // Another person may answer first, or the question may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
     const dialogue: Dialogue = {
@@ -128,7 +137,7 @@ async function answerAll(
       tell: (line) => void context.print(line),
     };
     while (!isOver()) {
-      const answer = await askAnswer(event, dialogue, allowProblem);
+      const answer = await askAnswer(shown.event, dialogue, shown.allowProblem);
       if (isOver()) break;
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
@@ -180,10 +189,10 @@ async function answerAll(
     }
 
     seen.add(dedupeKey(event));
-    const allowProblem = await show(context, event, requests, endpoint);
+    const shown = await show(context, event, requests, endpoint);
     // If a question does not say whether it takes commands, try it.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    const wantsMore = await answerOne(event, allowProblem);
+    const wantsMore = await answerOne(event, shown);
     if (!wantsMore) return;
   }
 }

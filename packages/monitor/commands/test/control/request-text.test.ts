@@ -74,21 +74,20 @@ describe('requestLines', () => {
     expect(text(ask({ prompt }))).toContain('\\u001b[2Kok\\u00a0#; rm -r ~');
   });
 
-  it('a permission prompt shows its preview, its removed secrets and its warning', () => {
+  it('a permission prompt shows its preview and its warning', () => {
     const event = ask({ prompt: 'Edit\n/a', 'aepkit.leaves_sandbox': true });
     const blocks = [
-      { type: 'edit', name: '/a', before: 'x\ny', text: 'x\nKEY=\ue100', line: 9 },
+      { type: 'edit', name: '/a', before: 'x\ny', text: 'x\nKEY=papaya', line: 9 },
       { type: 'argument', name: 'replace_all', text: 'true' },
     ] as const;
-    expect(requestLines(event, 0, { blocks, secrets: '\ue100' }).slice(2)).toEqual([
+    expect(requestLines(event, 0, { blocks }).slice(2)).toEqual([
       '  | Edit',
       '  edit /a',
       '  |  9   x',
       '  |    - y',
-      '  | 10 + KEY=[secret removed]',
+      '  | 10 + KEY=papaya',
       '  argument replace_all',
       '  | true',
-      expect.stringContaining('Secrets removed: 1.'),
       expect.stringContaining('outside the sandbox'),
     ]);
   });
@@ -96,7 +95,7 @@ describe('requestLines', () => {
   it('a form shows the descriptions of its choices', () => {
     const fields = [{ id: '1', type: 'select', choices: [{ id: '1', label: 'North' }] }];
     const blocks = [{ type: 'description', name: '1/1', text: 'Cheaper' }] as const;
-    const lines = requestLines(ask({ kind: 'form', fields }), 0, { blocks, secrets: '' });
+    const lines = requestLines(ask({ kind: 'form', fields }), 0, { blocks });
     expect(lines).toContain('  | North: Cheaper');
   });
 

@@ -17,6 +17,7 @@ import { checkStart } from './doctor/check-start.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { previewRoute } from './previews.js';
+import { takeProgramPreviews } from './program-previews.js';
 import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
 import { approvalTimes } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
@@ -92,6 +93,7 @@ export const hooksPlugin = definePlugin({
     importRoutes(api, server.imports, settings);
     agentsRoute(api, server);
     previewRoute(api, server.previews);
+    const dropPreviews = takeProgramPreviews(host, history, server.previews);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.provide(TRACE_STEPS, server.traces);
@@ -103,7 +105,10 @@ export const hooksPlugin = definePlugin({
     return {
       start: (url) => server.start(url),
       reload: (changed) => server.reload({ ...changed, ...redaction.values() }),
-      stop: () => server.stop(),
+      stop() {
+        dropPreviews();
+        return server.stop();
+      },
     };
   },
 });

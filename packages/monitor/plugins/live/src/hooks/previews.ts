@@ -1,26 +1,33 @@
-// Keeps the full input of each call that waits for a decision, so that people see what they allow.
+// Keeps each request that waits for a decision unredacted in memory, so that people see what they
+// allow.
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
+import type { AepEvent } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
 
 import { mayPreview } from './allow-rights.js';
-import type { PendingApproval } from './approvals.js';
 import { requestKey } from './held-requests.js';
 import { withFileInfo } from './preview-files.js';
 
+interface Wait {
+  readonly request: AepEvent;
+  /** Resolves when the wait ends. */
+  readonly result: Promise<unknown>;
+}
+
 interface Entry {
   readonly preview: Preview;
-  /** Sender of the hook call. */
+  /** Sender of the request. */
   readonly sender: string;
 }
 
-/** The previews of pending approvals. Their limit is that of the approvals. */
+/** The previews of pending approvals. Those who add them limit their number. */
 export class Previews {
   readonly #entries = new Map<string, Entry>();
 
   /** Remembers a preview until its approval ends. */
-  add({ request, result }: PendingApproval, entry: Entry): void {
+  add({ request, result }: Wait, entry: Entry): void {
     const key = requestKey(request);
     this.#entries.set(key, entry);
     void result.then(() => {

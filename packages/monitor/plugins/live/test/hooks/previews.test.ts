@@ -15,6 +15,7 @@ const WITHOUT_PREVIEW: Partial<Principal>[] = [
   { only: { agent: ['claude-code'] } },
   { only: { session: ['s'] } },
 ];
+const TOO_LARGE = { command: 'ls;'.repeat(200_000) };
 const RULE = {
   type: 'addRules',
   behavior: 'allow',
@@ -33,16 +34,19 @@ it.for(WITHOUT_PREVIEW)('a caller with %j can allow only what the Event shows', 
   const caller = { ...PERSON, ...limits };
   const command = ask('Bash', { command: 'npm run deploy' }, { permission_suggestions: [RULE] });
   const write = ask('Write', { file_path: '/new.txt', content: 'papaya' });
+  const redacted = ask('Bash', { command: 'TOKEN=papaya42 make' });
   expect(checkAllow(command.request, caller)).toBeUndefined();
   expect(checkAllow(write.request, caller)).toBeDefined();
+  expect(checkAllow(redacted.request, caller)).toBeDefined();
   expect(checkRule(command.request, caller)).toContain('the rule is not shown');
 
   expect(checkAllow(write.request, PERSON)).toBeUndefined();
+  expect(checkAllow(redacted.request, PERSON)).toBeUndefined();
   expect(checkRule(command.request, PERSON)).toBeUndefined();
 });
 
-it('nobody can allow hidden code, or a request without text', () => {
-  const hidden = ask('Bash', { command: 'PASSWORD="$(rm -rf ~/work)" npm test' });
+it('nobody can allow a call that is too large to show, or a request without text', () => {
+  const hidden = ask('Bash', TOO_LARGE);
   const bare = (['metadata', 'none'] as const).map((level) =>
     ask('Bash', { command: 'ls' }, {}, level),
   );
@@ -54,7 +58,7 @@ it('nobody can allow hidden code, or a request without text', () => {
 it('"Always allow" needs a rule in the request, and a call that could be allowed once', () => {
   expect(checkRule(ask('Bash', { command: 'ls' }).request, PERSON)).toBeDefined();
   const { request } = ask('Bash', { command: 'npm run a' }, { permission_suggestions: [RULE] });
-  const hidden = ask('Bash', { command: 'PASSWORD="$(rm -rf ~/work)" npm test' }).request;
+  const hidden = ask('Bash', TOO_LARGE).request;
   const data = { ...hidden.data, options: request.data?.options ?? [] };
   expect(checkRule({ ...request, data }, PERSON)).toContain('terminal');
 });

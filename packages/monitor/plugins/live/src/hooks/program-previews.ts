@@ -1,0 +1,108 @@
+// A local program sends the real text of a redacted question beside its Event. The preview lasts as
+// long as that request stays open, and only that long does the program accept Allow.
+import { addAbortListener } from 'node:events';
+
+import { emitsAs, LOCAL_PROGRAMS } from '@aepkit/access';
+import { parsePayload } from '@aepkit/adapter-kit';
+import { bodyReader } from '@aepkit/binding-http';
+import { checkAnswer, RESPOND } from '@aepkit/client/control';
+import {
+  digestPreview,
+  MAX_PREVIEW_BYTES,
+  PREVIEW_DIGEST,
+  PREVIEW_PATH,
+} from '@aepkit/emitter/agent-key';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import { HubError, type Ingress } from '@aepkit/hub';
+import { type Host, RouteError } from '@aepkit/plugin';
+import { isAllowing, type Preview } from '@aepkit/preview';
+import { ignoreErrors, isObject, own } from '@aepkit/utils';
+
+import { checkAllow } from './allow-rights.js';
+import { requestKey } from './held-requests.js';
+import type { Previews } from './previews.js';
+
+const MAX_HELD_QUESTIONS = 64;
+
+interface Held {
+  readonly request: AepEvent;
+  readonly release: () => void;
+}
+
+/** Takes the previews of local programs. Returns a function that drops them all. */
+export function takeProgramPreviews(
+  host: Pick<Host, 'route' | 'hub'>,
+  history: Pick<History, 'event' | 'findSender'>,
+  previews: Previews,
+): () => void {
+  const bodies = bodyReader({ maxBodyBytes: MAX_PREVIEW_BYTES });
+  /** By {@link requestKey}. */
+  const held = new Map<string, Held>();
+
+  /** Returns a response that stays open, and keeps the preview until either side closes it. */
+  function hold(request: AepEvent, preview: Preview, signal: AbortSignal): Response {
+    const key = requestKey(request);
+    if (!held.has(key) && held.size >= MAX_HELD_QUESTIONS) {
+      throw new RouteError(503, 'overloaded', 'too many questions are waiting. Answer some first');
+    }
+    const { promise: result, resolve: release } = Promise.withResolvers<void>();
+    const entry = { request, release };
+    held.get(key)?.release();
+    held.set(key, entry);
+    previews.add({ request, result }, { preview, sender: LOCAL_PROGRAMS });
+    addAbortListener(signal, () => release());
+    void result.then(() => held.get(key) === entry && held.delete(key));
+
+    const body = new ReadableStream<Uint8Array>({
+      start: (controller) => controller.enqueue(Buffer.from('\n')),
+      pull: (controller) => result.then(() => ignoreErrors(() => controller.close())),
+    });
+    return new Response(body, { headers: { 'content-type': 'text/event-stream' } });
+  }
+
+  host.route(PREVIEW_PATH, ['POST'], 'emit', async (c, caller) => {
+    const { source = '', id = '' } = c.req.query();
+    const request = (await history.event(source, id))?.event;
+    const isOwn =
+      emitsAs(caller) === LOCAL_PROGRAMS &&
+      history.findSender?.(request?.session ?? '') === LOCAL_PROGRAMS;
+    if (request?.type !== 'attention.requested' || !isOwn) {
+      throw new RouteError(404, 'unknown-request', 'no local program has asked this question');
+    }
+    const real = await bodies.take(c, caller, (bytes) => {
+      // Any agent can read the agent key, and would send a harmless text for another's question.
+      const isGenuine = digestPreview(bytes) === own(request.data, PREVIEW_DIGEST);
+      return isGenuine
+        ? own(
+            ignoreErrors(() => parsePayload(bytes)),
+            'request',
+          )
+        : undefined;
+    });
+    if (!isObject(real)) {
+      throw new RouteError(400, 'invalid-body', "this isn't the text that the question announced");
+    }
+    return hold(request, { blocks: [], request: real }, c.req.raw.signal);
+  });
+
+  /** The program can't tell who has answered, or whether they have seen the preview. */
+  function checkCommand({ event }: WireEvent, { principal, via }: Ingress): void {
+    if (event.type !== RESPOND || via !== 'connection') return;
+    const { request } = held.get(requestKey({ ...event, id: event.subject ?? '' })) ?? {};
+    if (request === undefined) return;
+    const checked = checkAnswer(request, event.data?.answer);
+    if (checked.type === 'invalid' || !isAllowing(checked.answer.option)) return;
+    const detail = checkAllow(request, principal);
+    if (detail === undefined) return;
+    const refusal = { type: 'refused', code: 'unauthorized', detail } as const;
+    throw new HubError('command-refused', detail, { index: 0, refusal });
+  }
+  host.hub.addPolicy({
+    check: (events, from) => events.forEach((wire) => checkCommand(wire, from)),
+  });
+
+  return () => {
+    for (const { release } of held.values()) release();
+  };
+}
