@@ -1,9 +1,13 @@
 // A real PostgreSQL server, set up in the ways of hosting services.
 import { writeFileSync } from 'node:fs';
 
+import { startPlugins } from '@aepkit/endpoint/testing';
+import { createId } from '@aepkit/envelope';
+import { apiPlugin, retentionPlugin } from '@aepkit/plugin-core';
+import { historyStore } from '@aepkit/storage';
 import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
 import { hasPooler, hasPostgres, startPostgres } from './postgres-server.js';
@@ -69,19 +73,54 @@ describe(
       expect(await withFile(server.certificate)).toBe('stores');
     });
 
-    it('the errors of a collector lead to the rights that a user needs in the database of another user', async () => {
-      const store = urlOf('guest', 'shared');
-      expect(await tryStore(store)).toContain('GRANT CREATE, USAGE ON SCHEMA public');
-      await server.sql('shared', 'GRANT CREATE, USAGE ON SCHEMA public TO guest');
-      expect(await tryStore(store)).toContain('CREATE EXTENSION pg_trgm SCHEMA public');
-      await server.sql(
-        'shared',
-        'CREATE EXTENSION pg_trgm SCHEMA public',
-        'CREATE TABLE events ()',
-      );
-      expect(await tryStore(store)).toContain('an empty database');
-      await server.sql('shared', 'DROP TABLE events');
-      expect(await tryStore(store)).toBe('stores');
+    it.each([
+      ['belongs to another user', []],
+      ['has no schema public', ['DROP SCHEMA public']],
+      [
+        'has pg_trgm outside of the search path',
+        ['CREATE SCHEMA "Extensions"', 'CREATE EXTENSION pg_trgm SCHEMA "Extensions"'],
+      ],
+    ])('the statements in its errors set up a database that %s', async (name, setup) => {
+      const database = name.replaceAll(' ', '_');
+      await server.sql('postgres', `CREATE DATABASE ${database}`);
+      await server.sql(database, 'SELECT 1', ...setup);
+      const statements: string[] = [];
+      let result = await tryStore(urlOf('guest', database));
+      while (result !== 'stores') {
+        const statement = /run this statement.*\(PostgreSQL: (.*)\)/.exec(result)?.[1] ?? result;
+        expect(statements).not.toContain(statement);
+        statements.push(statement);
+        await server.sql(database, statement);
+        result = await tryStore(urlOf('guest', database));
+      }
+      expect(statements).toHaveLength(2);
+    });
+
+    it('asks for an empty database if another program has a table of the same name', async () => {
+      await server.sql('shared', 'CREATE TABLE events ()');
+      expect(await tryStore(urlOf('aepkit', 'shared'))).toContain('an empty database');
+    });
+
+    it('a collector whose clock is a year ahead deletes nothing, even with a new data folder', async () => {
+      await server.sql('postgres', 'CREATE DATABASE clock');
+      expect(await tryStore(urlOf('aepkit', 'clock'))).toBe('stores');
+      vi.setSystemTime(Date.now() + 365 * 86_400_000);
+      onTestFinished(() => void vi.useRealTimers());
+      const settings = {
+        store: urlOf('aepkit', 'clock'),
+        'store-password-file': dir.file('password'),
+        'keep-days': 90,
+      };
+      async function prune(query: string): Promise<unknown> {
+        const plugins = [apiPlugin, retentionPlugin];
+        await using collector = await startPlugins(plugins, { store: historyStore, settings });
+        await collector.emit([buildWire({ session: createId() }).event]);
+        await collector.call(`POST /api/prune${query}`);
+        return (await collector.call('GET /api/storage')).body;
+      }
+      expect(await prune('')).toMatchObject({ sessions: 2 });
+      expect(await prune('')).toMatchObject({ sessions: 3 });
+      expect(await prune('?trustClock=true')).toMatchObject({ sessions: 3 });
     });
 
     it('only a wrong password points to the password', async () => {

@@ -20,12 +20,19 @@ export class Secrets<T> {
    * secret.
    */
   readonly #entries: BoundedMap<{ readonly value: T; readonly expiresAt: number }>;
+  readonly #count: number;
   readonly #lifetimeMs: number;
+  readonly #holderOf: ((value: T) => unknown) | undefined;
 
   /**
    * Stores at most `count` secrets. A further one replaces the secret that was unused for longest.
+   *
+   * @param holderOf says whose a secret is. Whoever holds the most then gives one up, so that one
+   *   caller can't push out the secrets of another
    */
-  constructor(count: number, lifetimeMs: number) {
+  constructor(count: number, lifetimeMs: number, holderOf?: (value: T) => unknown) {
+    this.#count = count;
+    this.#holderOf = holderOf;
     this.#entries = new BoundedMap(count);
     this.#lifetimeMs = lifetimeMs;
   }
@@ -33,6 +40,7 @@ export class Secrets<T> {
   /** Returns a new secret for a value, from {@link createSecret}. */
   create(value: T, bytes = 32): string {
     const secret = createSecret(bytes);
+    this.#makeRoom();
     this.#entries.set(hash('sha256', secret), { value, expiresAt: Date.now() + this.#lifetimeMs });
     return secret;
   }
@@ -48,5 +56,13 @@ export class Secrets<T> {
     const value = this.find(secret);
     this.#entries.delete(hash('sha256', secret));
     return value;
+  }
+
+  #makeRoom(): void {
+    const holderOf = this.#holderOf;
+    if (holderOf === undefined || this.#entries.size < this.#count) return;
+    const holders = Map.groupBy(this.#entries.entries(), ([, { value }]) => holderOf(value));
+    const [largest] = [...holders.values()].sort((a, b) => b.length - a.length);
+    this.#entries.delete(largest?.[0]?.[0] ?? '');
   }
 }

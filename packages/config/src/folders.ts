@@ -36,10 +36,13 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 }
 
 /**
- * Returns the folders that agents should not read: that of the history, and that of the settings.
+ * Returns the folders that agents should not read: those with the history, the settings, the hook
+ * key, waiting hook calls, and the copies of the agents' own settings with their API keys.
  */
 export function privateFolders(data: string): readonly string[] {
-  return [...new Set([resolve(data), dirname(settingsFile())])];
+  const folders = [data, dirname(settingsFile()), hookFolder(data), stateFolder(), spoolFolder()];
+  const all = [...new Set(folders.flatMap((folder) => (folder === undefined ? [] : resolve(folder))))];
+  return all.filter((inner) => !all.some((outer) => outer !== inner && isInFolder(inner, outer)));
 }
 
 /**

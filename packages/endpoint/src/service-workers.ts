@@ -9,7 +9,7 @@ import { callPlugin } from './errors.js';
 export class WorkerGuard implements ServiceWorkers {
   readonly #access: Access;
   readonly #paths = new Set<string>();
-  readonly #listeners: (() => Promise<void>)[] = [];
+  readonly #listeners: ((host: string) => Promise<void>)[] = [];
 
   constructor(access: Access) {
     this.#access = access;
@@ -19,7 +19,7 @@ export class WorkerGuard implements ServiceWorkers {
     this.#paths.add(path);
   }
 
-  onForeign(listener: () => Promise<void>): void {
+  onForeign(listener: (host: string) => Promise<void>): void {
     this.#listeners.push(listener);
   }
 
@@ -35,11 +35,11 @@ export class WorkerGuard implements ServiceWorkers {
   async reportForeign(request: IncomingMessage): Promise<void> {
     const info = requestInfo(request);
     this.#access.checkOrigin(info);
-    // A plugin reacts by signing all browsers out. The request needs no token, so only requests
+    // A plugin reacts by signing browsers out. The request needs no token, so only requests
     // from this machine count.
     if (!isLocal(info)) return;
     for (const listener of this.#listeners) {
-      await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', listener);
+      await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', () => listener(request.headers.host ?? ''));
     }
   }
 }

@@ -41,9 +41,9 @@ export interface ServiceWorkers {
   /**
    * Adds a listener for when a browser on this machine has a worker for this origin. Only another
    * program can have installed it, so that browser's secrets are no longer safe. If the listener
-   * rejects, the worker stays and is reported again.
+   * rejects, the worker stays and is reported again. It gets the Host header of the request.
    */
-  onForeign(listener: () => Promise<void>): void;
+  onForeign(listener: (host: string) => Promise<void>): void;
 }
 
 /** The service for a plugin that serves a page, or gives secrets to browsers. */

@@ -1,7 +1,8 @@
-import { closeSync, constants, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { constants, readFileSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, isCount, serial } from '@aepkit/utils';
 
 /** The count of lost calls starts again after this long without a loss, in milliseconds. */
 const WEEK_MS = 7 * 86_400_000;
@@ -22,10 +23,12 @@ export interface LostCalls {
  * a week.
  */
 export function lostCalls(folder: string): LostCalls | undefined {
-  const lost = ignoreErrors(
-    () => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls,
-  );
-  return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
+  return parse(ignoreErrors(() => readFileSync(join(folder, 'lost.json'), 'utf8')));
+}
+
+function parse(text = ''): LostCalls | undefined {
+  const lost = ignoreErrors(() => JSON.parse(text) as LostCalls | null);
+  return isCount(lost?.count) && Date.now() - lost.time < WEEK_MS ? lost : undefined;
 }
 
 /** Creates the file of {@link lostCalls} while the disk has room. Never throws. */
@@ -35,20 +38,16 @@ export function prepareLostCalls(folder: string): void {
   );
 }
 
-/** Adds to {@link lostCalls}. Never throws. */
-export function countLostCalls(folder: string, count: number, reason: string): void {
-  const lost: LostCalls = {
-    count: count + (lostCalls(folder)?.count ?? 0),
-    time: Date.now(),
-    reason,
-  };
-  ignoreErrors(() => {
+const inOrder = serial();
+
+/** Adds to {@link lostCalls}. It never rejects, and doesn't block the process if the disk hangs. */
+export function countLostCalls(folder: string, count: number, reason: string): Promise<void> {
+  const file = join(folder, 'lost.json');
+  return inOrder(async () => {
+    const before = parse(await readFile(file, 'utf8').catch(() => undefined));
+    const lost: LostCalls = { count: count + (before?.count ?? 0), time: Date.now(), reason };
     // Without O_TRUNC, which would give the room away.
-    const file = openSync(join(folder, 'lost.json'), constants.O_WRONLY | constants.O_CREAT, 0o600);
-    try {
-      writeFileSync(file, JSON.stringify(lost).padEnd(FILE_BYTES));
-    } finally {
-      closeSync(file);
-    }
+    const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: 0o600 };
+    await writeFile(file, JSON.stringify(lost).padEnd(FILE_BYTES), options).catch(() => undefined);
   });
 }

@@ -3,6 +3,8 @@ import { HistoryError } from '@aepkit/history';
 
 /** SQLSTATE with which `migrations.ts` rejects a database that is not in UTF-8. */
 export const WRONG_ENCODING = 'AE001';
+/** SQLSTATE of an error whose message is the statement that an administrator has to run. */
+export const NEEDS_ADMINISTRATOR = 'AE002';
 
 /** An error of the server, the network or the client `pg`, and what helps. */
 interface Remedy {
@@ -71,17 +73,20 @@ const REMEDIES: readonly Remedy[] = [
   {
     code: new RegExp(`^${WRONG_ENCODING}$`),
     advice:
-      'the database has another encoding. Create it again with: createdb --encoding UTF8 --template template0',
+      'the database has another encoding. Create another with: createdb --encoding UTF8 --locale C --template template0 NAME',
   },
   {
-    message: /pg_trgm|gin_trgm_ops/,
-    advice:
-      'the search needs the extension pg_trgm. Let an administrator install it, and run this in the database: CREATE EXTENSION pg_trgm SCHEMA public',
+    code: new RegExp(`^${NEEDS_ADMINISTRATOR}$`),
+    advice: 'the user lacks a right. Have an administrator run this statement in the database',
   },
   {
-    code: /^(?:42501|3F000)$/,
+    message: /pg_trgm/,
     advice:
-      'the user lacks a right. Make it the owner of the database and its tables, and run this there: GRANT CREATE, USAGE ON SCHEMA public TO the_user',
+      "the search needs the extension pg_trgm. Install PostgreSQL's contrib package on the server, or allow the extension at your provider",
+  },
+  {
+    code: /^42501$/,
+    advice: 'the user lacks a right. Connect as the user who created the tables of aepkit',
   },
   {
     code: /^(?:42P07|42723)$/,

@@ -1,7 +1,7 @@
 import { HistoryError } from '@aepkit/history';
 
 import type { Query } from './database.js';
-import { WRONG_ENCODING } from './errors.js';
+import { NEEDS_ADMINISTRATOR, WRONG_ENCODING } from './errors.js';
 import { SCHEMA } from './schema.js';
 
 /** Changes a schema from one version to a later one. */
@@ -21,6 +21,18 @@ export interface Migration {
  */
 export const MIGRATIONS: readonly Migration[] = [{ from: 0, to: 6, sql: SCHEMA, isBreaking: true }];
 
+/** Without a schema that the user may use, the first one of its search path has to be set up. */
+const CHECK_SCHEMA = `
+  DECLARE
+    wanted name := replace(trim(split_part(current_setting('search_path'), ',', 1), '" '), '$user', current_user);
+  BEGIN
+    IF current_schema() IS NULL THEN
+      RAISE USING ERRCODE = '${NEEDS_ADMINISTRATOR}', MESSAGE = format('CREATE SCHEMA IF NOT EXISTS %1$I; GRANT CREATE, USAGE ON SCHEMA %1$I TO %2$I', wanted, current_user);
+    ELSIF NOT has_schema_privilege(current_schema(), 'CREATE') THEN
+      RAISE USING ERRCODE = '${NEEDS_ADMINISTRATOR}', MESSAGE = format('GRANT CREATE ON SCHEMA %I TO %I', current_schema(), current_user);
+    END IF;
+  END;`;
+
 /**
  * Creates or upgrades the tables. Several processes may do it at the same time. Rejects with
  * HistoryError `newer-schema`, `older-schema` or `unavailable`.
@@ -31,6 +43,7 @@ export async function migrate(
 ): Promise<void> {
   await query(`DO $migrate$ BEGIN
     IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'the encoding is %', getdatabaseencoding() USING ERRCODE = '${WRONG_ENCODING}'; END IF;
+    ${CHECK_SCHEMA}
     PERFORM pg_advisory_xact_lock(hashtext('aepkit'));
     CREATE TABLE IF NOT EXISTS aep_version AS SELECT 0 AS version, 0 AS oldest;
     ${migrations.map(toStatement).join('\n')}

@@ -3,6 +3,25 @@ import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { LOOSE } from '@aepkit/history/rules';
 
+import { NEEDS_ADMINISTRATOR } from './errors.js';
+
+/** Hosting services install extensions in a schema of their own, outside of the search path. */
+const SEARCH_INDEX = `
+  DECLARE
+    home name;
+  BEGIN
+    BEGIN
+      CREATE EXTENSION IF NOT EXISTS pg_trgm;
+    EXCEPTION WHEN insufficient_privilege THEN
+      RAISE USING ERRCODE = '${NEEDS_ADMINISTRATOR}', MESSAGE = format('CREATE EXTENSION pg_trgm SCHEMA %I', current_schema());
+    END;
+    SELECT nspname INTO home FROM pg_extension JOIN pg_namespace ON pg_namespace.oid = extnamespace WHERE extname = 'pg_trgm';
+    IF NOT has_schema_privilege(home, 'USAGE') THEN
+      RAISE USING ERRCODE = '${NEEDS_ADMINISTRATOR}', MESSAGE = format('GRANT USAGE ON SCHEMA %I TO %I', home, current_user);
+    END IF;
+    EXECUTE format('CREATE INDEX ON search USING gin (text %I.gin_trgm_ops) WHERE text IS NOT NULL', home);
+  END;`;
+
 /**
  * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits`
  * has a random tag for each recent commit: a process that no longer finds the last one it saw knows
@@ -19,7 +38,6 @@ import { LOOSE } from '@aepkit/history/rules';
  * calls, requests and usages of `@aepkit/activity`.
  */
 const TABLES = `
-  CREATE EXTENSION IF NOT EXISTS pg_trgm;
   CREATE TABLE head (id uuid NOT NULL, pos bigint NOT NULL, events bigint NOT NULL, room bigint NOT NULL, partition_size bigint NOT NULL);
   INSERT INTO head VALUES (gen_random_uuid(), 0, 0, 0, 10000000);
   CREATE TABLE commits (pos bigint PRIMARY KEY, tag uuid NOT NULL UNIQUE DEFAULT gen_random_uuid(), at timestamptz NOT NULL DEFAULT now());
@@ -65,7 +83,7 @@ const TABLES = `
   CREATE INDEX ON facts (md5(data ->> 'endEvent')) WHERE kind = 'calls';
   CREATE TABLE search (pos bigint PRIMARY KEY, recency bigint NOT NULL, text text);
   CREATE INDEX ON search (recency);
-  CREATE INDEX ON search USING gin (text gin_trgm_ops) WHERE text IS NOT NULL;
+  ${SEARCH_INDEX}
 `;
 
 /**

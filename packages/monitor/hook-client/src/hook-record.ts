@@ -126,14 +126,15 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
     // An open spool counts the lines that a full disk has no room for.
     const isFull = error instanceof SpoolError && error.code === 'no-space';
     if (spool === undefined || !isFull) {
-      countLostCalls(
-        target.folder ?? hookFolder(process.env.AEP_DATA),
-        1,
-        (error as Error).message,
-      );
+      await countLostCall(target, (error as Error).message);
     }
     throw error;
   }
+}
+
+/** Counts a call for `aep doctor`. Never rejects. */
+export function countLostCall({ folder }: HookTarget, reason: string): Promise<void> {
+  return countLostCalls(folder ?? hookFolder(process.env.AEP_DATA), 1, reason);
 }
 
 /** Sends the record of a call. Returns false if it has to be sent again later. */

@@ -14,6 +14,8 @@ import { sendCall } from './send-call.js';
 
 /** How long writing a call to the spool may take, in milliseconds. */
 const MAX_DISK_MS = 5000;
+/** How long a hook that has timed out may take to count its call as lost, in milliseconds. */
+const MAX_COUNTING_MS = 2000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 /**
@@ -160,10 +162,12 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
   // `pass` may send twice: the whole call, and a reduced one if that was too large.
   const sendingMs = 2 * target.timeoutMs;
   const waitingMs = approvalWaitMs === 0 ? 0 : approvalWaitMs + APPROVAL_SLACK_MS;
-  return setTimeout(
-    () => process.kill(process.pid, 'SIGKILL'),
-    sendingMs + MAX_DISK_MS + waitingMs,
-  );
+  const kill = (): void => void process.kill(process.pid, 'SIGKILL');
+  return setTimeout(() => {
+    setTimeout(kill, MAX_COUNTING_MS);
+    const reason = 'a hook timed out, because the machine was too busy or its disk hung';
+    loadSlowPart().then(({ countLostCall }) => countLostCall(target, reason)).then(kill, kill);
+  }, sendingMs + MAX_DISK_MS + waitingMs);
 }
 
 const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-subagents (\d{1,4}))?$/;

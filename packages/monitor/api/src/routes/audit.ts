@@ -19,7 +19,7 @@ export const AUDIT_ROUTES = routeTable(
   defineRoute('GET /api/audit', {
     summary:
       'the latest 100 changes of keys, tokens, settings, hooks and history, ' +
-      'and 100 rejected attempts. The newest come first',
+      'up to 100 more by other callers, and 100 rejected attempts. The newest come first',
     scope: 'owner',
     response: Type.Object({ entries: Type.Array(AUDIT_ENTRY) }),
   }),

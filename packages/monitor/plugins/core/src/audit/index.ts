@@ -1,4 +1,4 @@
-import { type AuditEntry, ROUTES } from '@aepkit/api';
+import { ROUTES } from '@aepkit/api';
 import { definePlugin, ROUTE_REJECTIONS } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
@@ -6,7 +6,7 @@ import { serial } from '@aepkit/utils';
 import { API, API_CALLS } from '../api/index.js';
 import { describeCall, describeCaller } from './describe.js';
 import { checkReadableRights } from './doctor.js';
-import { appendAudit, readAudit } from './log.js';
+import { appendAudit, type NewAuditEntry, readAudit } from './log.js';
 
 /** Rejections at one route are logged at most this often, in milliseconds. */
 const REJECTION_MS = 60_000;
@@ -19,7 +19,7 @@ export const auditPlugin = definePlugin({
   setup(host, { plugins }, { api, onCall, onRejected, data }) {
     const inOrder = serial();
     // The action has happened. So a full disk must not turn its response into an error.
-    const record = (entry: Omit<AuditEntry, 'at'>): Promise<void> =>
+    const record = (entry: NewAuditEntry): Promise<void> =>
       inOrder(() => appendAudit(data, entry)).catch((error: unknown) => {
         host.log.error({ ...entry, err: error }, 'cannot write the audit log');
       });
@@ -27,7 +27,8 @@ export const auditPlugin = definePlugin({
     onCall(async (call) => {
       const text = describeCall(call);
       if (text === undefined) return;
-      await record({ outcome: 'done', by: describeCaller(call.caller), text });
+      const isGuest = !call.caller.scopes.has('owner');
+      await record({ outcome: 'done', by: describeCaller(call.caller), text, isGuest });
     });
 
     const rejectedAt = new Map<string, number>();

@@ -7,12 +7,27 @@ import type { AuditEntry } from '@aepkit/api';
 import { ignoreErrors, own, ownString } from '@aepkit/utils';
 import { orMissing, renameWithRetries } from '@aepkit/utils/files';
 
-/** Rejections have their own file. Otherwise an attacker could push a change out of the log. */
-const FILES = { done: 'audit.jsonl', rejected: 'audit-rejected.jsonl' } as const;
+/**
+ * Rejections and the calls of guests have their own files. Otherwise a flood of either could push
+ * the owner's changes out of the log.
+ */
+const LOGS = {
+  owner: { file: 'audit.jsonl', outcome: 'done' },
+  guests: { file: 'audit-guests.jsonl', outcome: 'done' },
+  rejected: { file: 'audit-rejected.jsonl', outcome: 'rejected' },
+} as const;
 const MAX_FILE_BYTES = 1_048_576;
 const MAX_TEXT_CHARS = 300;
-/** Entries of each outcome that {@link readAudit} returns. */
+/** Entries of each log that {@link readAudit} returns. */
 const MAX_READ = 100;
+
+type AuditLog = (typeof LOGS)[keyof typeof LOGS];
+
+/** An entry without its time. */
+export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
+  /** Whether the caller lacks the scope `owner`. Default false. */
+  readonly isGuest?: boolean;
+}
 
 /**
  * Adds an entry with the current time to the log in a data folder. Rejects with the error of the
@@ -20,36 +35,51 @@ const MAX_READ = 100;
  */
 export async function appendAudit(
   data: string,
-  { outcome, by, text }: Omit<AuditEntry, 'at'>,
+  { outcome, by, text, isGuest = false }: NewAuditEntry,
 ): Promise<void> {
-  const file = join(data, FILES[outcome]);
+  const done = isGuest ? LOGS.guests : LOGS.owner;
+  const log = outcome === 'done' ? done : LOGS.rejected;
+  const file = join(data, log.file);
   const stats = await orMissing(stat(file));
   if (stats !== undefined && stats.size >= MAX_FILE_BYTES) {
+    // What a quiet caller did moves on to the new file, however often a noisy one fills it.
+    const kept = await readLatest(data, log);
     await renameWithRetries(file, `${file}.old`);
+    await appendFile(file, kept.map(toLine).join(''), { mode: 0o600 });
   }
-
-  const line = JSON.stringify({ at: Date.now(), by, text: text.slice(0, MAX_TEXT_CHARS) });
-  await appendFile(file, `${line}\n`, { mode: 0o600 });
+  await appendFile(file, toLine({ at: Date.now(), by, text }), { mode: 0o600 });
 }
 
-/** Returns the latest 100 changes and the latest 100 rejections, the newest first. */
+function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {
+  return `${JSON.stringify({ at, by, text: text.slice(0, MAX_TEXT_CHARS) })}\n`;
+}
+
+/** Returns up to 100 entries each of the owner, of guests and of rejections, the newest first. */
 export async function readAudit(data: string): Promise<AuditEntry[]> {
-  const entries = [...(await readLatest(data, 'done')), ...(await readLatest(data, 'rejected'))];
-  return entries.reverse().sort((a, b) => b.at - a.at);
+  const logs = await Promise.all(Object.values(LOGS).map((log) => readLatest(data, log)));
+  return logs
+    .flat()
+    .reverse()
+    .sort((a, b) => b.at - a.at);
 }
 
-async function readLatest(data: string, outcome: AuditEntry['outcome']): Promise<AuditEntry[]> {
-  const file = join(data, FILES[outcome]);
-  const read = async (path: string) => (await orMissing(readFile(path, 'utf8'))) ?? '';
-  const lines = `${await read(`${file}.old`)}${await read(file)}`.trimEnd().split('\n');
-
-  return lines.slice(-MAX_READ).flatMap((line) => {
-    // A full disk can cut a line.
-    const parsed = ignoreErrors((): unknown => JSON.parse(line));
+/** Returns the latest entries in order. If there are too many, the callers get equal shares. */
+async function readLatest(data: string, { file, outcome }: AuditLog): Promise<AuditEntry[]> {
+  const lines = ((await orMissing(readFile(join(data, file), 'utf8'))) ?? '').split('\n');
+  const entries = lines.flatMap((line) => {
+    // A full disk can cut a line, and the next entry then continues it.
+    const json = line.slice(Math.max(0, line.lastIndexOf('{"at":')));
+    const parsed = ignoreErrors((): unknown => JSON.parse(json));
     const at = own(parsed, 'at');
     const by = ownString(parsed, 'by');
     const text = ownString(parsed, 'text');
     const isWhole = typeof at === 'number' && by !== undefined && text !== undefined;
     return isWhole ? { at, outcome, by, text } : [];
   });
+
+  const ranked = [...Map.groupBy(entries, ({ by }) => by).values()]
+    .flatMap((ofCaller) => ofCaller.reverse().map((entry, rank) => ({ entry, rank })))
+    .sort((a, b) => a.rank - b.rank || b.entry.at - a.entry.at);
+  const chosen = new Set(ranked.slice(0, MAX_READ).map(({ entry }) => entry));
+  return entries.filter((entry) => chosen.has(entry));
 }

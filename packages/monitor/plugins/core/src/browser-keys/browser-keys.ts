@@ -87,10 +87,10 @@ export interface SignIn {
 export class BrowserKeys {
   readonly #state: State<readonly BrowserKey[]>;
   readonly #keys: Map<string, BrowserKey>;
-  readonly #codes = new Secrets<Grant>(MAX_CODES, CODE_MS);
-  readonly #phoneCodes = new Secrets<Grant>(MAX_CODES, PHONE_CODE_MS);
+  readonly #codes = new Secrets<Grant>(MAX_CODES, CODE_MS, ({ token }) => token);
+  readonly #phoneCodes = new Secrets<Grant>(MAX_CODES, PHONE_CODE_MS, ({ token }) => token);
   readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
-  readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity);
+  readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity, (id) => this.#keys.get(id)?.token);
 
   private constructor(state: State<readonly BrowserKey[]>) {
     this.#state = state;
@@ -169,11 +169,11 @@ export class BrowserKeys {
   }
 
   /**
-   * Removes keys, by default all. Their browsers have no rights from now on. Returns the number of
+   * Removes keys. Their browsers have no rights from now on. Returns the number of
    * removed keys.
    */
-  async remove(ids: Iterable<string> = [...this.#keys.keys()]): Promise<number> {
-    const removed = [...ids].filter((id) => this.#keys.delete(id)).length;
+  async remove(ids: readonly string[]): Promise<number> {
+    const removed = ids.filter((id) => this.#keys.delete(id)).length;
     if (removed > 0) await this.#save();
     return removed;
   }

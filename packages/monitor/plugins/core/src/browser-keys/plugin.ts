@@ -39,7 +39,7 @@ export const browserKeysPlugin = definePlugin({
   needs: { api: API, workers: SERVICE_WORKERS },
   provides: [OWNER_BROWSERS],
   async setup(host, { 'public-url': publicUrls }, { api, workers }) {
-    const { access, log } = host;
+    const { access } = host;
     const browserKeys = await BrowserKeys.load(host.state);
     const origins = new PageOrigins(publicUrls);
 
@@ -69,13 +69,15 @@ export const browserKeysPlugin = definePlugin({
     ownerRoutes(api, browserKeys);
 
     // A service worker that another program left at our origin could use that browser's key.
-    workers.onForeign(async () => {
-      const removed = await browserKeys.remove();
-      if (removed === 0) return;
-      log.warn(
-        { browsers: removed },
-        'another program has used the address of the page while this collector was not running, so browsers need a new address: aep access pair',
-      );
+    // Anyone on this machine can fake the report, so keys at other origins stay.
+    workers.onForeign(async (hostHeader) => {
+      const exposed = browserKeys.list().filter(({ origin }) => isAt(origin, hostHeader));
+      if ((await browserKeys.remove(exposed.map(({ id }) => id))) === 0) return;
+      await host.notices.add({
+        id: 'foreign-worker',
+        text: "Another program seems to have used the page's address while aepkit was off, so the browsers on this machine were signed out.",
+        remedy: 'Let them in again with: aep access pair',
+      });
     });
 
     return {
@@ -86,6 +88,10 @@ export const browserKeysPlugin = definePlugin({
     };
   },
 });
+
+function isAt(origin: string, hostHeader: string): boolean {
+  return URL.parse(`${new URL(origin).protocol}//${hostHeader}`)?.origin === origin;
+}
 
 /** The origins at which this collector serves its page. */
 class PageOrigins {

@@ -24,6 +24,27 @@ it('a flood of rejections does not push a change out of the log, and a cut line 
   expect([...new Set(texts)]).toEqual(['second', 'change', 'old']);
 });
 
+it("one guest's flood pushes out neither the owner's changes nor those of another guest", async () => {
+  await using dir = await tempDir();
+  await appendAudit(dir.path, { outcome: 'done', by: 'owner', text: 'change' });
+  await appendAudit(dir.path, { outcome: 'done', by: 'phone', text: 'reply', isGuest: true });
+  const noise = { outcome: 'done', by: 'noisy', text: 'code', isGuest: true } as const;
+  const flood = `${JSON.stringify({ at: Date.now(), ...noise })}\n`.repeat(20_000);
+  for (let round = 0; round < 3; round += 1) {
+    await appendFile(dir.file('audit-guests.jsonl'), flood);
+    await appendAudit(dir.path, noise);
+  }
+  const texts = (await readAudit(dir.path)).map(({ text }) => text);
+  expect(new Set(texts)).toEqual(new Set(['change', 'reply', 'code']));
+});
+
+it('keeps the entry that follows a line without an end', async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('audit.jsonl'), '{"at":1,"by');
+  await appendAudit(dir.path, { outcome: 'done', by: 'kim', text: '{"at":2}' });
+  expect(await readAudit(dir.path)).toMatchObject([{ by: 'kim', text: '{"at":2}' }]);
+});
+
 it('doctor warns of tokens with the scope control that an agent can read, and of no others', async () => {
   await using dir = await tempDir();
   stubHome(dir.path);

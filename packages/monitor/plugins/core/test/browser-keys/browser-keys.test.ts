@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
@@ -8,7 +8,7 @@ import { reservePort, tempDir } from '@aepkit/testkit';
 import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it } from 'vitest';
 
-import { browserKeysPlugin, pageAddress } from '../../src/index.js';
+import { auditPlugin, browserKeysPlugin, pageAddress } from '../../src/index.js';
 import { startHistory } from '../support.js';
 
 function startCollector(settings: Record<string, unknown>): Promise<TestEndpoint> {
@@ -116,6 +116,17 @@ it('neither a stranger on the network nor a guest with many browsers can sign th
     (await call(url, 'GET', 'browser-keys', { token: body.token })).body.browserKeys,
   ).toHaveLength(100);
   await collector.close();
+});
+
+it("a read-only token that asks for many codes cancels neither the owner's code nor its log entry", async () => {
+  await using collector = await startHistory({}, [auditPlugin, browserKeysPlugin]);
+  const code = await codeOf(collector.url, await ownerOf(collector.data));
+  for (let count = 0; count < 120; count++) {
+    await collector.call('POST /api/browser-keys/codes', { as: { scopes: ['observe'] } });
+  }
+  const { body } = await collector.call<{ entries: { by: string }[] }>('GET /api/audit');
+  expect(new Set(body.entries.map(({ by }) => by)).size).toBe(2);
+  expect((await createBrowser(collector.url, code)).status).toBe(201);
 });
 
 it('a phone that the owner lets in can read, but is not the owner, even if a proxy hides itself', async () => {

@@ -110,5 +110,13 @@ it("only a phone gets the page's service worker, and a local worker at that path
   expect(await load('/other.js', THROUGH_TUNNEL)).toContain('unregister');
   expect(await read(phone)).toBe(200);
   expect(await load('/service-worker.js', {})).toContain('unregister');
-  expect(await read(phone)).toBe(401);
+});
+
+it('a foreign worker signs out the browsers at its own origin, and no phone', async () => {
+  const { endpoint, read, phone } = await start();
+  const { body } = await endpoint.call<{ path: string }>('POST /api/browser-keys/codes');
+  const browser = await createBrowser(endpoint.url, codeIn(endpoint.url + body.path));
+  await endpoint.call('GET /sw.js', { as: 'anonymous', headers: { 'service-worker': 'script' } });
+  expect((await browser.signIn(endpoint.url)).status).toBe(403);
+  expect(await read(phone)).toBe(200);
 });

@@ -122,7 +122,7 @@ it('a conversation folds calls between texts, and puts a late message at its tim
   expect(await read({ at: hits[0]?.event, count: 1 })).toEqual(['thinking: Hm.']);
 
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
-  expect(markdown).toMatch(/> \*\*You:\*\* Mend it\n\nI look\.\n\n- Read 1[^]* {2}> Two faults\./);
+  expect(markdown).toMatch(/\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read 1[^]* {2}> Two faults\./);
   expect(markdown).not.toContain('Hm.');
 });
 
@@ -154,7 +154,7 @@ it('an open block of code does not swallow the rest of the Markdown', async () =
   const { sessionId, add } = await startSession('fence');
   await add(say('````js\n```\na'), say('After'));
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
-  expect(markdown).toMatch(/\na\n````\n\nAfter\n$/);
+  expect(markdown).toMatch(/\n> a\n\n\*\*Agent:\*\*\n\n> After\n$/);
 });
 
 it('the changes have only edits that happened, and no lines of a binary file', async () => {

@@ -410,7 +410,7 @@ export class HookServer {
   }
 
   #countLost(count: number, reason: string): void {
-    countLostCalls(hookFolder(this.#deps.data), count, reason);
+    void countLostCalls(hookFolder(this.#deps.data), count, reason);
   }
 
   #reportUnreadable(agent: string, reason: string): void {

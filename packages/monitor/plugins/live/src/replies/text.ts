@@ -4,6 +4,10 @@ import { RouteError } from '@aepkit/plugin';
 const MAX_CHARS = 10_000;
 /** A terminal obeys control characters: one of them ends a paste, and the rest counts as keys. */
 const CONTROL = /(?![\n\t])[\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u;
+/** An agent may drop these, and find a command in what is left. They can also hide a prompt. */
+const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
+/** Joiners, direction marks and variation selectors, which emoji and many scripts need. */
+const PART_OF_WORD = /(?<=[^\s\p{ASCII}])[\u200c-\u200f]|(?<=\p{Emoji})\p{Variation_Selector}/gu;
 /** A turn has only the beginning of its prompt. */
 const COMPARED_CHARS = 40;
 
@@ -20,7 +24,10 @@ export function checkText(given: string, { queued, commands }: TextContext): str
   if (added === '') reject('a reply must not be empty');
   if (text.length > MAX_CHARS) reject(`a reply can have at most ${MAX_CHARS} characters`);
   if (CONTROL.test(text)) reject('a reply must not contain control characters');
-  if (commands?.test(text) === true) {
+  if (text.replace(PART_OF_WORD, '').search(INVISIBLE) !== -1) {
+    reject('a reply must not contain invisible characters. Type it instead of pasting it');
+  }
+  if (commands?.test(withoutInvisible(text).trim()) === true) {
     reject('the agent would treat this as a command. Start with another word, or use its terminal');
   }
   return text;
@@ -37,8 +44,12 @@ export function isSamePrompt(prompt: string | null, reply: string | undefined): 
   return reply !== undefined && squeeze(prompt).includes(squeeze(reply).slice(0, COMPARED_CHARS));
 }
 
+function withoutInvisible(text: string): string {
+  return text.replace(INVISIBLE, '');
+}
+
 function squeeze(text: string): string {
-  return text.replace(/\s+/g, '');
+  return withoutInvisible(text).replace(/\s+/g, '');
 }
 
 function reject(message: string): never {

@@ -5,12 +5,15 @@ import { describeItem } from '@aepkit/api/client';
 
 /** A longer document ends with a note. */
 const MAX_CHARS = 32_000_000;
-/**
- * The lookahead stops at the next backtick. With `.*`, a line of them would take quadratic time.
- */
-const FENCE = /^ {0,3}(`{3,}(?!.*?`)|~{3,})(.*)$/gm;
+/** An image loads from any server, and HTML can also end the quote around it. */
+const IMAGE_OR_HTML = /!\[|<[a-z/!?]/i;
+/** Whatever a terminal, an editor or a model may take for the end of a line. */
+const LINE_BREAK = /\r\n|[\n\v\f\r\u0085\u2028\u2029]/;
 
-/** Returns the document. Texts of the person and of the agent are Markdown already. */
+/**
+ * Returns the document. Every text of the session is quoted, so that it can't pass for a heading or
+ * for another speaker's label.
+ */
 export async function toMarkdown(
   session: Session,
   items: AsyncIterable<ConversationItem>,
@@ -49,10 +52,10 @@ function toBlock(item: ConversationItem): string {
     case 'notice': {
       const heading = item.startsTurn ? `## Turn ${item.turn}, ${formatUtc(item.time)}\n\n` : '';
       if (item.text === null) return heading.trim();
-      return heading + (item.kind === 'prompt' ? quote(`**You:** ${item.text}`) : `*${line}*`);
+      return heading + (item.kind === 'prompt' ? `**You:**\n\n${quote(item.text)}` : `*${line}*`);
     }
     case 'text':
-      return closeFence(item.text ?? '');
+      return `**Agent:**\n\n${quote(item.text ?? '')}`;
     case 'end':
       return `**${line}**`;
     case 'todos':
@@ -70,35 +73,35 @@ function toCheckbox({ text, status }: Todo): string {
 }
 
 function quote(text: string, indent = ''): string {
-  return text
-    .trim()
-    .split(/\r\n?|\n/)
+  return (IMAGE_OR_HTML.test(text) ? toCodeBlock(text.trim()) : text.trim())
+    .split(LINE_BREAK)
     .map((line) => `${indent}> ${line}`.trimEnd())
     .join('\n');
 }
 
-/** A block of code that a text leaves open would swallow the rest of the document. */
-function closeFence(text: string): string {
-  let open: string | undefined;
-  for (const [, fence = '', rest = ''] of text.matchAll(FENCE)) {
-    if (open === undefined) open = fence;
-    else if (fence.startsWith(open) && rest.trim() === '') open = undefined;
-  }
-  return open === undefined ? text.trimEnd() : `${text.trimEnd()}\n${open}`;
+function toCodeBlock(text: string): string {
+  const fence = '`'.repeat(Math.max(3, countTicks(text) + 1));
+  return `${fence}text\n${text}\n${fence}`;
 }
 
 function toCode(text: string): string {
-  const line = text.replace(/\s+/g, ' ').trim();
-  const longest = Math.max(0, ...Array.from(line.matchAll(/`+/g), ([run]) => run.length));
+  const line = toLine(text);
+  const longest = countTicks(line);
   const ticks = '`'.repeat(longest + 1);
   return longest === 0 ? `\`${line}\`` : `${ticks} ${line} ${ticks}`;
 }
 
+/** Returns the length of the longest run of backticks. */
+function countTicks(text: string): number {
+  return text.matchAll(/`+/g).reduce((longest, [run]) => Math.max(longest, run.length), 0);
+}
+
 function toPlain(text: string): string {
-  return text
-    .replace(/\s+/g, ' ')
-    .trim()
-    .replace(/[\\`*_[\]<>~]/g, '\\$&');
+  return toLine(text).replace(/^#|[\\`*_[\]<>~]/g, '\\$&');
+}
+
+function toLine(text: string): string {
+  return text.replace(/[\s\u0085]+/g, ' ').trim();
 }
 
 /** A document travels, so it does not use the time zone of the collector. */
