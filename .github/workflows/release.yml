@@ -11,8 +11,11 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
+  audit:
+    uses: ./.github/workflows/audit.yml
+
   publish:
-    needs: test
+    needs: [test, audit]
     runs-on: ubuntu-latest
     # The QUIC module is built from Debian's packages, as in the tests.
     container: node:24-bookworm

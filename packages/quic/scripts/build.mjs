@@ -18,28 +18,44 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { hashSources, isCurrent, OUTPUT, SOURCES } from './sources.mjs';
-import { canUnpackDebian, findCargo, TARGET, unpackDebian } from './toolchains.mjs';
+import { canUnpackDebian, findRustup, TARGET, unpackDebian } from './toolchains.mjs';
 
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'aepkit/quic');
 
 function findToolchain(workFolder) {
-  const cargo = findCargo(workFolder);
-  if (cargo !== undefined) return cargo;
+  const rustup = findRustup();
+  if (rustup !== undefined) return rustup;
   if (canUnpackDebian()) return unpackDebian(workFolder);
   throw new Error(
-    `there is no compiler. Install clang and run "rustup target add ${TARGET}", or run this as root on Debian`,
+    [
+      'no compiler found. Do one of these, then run npm run build:quic again:',
+      '- On Ubuntu: sudo apt install debian-archive-keyring',
+      `- Install clang and rustup, and run: rustup target add ${TARGET}`,
+      '- Or build in a container, from the root of this clone:',
+      '  docker run --rm -v "$PWD:/src" -w /src node:24-bookworm npm run build:quic',
+    ].join('\n'),
   );
 }
 
-/** Returns the path of the module, and the crates that went into it or into its build. */
-function compile(toolchain) {
+/** Returns the paths of the module and its lock file, and the crates that the build used. */
+function compile(toolchain, workFolder) {
+  const crate = join(workFolder, 'crate');
   for (const name of ['Cargo.toml', 'Cargo.lock', 'src']) {
-    rmSync(join(toolchain.crate, name), { recursive: true, force: true });
+    rmSync(join(crate, name), { recursive: true, force: true });
   }
   for (const name of ['Cargo.toml', 'src']) {
-    cpSync(join(SOURCES, name), join(toolchain.crate, name), { recursive: true });
+    cpSync(join(SOURCES, name), join(crate, name), { recursive: true });
   }
-  const flags = ['--release', `--target=${TARGET}`, '--message-format=json-render-diagnostics'];
+  // Panic messages contain source paths, which would name the folders of whoever built the module.
+  const remaps = [`${homedir()}=/home`, `${workFolder}=/build`];
+  const rustFlags = remaps.map((remap) => `--remap-path-prefix=${remap}`);
+  const flags = [
+    '--release',
+    `--target=${TARGET}`,
+    `--manifest-path=${join(crate, 'Cargo.toml')}`,
+    `--config=build.rustflags=${JSON.stringify(rustFlags)}`,
+    '--message-format=json-render-diagnostics',
+  ];
   const artifacts = toolchain
     .run('cargo', ['build', ...flags, ...toolchain.cargoFlags])
     .trim()
@@ -52,12 +68,18 @@ function compile(toolchain) {
   for (const { package_id: id, manifest_path: manifest } of artifacts) {
     if (id === ours.package_id) continue;
     const [, name, version] = /#(.+)@(.+)$/.exec(id);
-    crates.set(id, { name, version, folder: dirname(toolchain.locate(manifest)) });
+    crates.set(id, { name, version, folder: dirname(manifest) });
   }
   return {
-    module: toolchain.locate(ours.filenames.find((path) => path.endsWith('.wasm'))),
+    module: ours.filenames.find((path) => path.endsWith('.wasm')),
+    lockFile: join(crate, 'Cargo.lock'),
     crates: [...crates.values()].sort((a, b) => a.name.localeCompare(b.name)),
   };
+}
+
+/** Debian's crates have a sentence in place of a checksum, which `cargo audit` can't parse. */
+function readLockFile(path) {
+  return readFileSync(path, 'utf8').replace(/^checksum = "(?![\da-f]{64}").*\n/gm, '');
 }
 
 function formatNotice(title, files) {
@@ -84,15 +106,17 @@ function collectNotices(toolchain, crates) {
 function build(workFolder, target) {
   const sources = hashSources();
   const toolchain = findToolchain(workFolder);
-  const { module, crates } = compile(toolchain);
+  const { module, lockFile, crates } = compile(toolchain, workFolder);
   const record = {
     sources,
     rustc: toolchain.run('rustc', ['--version']).trim(),
     crates: crates.map(({ name, version }) => `${name} ${version}`),
+    debianPackages: toolchain.packages,
   };
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });
   writeFileSync(join(target, 'quinn.wasm'), readFileSync(module));
+  writeFileSync(join(target, 'Cargo.lock'), readLockFile(lockFile));
   writeFileSync(join(target, 'licenses.txt'), collectNotices(toolchain, crates));
   // This file comes last, because it marks the build as complete.
   writeFileSync(join(target, 'build.json'), `${JSON.stringify(record, undefined, 2)}\n`);

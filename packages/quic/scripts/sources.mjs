@@ -8,7 +8,7 @@ const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
 
 /** The folder of the Rust crate. */
 export const SOURCES = join(PACKAGE, 'rust');
-/** The folder of quinn.wasm, licenses.txt and build.json. Git ignores it. */
+/** The folder of quinn.wasm, Cargo.lock, licenses.txt and build.json. Git ignores it. */
 export const OUTPUT = join(PACKAGE, 'wasm');
 
 /** Returns the SHA-256 of the crate. */
@@ -23,7 +23,7 @@ export function hashSources() {
 
 /** Returns whether a folder has a complete build of the current sources. */
 export function isCurrent(folder = OUTPUT) {
-  const files = ['quinn.wasm', 'licenses.txt', 'build.json'];
+  const files = ['quinn.wasm', 'Cargo.lock', 'licenses.txt', 'build.json'];
   if (!files.every((file) => existsSync(join(folder, file)))) return false;
   const { sources } = JSON.parse(readFileSync(join(folder, 'build.json'), 'utf8'));
   return sources === hashSources();

@@ -1,23 +1,26 @@
-// The two ways to get a Rust compiler for WebAssembly. Each is an object with these members:
-//
-// - `crate`: the folder that the sources must be copied to
-// - `run(program, args)`: runs a program in that folder, and returns its output
-// - `cargoFlags`: further arguments of `cargo build`
-// - `locate(path)`: turns a path in the output of a program into one that we can open
-// - `libraryNotices`: files with the licences of the standard libraries
-// - `findNotice(name)`: the file with the licence of a crate that has none in its folder
+// The two ways to get a Rust compiler for WebAssembly: rustup, or Debian's packages.
+
+/**
+ * @typedef {object} Toolchain
+ * @property {(program: string, args: string[]) => string} run Runs a tool and returns its output.
+ * @property {string[]} cargoFlags Extra arguments for `cargo build`.
+ * @property {string[]} libraryNotices Files with the licences of the standard libraries.
+ * @property {(name: string) => string | undefined} findNotice The licence of a crate without one.
+ * @property {string[]} [packages] Name and version of every Debian package that was unpacked.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 export const TARGET = 'wasm32-wasip1';
 
@@ -29,8 +32,6 @@ const DEFAULT_MIRROR = 'http://deb.debian.org/debian';
 const PACKAGES = [
   'cargo',
   'clang',
-  'coreutils',
-  'dash',
   'librust-quinn-proto-dev',
   'libstd-rust-dev-wasm32',
   'lld',
@@ -41,6 +42,8 @@ const C_COMPILER = { CC_wasm32_wasip1: 'clang' };
 
 function run(program, args, options) {
   return execFileSync(program, args, {
+    // cargo obeys `.cargo/config.toml` in every parent folder, and anyone can write to /tmp.
+    cwd: '/',
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -48,52 +51,102 @@ function run(program, args, options) {
   });
 }
 
-/** Returns the cargo of rustup, or `undefined` if the target, its licence or clang is missing. */
-export function findCargo(workFolder) {
+/** Returns rustup's toolchain, or `undefined` if the target, its licence or clang is missing. */
+export function findRustup() {
   const sysroot = spawnSync('rustc', ['--print', 'sysroot'], { encoding: 'utf8' }).stdout?.trim();
   if (!sysroot || !existsSync(join(sysroot, 'lib/rustlib', TARGET))) return undefined;
   const notice = join(sysroot, 'share/doc/rust/COPYRIGHT-library.html');
   if (!existsSync(notice) || spawnSync('clang', ['--version']).status !== 0) return undefined;
 
-  const crate = join(workFolder, 'crate');
   const env = { ...C_COMPILER, ...process.env };
   return {
-    crate,
-    run: (program, args) => run(program, args, { cwd: crate, env }),
+    run: (program, args) => run(program, args, { env }),
     cargoFlags: [],
-    locate: (path) => path,
     libraryNotices: [notice],
     findNotice: () => undefined,
   };
 }
 
-/** Whether `unpackDebian` can work. `chroot` needs root. */
-export const canUnpackDebian = () => process.getuid?.() === 0 && existsSync(KEYRING);
+/** Whether apt is here, with the keys to verify Debian's packages. */
+export const canUnpackDebian = () =>
+  existsSync(KEYRING) && spawnSync('apt-get', ['--version']).status === 0;
 
-/** Unpacks compiler and crates from Debian's packages into a folder. It installs nothing. */
+/** Unpacks the compiler and the crates from Debian's packages. Needs no root, installs nothing. */
 export function unpackDebian(workFolder) {
   const root = join(workFolder, 'root');
-  // `unpack` creates this file last.
-  if (!existsSync(join(root, 'dev/null'))) unpack(download(workFolder), root);
+  const packageList = join(root, 'packages.txt');
+  if (!existsSync(packageList)) {
+    const files = download(workFolder);
+    unpack(files, root);
+    // Written last, because it marks the folder as complete.
+    writeFileSync(packageList, files.map(describePackage).sort().join('\n'));
+  }
 
-  const env = { ...C_COMPILER, AR_wasm32_wasip1: 'ar', HOME: '/tmp', PATH: '/usr/bin:/usr/sbin' };
+  const bin = join(workFolder, 'bin');
+  writeLaunchers(root, bin);
+  const env = { ...C_COMPILER, AR_wasm32_wasip1: 'ar', HOME: workFolder, PATH: bin };
   const docs = join(root, 'usr/share/doc');
   return {
-    crate: join(root, 'src'),
-    run: (program, args) => run('chroot', [root, 'env', '-C', '/src', program, ...args], { env }),
+    run: (program, args) => run(join(bin, program), args, { env }),
     cargoFlags: [
       '--offline',
       '--config=source.crates-io.replace-with="debian"',
-      '--config=source.debian.directory="/usr/share/cargo/registry"',
+      `--config=source.debian.directory=${JSON.stringify(join(root, 'usr/share/cargo/registry'))}`,
     ],
-    locate: (path) => join(root, path),
     libraryNotices: [
       join(docs, 'libstd-rust-dev-wasm32/copyright'),
       join(docs, 'wasi-libc/copyright'),
     ],
     findNotice: (name) => join(docs, `librust-${name.replaceAll('_', '-')}-dev/copyright`),
+    packages: readFileSync(packageList, 'utf8').split('\n'),
   };
 }
+
+/** apt names its files `name_version_architecture.deb`, with percent-encoding. */
+function describePackage(file) {
+  const [name, version] = decodeURIComponent(basename(file)).split('_');
+  return `${name} ${version}`;
+}
+
+/**
+ * Writes a shell script for each tool. The unpacked programs need a newer C library than this
+ * machine may have, so they run under their own dynamic loader. They can't find their own files
+ * then, and need to be told where those are.
+ */
+function writeLaunchers(root, bin) {
+  const usr = join(root, 'usr');
+  const triplet = readdirSync(join(usr, 'lib')).find((name) => name.includes('-linux-gnu'));
+  const libraries = join(usr, 'lib', triplet);
+  const loader = join(
+    libraries,
+    readdirSync(libraries).find((name) => /^ld.*\.so\.\d+$/.test(name)),
+  );
+  const clang = [realpathSync(join(usr, 'bin/clang')), '-no-canonical-prefixes'];
+  const linkerFlags = [`--dynamic-linker=${loader}`, `-rpath=${libraries}`, '--disable-new-dtags'];
+  const commands = {
+    ar: [join(usr, 'bin/ar')],
+    cargo: [join(usr, 'bin/cargo')],
+    rustc: [join(usr, 'bin/rustc'), `--sysroot=${usr}`],
+    'rust-lld': [join(usr, 'bin/lld')],
+    'ld.lld': [join(usr, 'bin/ld.lld')],
+    clang: [...clang, '-fintegrated-cc1', `--sysroot=${usr}`],
+    // Links the build scripts of crates, which run on this machine.
+    cc: [
+      ...clang,
+      `--sysroot=${root}`,
+      `--ld-path=${join(bin, 'ld.lld')}`,
+      ...linkerFlags.flatMap((flag) => ['-Xlinker', flag]),
+    ],
+  };
+
+  mkdirSync(bin, { recursive: true });
+  for (const [name, command] of Object.entries(commands)) {
+    const words = [loader, '--library-path', `${libraries}:${usr}/lib`, ...command].map(quote);
+    writeFileSync(join(bin, name), `#!/bin/sh\nexec ${words.join(' ')} "$@"\n`, { mode: 0o755 });
+  }
+}
+
+const quote = (word) => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 function findMirror() {
   const sources = existsSync(APT_SOURCES) ? readFileSync(APT_SOURCES, 'utf8') : '';
@@ -120,6 +173,7 @@ function download(workFolder) {
     `Dir::Cache=${folder}`,
     'Acquire::Languages=none',
     'Acquire::Retries=5',
+    // As root, apt would download as `_apt`, who can't write to our folder.
     'APT::Sandbox::User=root',
   ].map((option) => `-o${option}`);
   const apt = (...args) => run('apt-get', ['-qq', ...options, ...args]);
@@ -143,11 +197,4 @@ function unpack(files, root) {
     input: files.join('\0'),
     stdio: ['pipe', 'pipe', 'inherit'],
   });
-
-  // An installation would create these.
-  symlinkSync('gcc', join(root, 'usr/bin/cc'));
-  rmSync(join(root, 'usr/bin/rust-lld'), { force: true });
-  symlinkSync('lld', join(root, 'usr/bin/rust-lld'));
-  for (const name of ['dev', 'tmp']) mkdirSync(join(root, name), { recursive: true });
-  run('mknod', ['-m', '666', join(root, 'dev/null'), 'c', '1', '3']);
 }

@@ -5,7 +5,8 @@ export type QuicErrorCode = keyof typeof MESSAGES;
 
 /** The default message of each code. */
 const MESSAGES = {
-  unavailable: 'QUIC is not built in this clone. Run npm run build:quic',
+  unavailable:
+    'QUIC is not built yet. Run npm run build:quic in the top folder of your aepkit clone, then try again. It takes about 3 minutes, and on Debian needs neither root nor Rust',
   'invalid-identity': 'the key cannot be used. Create a new one',
   unreachable: 'no server answers at this address. Start it, or check address and firewall',
   untrusted: 'the key of the peer is not trusted. Check its fingerprint',

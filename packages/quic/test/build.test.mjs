@@ -20,4 +20,19 @@ describeModule('the WebAssembly module', () => {
     expect(crates).toContainEqual(expect.stringMatching(/^quinn-proto \d/));
     expect(crates.filter((crate) => !notices.includes(crate))).toEqual([]);
   });
+
+  it('module comes with a lock file that has the version of every crate', () => {
+    const { crates } = JSON.parse(readFileSync(join(OUTPUT, 'build.json'), 'utf8'));
+    const lock = readFileSync(join(OUTPUT, 'Cargo.lock'), 'utf8');
+    const locked = [...lock.matchAll(/^name = "(.+)"\nversion = "(.+)"$/gm)];
+    expect(locked.map(([, name, version]) => `${name} ${version}`)).toEqual(
+      expect.arrayContaining(crates),
+    );
+    expect(lock).not.toMatch(/^checksum = "(?![\da-f]{64}")/m);
+  });
+
+  it('module names no folder of whoever built it', () => {
+    const module = readFileSync(join(OUTPUT, 'quinn.wasm'), 'latin1');
+    expect(module.includes('/aepkit-quic-')).toBe(false);
+  });
 });
