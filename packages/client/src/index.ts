@@ -4,6 +4,7 @@ export { connect } from './socket/socket-client.js';
 
 export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from './client.js';
 export type { ClientErrorCode, ClientErrorDetails } from './errors.js';
+export type { EventOf } from './event-of.js';
 export type { Closed, GapReason, Rejected, SubscriptionStatus } from './resume/items.js';
 export type { SavedPosition } from './resume/memory.js';
 export type { PositionStore } from './resume/positions.js';

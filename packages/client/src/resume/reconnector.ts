@@ -1,4 +1,4 @@
-import { after, resolveLimits, systemTimers } from '@aepkit/utils';
+import { after, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 /** Default delays of a {@link Reconnector}. */
@@ -30,12 +30,14 @@ export class Reconnector {
   retryMs = 0;
   readonly #options: Required<ReconnectOptions>;
   readonly #connect: () => void;
+  readonly #timers: Timers;
   #failures = 0;
   #attemptStartedAt = performance.now();
   #cancel: (() => void) | undefined;
 
   /** Throws `RangeError` for invalid options. */
-  constructor(options: ReconnectOptions, connect: () => void) {
+  constructor(options: ReconnectOptions, connect: () => void, timers: Timers = systemTimers) {
+    this.#timers = timers;
     this.#options = resolveLimits(options, BACKOFF);
     this.#connect = connect;
     if (this.#options.minBackoffMs > this.#options.maxBackoffMs) {
@@ -67,7 +69,7 @@ export class Reconnector {
     const delayMs = Math.max(requestedMs, backoffMs(this.#failures, { minMs, maxMs }));
     this.#failures += 1;
     this.#attemptStartedAt = performance.now() + delayMs;
-    this.#cancel = after(systemTimers, delayMs, this.#connect);
+    this.#cancel = after(this.#timers, delayMs, this.#connect);
     return delayMs;
   }
 

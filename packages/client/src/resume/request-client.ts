@@ -1,5 +1,6 @@
 import type { Client, Sendable, SendOptions } from '../client.js';
 import { ClientError, closedError } from '../errors.js';
+import type { EventOf, TypeFilter } from '../event-of.js';
 import type { BatchUploader, Receipt } from './batch-uploader.js';
 import type { StreamOptions } from './stream-parts.js';
 import type { Subscription } from './subscription.js';
@@ -17,8 +18,13 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
 
   /**
    * Subscribes to Events, over a stream of its own. Throws {@link ClientError} `closed`, or
-   * `RangeError` or `TypeError` for invalid options.
+   * `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
+   * {@link EventOf} that type.
    */
+  subscribe<const Type extends string>(
+    options: StreamOptions & TypeFilter<Type>,
+  ): AsyncIterable<EventOf<Type>> & Stream;
+  subscribe(options?: StreamOptions): Stream;
   subscribe(options: StreamOptions = {}): Stream {
     if (this.closed.aborted) throw closedError();
     return this.createSubscription({ ...options, signal: either(this.closed, options.signal) });

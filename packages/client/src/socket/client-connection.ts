@@ -8,7 +8,7 @@ import {
   type Frame,
   type HelloFrame,
 } from '@aepkit/envelope/wire';
-import { after, defined, ignoreErrors, isNonEmptyString, systemTimers } from '@aepkit/utils';
+import { after, defined, ignoreErrors, isNonEmptyString } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import { type Cause, Diagnosis } from '../diagnosis.js';
@@ -103,7 +103,7 @@ export class ClientConnection {
     this.#settings = settings;
     this.#hello = hello;
     this.#events = events;
-    this.reconnector = new Reconnector(settings, () => this.#open());
+    this.reconnector = new Reconnector(settings, () => this.#open(), settings.timers);
   }
 
   /**
@@ -202,6 +202,8 @@ export class ClientConnection {
       this.#fail({ reason: 'no-response', detail: 'cannot open the connection' });
       return;
     }
+    if (this.#settings.unref === true)
+      socket.once?.('upgrade', (response) => response.socket.unref());
 
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';
@@ -327,7 +329,7 @@ export class ClientConnection {
    */
   #setTimer(ms: number, callback: () => void): void {
     this.#cancelTimer();
-    this.#cancelTimer = after(systemTimers, ms, callback);
+    this.#cancelTimer = after(this.#settings.timers, ms, callback);
   }
 
   /** Handles the end of a socket after both sides have sent `hello`. */

@@ -1,6 +1,6 @@
 import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import type { ErrorFrame, HelloFrame, Identity, Role } from '@aepkit/envelope/wire';
-import { resolveLimits } from '@aepkit/utils';
+import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';
 
 import type { ClientOptions } from '../client.js';
@@ -121,6 +121,8 @@ export interface SocketClientOptions extends ClientOptions, Partial<Readonly<typ
    * configuration. The status is then `closed` with the reason `unavailable`. Default: `false`.
    */
   readonly retryRejected?: boolean;
+  /** Lets a Node process exit while the client is connected or reconnecting. Default: `false`. */
+  readonly unref?: boolean;
   /** Default: `ws` in Node, otherwise the global WebSocket. */
   readonly webSocket?: WebSocketConstructor;
 }
@@ -130,6 +132,7 @@ export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
   Required<Pick<SocketClientOptions, 'role' | 'versions' | 'webSocket'>> & {
     readonly target: SocketTarget | (() => Promise<SocketTarget>);
+    readonly timers: Timers;
   };
 
 /**
@@ -153,7 +156,8 @@ export function resolveClientOptions(
     typeof base === 'function'
       ? async () => toTarget(await base(), options)
       : toTarget({ url: base }, options);
-  return { ...options, ...limits, target, role, versions, webSocket };
+  const timers = options.unref === true ? backgroundTimers : systemTimers;
+  return { ...options, ...limits, target, role, versions, webSocket, timers };
 }
 
 function toTarget(address: Address, options: SocketClientOptions): SocketTarget {

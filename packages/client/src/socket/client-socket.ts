@@ -47,6 +47,11 @@ export interface WebSocketLike {
     name: 'unexpected-response',
     listener: (request: unknown, response: { readonly statusCode?: number | undefined }) => void,
   ): unknown;
+  /** Listens for the HTTP response that accepts the upgrade, if supported. */
+  once?(
+    name: 'upgrade',
+    listener: (response: { readonly socket: { unref(): unknown } }) => void,
+  ): unknown;
   /** Destroys the connection, if supported. */
   terminate?(): void;
   /** Stops reading, if supported. Unread data then stays in the network. */

@@ -4,6 +4,7 @@ import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/u
 
 import type { Client, Sendable } from '../client.js';
 import { abortedError, ClientError, closedError, rejectionError } from '../errors.js';
+import type { EventOf, TypeFilter } from '../event-of.js';
 import type { SubscribeOptions, SubscriptionStats } from '../resume/subscription.js';
 import { ClientConnection, rejectedItem } from './client-connection.js';
 import {
@@ -99,8 +100,13 @@ export class SocketClient implements Client {
 
   /**
    * Subscribes to Events, over a connection of its own. Throws {@link ClientError} `closed`,
-   * or `RangeError` or `TypeError` for invalid options.
+   * or `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
+   * {@link EventOf} that type.
    */
+  subscribe<const Type extends string>(
+    options: SubscribeOptions & TypeFilter<Type>,
+  ): AsyncIterable<EventOf<Type>> & SocketSubscription;
+  subscribe(options?: SubscribeOptions): SocketSubscription;
   subscribe(options: SubscribeOptions = {}): SocketSubscription {
     // The other failure, `rejected`, concerns only the connection for sending.
     if (this.#failure?.code === 'closed') throw this.#failure;
