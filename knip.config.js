@@ -67,8 +67,10 @@ export default {
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({
       ignoreDependencies: [
-        // A test runs the programs of docs/own-agent.md, which import this one.
+        // A test runs the programs of docs/own-agent.md, which import these three.
+        '@aepkit/ai-sdk',
         '@aepkit/emitter',
+        'ai',
         '@aepkit/hook-client',
         '@aepkit/weida',
         '@aepkit/weida-codec',

@@ -25,7 +25,12 @@ import type { QuestionPreview } from './transport.js';
 import { webSocketTransport } from './websocket.js';
 
 /** Options of {@link createLocalEmitter}. */
-export type LocalEmitterOptions = Omit<EmitterOptions, 'transport'>;
+export interface LocalEmitterOptions extends Omit<EmitterOptions, 'transport'> {
+  /**
+   * Lets the process exit while the emitter is open, even during a question. Default: `false`.
+   */
+  readonly unref?: boolean;
+}
 
 const MAX_KEY_BYTES = 4096;
 /** Longest wait for the proof of the collector, in milliseconds. */
@@ -52,8 +57,8 @@ const PREVIEW_RETRY_MS = 500;
  * const session = await emitter.session();
  * const { option } = await session.ask('Delete the old backups?');
  */
-export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
-  const transport = webSocketTransport({ url: findCollector, maxBackoffMs: MAX_BACKOFF_MS });
+export function createLocalEmitter({ unref = false, ...options }: LocalEmitterOptions): Emitter {
+  const transport = webSocketTransport({ url: findCollector, maxBackoffMs: MAX_BACKOFF_MS, unref });
   const defaults = { host: hostname() || 'localhost', accepts: SESSION_COMMANDS };
   return createEmitter({ ...defaults, ...options, transport: { ...transport, preview } });
 }

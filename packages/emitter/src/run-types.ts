@@ -44,7 +44,7 @@ export interface Usage {
 /**
  * A turn: one prompt and the work that follows (AEP-0002 §5.3). Problems with reporting never reach
  * your code, and go to the emitter's `onIssue`. Only the first of `finish`, `fail` and `cancel`
- * counts.
+ * counts, and it withdraws the turn's open questions.
  */
 export interface Run {
   /** The `run` attribute of its Events. */
@@ -94,6 +94,8 @@ export interface ToolCall {
    * `run.signal` after a stop.
    */
   ask(question?: string | ToolQuestion): Promise<void>;
+  /** Ends the call as blocked by a rule of your program. */
+  deny(): void;
   /** `durationMs` defaults to the time since the call started, or since it was allowed. */
   complete(result?: unknown, durationMs?: number): void;
   fail(error: unknown, durationMs?: number): void;

@@ -18,6 +18,7 @@ const MAX_MESSAGE_LENGTH = 2_097_152;
 /** The parts of a session that a run needs. */
 export interface RunHost extends Pick<Session, 'signal' | 'ended' | 'ask' | 'resumed'> {
   readonly state: { hasCall(id: string): boolean };
+  readonly questions: { dismiss(run: string): void };
   emit(type: string, emission: AnyEmission): string;
   onIssue(error: unknown): void;
 }
@@ -139,6 +140,7 @@ export class OwnedRun implements Run {
   #end(type: string, data: object): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.#host.questions.dismiss(this.id);
     this.#report(type, () => ({ data: { ...data, duration_ms: elapsedMs(this.#startedAt) } }));
   }
 
@@ -201,6 +203,10 @@ class OwnedCall implements ToolCall {
     const error = new EmitterError('denied', describeDenial(name, decision));
     this.#end('tool.failed', { error: { type: 'denied', message: error.message } });
     throw error;
+  }
+
+  deny(): void {
+    this.#end('tool.denied', { by: 'policy' });
   }
 
   complete(result?: unknown, durationMs = elapsedMs(this.#startedAt)): void {

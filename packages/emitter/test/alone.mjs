@@ -16,7 +16,14 @@ process.env.AEP_URL = `http://127.0.0.1:${server.address().port}`;
 export const expected = {
   first: {
     logged: [[{ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 }]],
-    events: ['0 tool.requested', '1 tool.completed', '2 session.ended'],
+    events: [
+      '0 run.started',
+      '1 x.aepkit.run.usage',
+      '2 tool.requested',
+      '3 tool.completed',
+      '4 run.finished',
+      '5 session.ended',
+    ],
     hasCause: true,
     leaksContent: false,
   },
@@ -29,7 +36,7 @@ function checkFirst(logged) {
   return {
     logged,
     events: events.map(({ seq, type }) => `${seq} ${type}`),
-    hasCause: events[1].cause === events[0].id,
+    hasCause: events[3].cause === events[2].id,
     leaksContent: lines.join('\n').includes('"ls"'),
   };
 }

@@ -33,7 +33,7 @@ export const KIT = [
     ],
   },
   { packages: ['emitter', 'conformance', 'server'] },
-  { packages: ['endpoint'] },
+  { packages: ['ai-sdk', 'endpoint'] },
   { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream', 'plugin-weida'] },
   { packages: ['commands'] },
 ];

@@ -1,0 +1,197 @@
+import type { Run, Session } from '@aepkit/emitter';
+import type { LocalEmitterOptions } from '@aepkit/emitter/local';
+import { BoundedMap } from '@aepkit/utils';
+import type { GenerateTextStartEvent, ModelMessage, Telemetry, ToolApprovalStatus } from 'ai';
+
+import { type ApprovalRequest, type Ask, checkToolNames, findQuestion } from './approval.js';
+import { openOwnSession, type SessionLease } from './own-session.js';
+import { Turn } from './turn.js';
+
+type Target = Omit<LocalEmitterOptions, 'unref'> | { readonly session: Session };
+
+/**
+ * Options of {@link observe}. With `agent` and the other options of `createLocalEmitter`, each call
+ * is a session of its own. With `session`, each call is a turn of that session.
+ */
+export type ObserveOptions = Target & {
+  /** Calls that wait for a person's approval, besides those of tools with `needsApproval`. */
+  readonly ask?: Ask | undefined;
+};
+
+/** Settings to spread into `generateText`, `streamText` or `new ToolLoopAgent`. */
+export interface ObserveSettings {
+  readonly telemetry: { readonly integrations: Telemetry[] };
+  /** Present only with the option `ask`. */
+  readonly toolApproval?: (request: ApprovalRequest) => Promise<ToolApprovalStatus>;
+}
+
+/** Calls in progress. Beyond this, the oldest is taken to be a stream that nobody reads. */
+const MAX_OPEN_CALLS = 10_000;
+const OPERATIONS: readonly string[] = ['ai.generateText', 'ai.streamText'];
+
+interface OpenCall {
+  readonly turn: Turn;
+  readonly lease: SessionLease;
+}
+
+/** All calls in progress, by the SDK's id. */
+const openCalls = new BoundedMap<OpenCall>(MAX_OPEN_CALLS, {
+  onEvict: ({ turn, lease }) => {
+    turn.run.cancel();
+    lease.release();
+  },
+});
+
+/**
+ * Returns settings that report a call of the AI SDK as a turn, with its tool calls and tokens. A
+ * pause or stop takes effect before the next model request or tool. Integrations that were already
+ * registered with `registerTelemetry` keep working.
+ *
+ * Invalid options, such as a name in `ask` that no tool has, fail the call before its first model
+ * request. Problems with reporting never do.
+ *
+ * @example
+ * await generateText({ model, tools, prompt, ...observe({ agent: 'support', ask: ['refund'] }) });
+ */
+export function observe({ ask, ...target }: ObserveOptions): ObserveSettings {
+  const reporter = new Reporter(target, ask);
+  const registered = globalThis.AI_SDK_TELEMETRY_INTEGRATIONS ?? [];
+  const telemetry = { integrations: [...registered, reporter] };
+  if (ask === undefined) return { telemetry };
+
+  const toolApproval = async (request: ApprovalRequest): Promise<ToolApprovalStatus> => {
+    const question = await findQuestion(ask, request);
+    if (question === false) return 'not-applicable';
+    const turn = reporter.findTurn(request.messages);
+    // Without a turn, the program has replaced `telemetry`. The SDK then holds the call back.
+    return turn === undefined ? 'user-approval' : await turn.approve(request.toolCall, question);
+  };
+  return { telemetry, toolApproval };
+}
+
+type Event<Name extends keyof Telemetry> = Parameters<
+  Extract<Telemetry[Name], (event: never) => unknown>
+>[0];
+
+/** An agent uses the same settings for all of its calls, even concurrent ones. */
+class Reporter implements Telemetry {
+  readonly #target: Target;
+  readonly #ask: Ask | undefined;
+  /** `toolApproval` doesn't get the id of its call, but it gets the very messages of its step. */
+  readonly #turnsByMessages = new WeakMap<ModelMessage[], Turn>();
+  /** The SDK swallows the errors of `onStart`, so these are thrown at the first model request. */
+  readonly #setupErrors = new Map<string, unknown>();
+
+  constructor(target: Target, ask: Ask | undefined) {
+    this.#target = target;
+    this.#ask = ask;
+  }
+
+  findTurn(messages: ModelMessage[]): Turn | undefined {
+    return this.#turnsByMessages.get(messages);
+  }
+
+  async onStart(event: Event<'onStart'>): Promise<void> {
+    if (!OPERATIONS.includes(event.operationId)) return;
+    const { callId, modelId, messages, tools } = event as GenerateTextStartEvent;
+    try {
+      checkToolNames(this.#ask, tools);
+      const lease =
+        'session' in this.#target
+          ? { session: this.#target.session, release: () => undefined }
+          : await openOwnSession(this.#target, modelId);
+      const turn = new Turn(lease.session.startRun({ prompt: findPrompt(messages) }));
+      if (openCalls.size === 0) process.once('beforeExit', cancelAll);
+      openCalls.set(callId, { turn, lease });
+      this.#turnsByMessages.set(messages, turn);
+    } catch (error) {
+      this.#setupErrors.set(callId, error);
+    }
+  }
+
+  onStepStart({ callId, messages }: Event<'onStepStart'>): void {
+    const turn = turnOf(callId);
+    if (turn !== undefined) this.#turnsByMessages.set(messages, turn);
+  }
+
+  async executeLanguageModelCall<T>({ callId, execute }: Execution<T>): Promise<T> {
+    const error = this.#setupErrors.get(callId);
+    if (this.#setupErrors.delete(callId)) throw error;
+    return await this.executeTool({ callId, execute });
+  }
+
+  async executeTool<T>({ callId, execute }: Execution<T>): Promise<T> {
+    await turnOf(callId)?.checkpoint();
+    return await execute();
+  }
+
+  onLanguageModelCallEnd({ callId, modelId, usage }: Event<'onLanguageModelCallEnd'>): void {
+    turnOf(callId)?.addUsage(modelId, usage);
+  }
+
+  onToolExecutionStart({ callId, toolCall }: Event<'onToolExecutionStart'>): void {
+    turnOf(callId)?.startCall(toolCall);
+  }
+
+  onToolExecutionEnd({ callId, toolOutput, toolExecutionMs }: Event<'onToolExecutionEnd'>): void {
+    turnOf(callId)?.endCall(toolOutput, toolExecutionMs);
+  }
+
+  onStepEnd({ callId, content }: Event<'onStepEnd'>): void {
+    turnOf(callId)?.endStep(content);
+  }
+
+  onEnd(event: Event<'onEnd'>): void {
+    if (!('finalStep' in event)) return;
+    const { finishReason, text } = event.finalStep;
+    end(event.callId, (run) => {
+      if (finishReason === 'error') run.fail(new Error('the model stopped with an error'));
+      else run.finish(text);
+    });
+  }
+
+  onAbort({ callId, reason }: Event<'onAbort'>): void {
+    const isTimeout = reason instanceof Error && reason.name === 'TimeoutError';
+    end(callId, (run) => (isTimeout ? run.fail(reason) : run.cancel()));
+  }
+
+  /** A stream whose later step fails ends with `onEnd`, so only this callback has the error. */
+  onStepError(event: Event<'onStepError'>): void {
+    this.onError(event);
+  }
+
+  onError(event: unknown): void {
+    const { callId, error } = event as { readonly callId: string; readonly error: unknown };
+    this.#setupErrors.delete(callId);
+    end(callId, (run) => run.fail(error));
+  }
+}
+
+interface Execution<T> {
+  readonly callId: string;
+  readonly execute: () => PromiseLike<T>;
+}
+
+const turnOf = (callId: string): Turn | undefined => openCalls.get(callId)?.turn;
+
+function end(callId: string, report: (run: Run) => void): void {
+  const call = openCalls.get(callId);
+  if (call === undefined) return;
+  openCalls.delete(callId);
+  if (openCalls.size === 0) process.off('beforeExit', cancelAll);
+  report(call.turn.run);
+  call.lease.release();
+}
+
+/** Nothing is left to run, so the open calls are streams that the program has abandoned. */
+function cancelAll(): void {
+  for (const callId of [...openCalls.keys()]) end(callId, (run) => run.cancel());
+}
+
+/** Returns the text of the last message, if it's from the user. */
+function findPrompt(messages: readonly ModelMessage[]): string | undefined {
+  const last = messages.at(-1);
+  if (last?.role !== 'user') return undefined;
+  if (typeof last.content === 'string') return last.content;
+  return last.content.flatMap((part) => (part.type === 'text' ? part.text : [])).join('\n');
+}
