@@ -61,8 +61,9 @@ export class Secrets<T> {
   #makeRoom(): void {
     const holderOf = this.#holderOf;
     if (holderOf === undefined || this.#entries.size < this.#count) return;
-    const holders = Map.groupBy(this.#entries.entries(), ([, { value }]) => holderOf(value));
-    const [largest] = [...holders.values()].sort((a, b) => b.length - a.length);
-    this.#entries.delete(largest?.[0]?.[0] ?? '');
+    const holders = [...this.#entries.values()].map(({ value }) => holderOf(value));
+    const keysByHolder = Map.groupBy(this.#entries.keys(), (_, index) => holders[index]);
+    const [oldest] = [...keysByHolder.values()].reduce((a, b) => (b.length > a.length ? b : a));
+    if (oldest !== undefined) this.#entries.delete(oldest);
   }
 }

@@ -48,11 +48,14 @@ it('sends the same bytes again after a 503, and resolves with the receipt', asyn
   expect(bodies).toEqual([`${FIRST.json}\n`, `${FIRST.json}\n`]);
 });
 
-it.each(['ok', '{}', '{"status":200}'])("doesn't take the reply %s for a receipt", async (reply) => {
-  const { server, client } = await start();
-  server.reply('/events', () => reply);
-  await expect(client.send([FIRST])).rejects.toMatchObject({ code: 'unexpected-response' });
-});
+it.each(['ok', '{}', '{"status":200}'])(
+  "doesn't take the reply %s for a receipt",
+  async (reply) => {
+    const { server, client } = await start();
+    server.reply('/events', () => reply);
+    await expect(client.send([FIRST])).rejects.toMatchObject({ code: 'unexpected-response' });
+  },
+);
 
 it('gives up at once on a weida server that has no Events', async () => {
   const { client } = await start();

@@ -41,7 +41,9 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
  */
 export function privateFolders(data: string): readonly string[] {
   const folders = [data, dirname(settingsFile()), hookFolder(data), stateFolder(), spoolFolder()];
-  const all = [...new Set(folders.flatMap((folder) => (folder === undefined ? [] : resolve(folder))))];
+  const all = [
+    ...new Set(folders.flatMap((folder) => (folder === undefined ? [] : resolve(folder)))),
+  ];
   return all.filter((inner) => !all.some((outer) => outer !== inner && isInFolder(inner, outer)));
 }
 

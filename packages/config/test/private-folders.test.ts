@@ -4,7 +4,13 @@ import { tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { hookFolder, isInFolder, privateFolders, spoolFolder, stateFolder } from '../src/folders.js';
+import {
+  hookFolder,
+  isInFolder,
+  privateFolders,
+  spoolFolder,
+  stateFolder,
+} from '../src/folders.js';
 
 it("hides the copies of agents' settings, the spool and the hook key, each once", async () => {
   await using home = await tempDir();

@@ -39,7 +39,9 @@ export class WorkerGuard implements ServiceWorkers {
     // from this machine count.
     if (!isLocal(info)) return;
     for (const listener of this.#listeners) {
-      await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', () => listener(request.headers.host ?? ''));
+      await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', () =>
+        listener(request.headers.host ?? ''),
+      );
     }
   }
 }

@@ -263,7 +263,7 @@ async function* followCollector(
       const wire = limit === undefined ? item.event : await limit(item.event);
       if (wire !== undefined) yield wire;
     } else if (item.type === 'rejected') throw await explainRejection(endpoint, item, options);
-    else if (item.type === 'closed') await reportClosed(context, endpoint, item, options.follow);
+    else if (item.type === 'closed') await reportClosed(context, endpoint, item, options);
     else reportItem(context, item);
   }
 }

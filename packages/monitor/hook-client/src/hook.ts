@@ -163,11 +163,16 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
   const sendingMs = 2 * target.timeoutMs;
   const waitingMs = approvalWaitMs === 0 ? 0 : approvalWaitMs + APPROVAL_SLACK_MS;
   const kill = (): void => void process.kill(process.pid, 'SIGKILL');
-  return setTimeout(() => {
-    setTimeout(kill, MAX_COUNTING_MS);
-    const reason = 'a hook timed out, because the machine was too busy or its disk hung';
-    loadSlowPart().then(({ countLostCall }) => countLostCall(target, reason)).then(kill, kill);
-  }, sendingMs + MAX_DISK_MS + waitingMs);
+  return setTimeout(
+    () => {
+      setTimeout(kill, MAX_COUNTING_MS);
+      const reason = 'a hook timed out, because the machine was too busy or its disk hung';
+      loadSlowPart()
+        .then(({ countLostCall }) => countLostCall(target, reason))
+        .then(kill, kill);
+    },
+    sendingMs + MAX_DISK_MS + waitingMs,
+  );
 }
 
 const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-subagents (\d{1,4}))?$/;

@@ -90,7 +90,11 @@ export class BrowserKeys {
   readonly #codes = new Secrets<Grant>(MAX_CODES, CODE_MS, ({ token }) => token);
   readonly #phoneCodes = new Secrets<Grant>(MAX_CODES, PHONE_CODE_MS, ({ token }) => token);
   readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
-  readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity, (id) => this.#keys.get(id)?.token);
+  readonly #tokens = new Secrets<BrowserKey['id']>(
+    MAX_TOKENS,
+    Infinity,
+    (id) => this.#keys.get(id)?.token,
+  );
 
   private constructor(state: State<readonly BrowserKey[]>) {
     this.#state = state;

@@ -122,7 +122,9 @@ it('a conversation folds calls between texts, and puts a late message at its tim
   expect(await read({ at: hits[0]?.event, count: 1 })).toEqual(['thinking: Hm.']);
 
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
-  expect(markdown).toMatch(/\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read 1[^]* {2}> Two faults\./);
+  expect(markdown).toMatch(
+    /\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read 1[^]* {2}> Two faults\./,
+  );
   expect(markdown).not.toContain('Hm.');
 });
 

@@ -93,7 +93,7 @@ function toCode(text: string): string {
 
 /** Returns the length of the longest run of backticks. */
 function countTicks(text: string): number {
-  return text.matchAll(/`+/g).reduce((longest, [run]) => Math.max(longest, run.length), 0);
+  return (text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length), 0);
 }
 
 function toPlain(text: string): string {
