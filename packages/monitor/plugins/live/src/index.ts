@@ -1,10 +1,10 @@
+import { rulesPlugin } from './approvals/rules.js';
 import { guardrailsPlugin } from './guardrails/index.js';
 import { hooksPlugin } from './hooks/index.js';
 import { limitsPlugin } from './limits/index.js';
-import { localAgentsPlugin } from './local-agents/index.js';
-import { loginServicePlugin } from './login-service/index.js';
 import { repliesPlugin } from './replies/index.js';
-import { rulesPlugin } from './rules/index.js';
+import { localAgentsPlugin } from './setup/local-agents.js';
+import { loginServicePlugin } from './setup/login-service.js';
 import { steeringPlugin } from './steering/index.js';
 import { terminalPlugin } from './terminal/index.js';
 

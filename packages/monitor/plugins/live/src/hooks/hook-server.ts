@@ -28,29 +28,29 @@ import { defined } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
 
-import { PluginListeners } from './agent-plugins.js';
-import { type Approvals, createApprovals } from './approvals.js';
-import { claimWorkingSessions } from './claims.js';
-import { ControlTargets } from './control-targets.js';
+import { type Approvals, createApprovals } from '../approvals/approvals.js';
+import { Previews } from '../approvals/previews.js';
+import { PluginListeners } from '../session/agent-plugins.js';
+import { claimWorkingSessions } from '../session/claims.js';
+import { ControlTargets } from '../session/control-targets.js';
+import { Reconciler } from '../session/reconciler.js';
+import type { HookControl, LiveSessions } from '../session/services.js';
+import { lowerCommand } from '../session/stored-commands.js';
+import { TraceWriter } from '../session/trace-steps.js';
+import { markArmed, NEVER_PAUSE } from '../steering/pause-points.js';
+import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
+import { Imports } from '../transcripts/import-job.js';
+import type { ReadTasks } from '../transcripts/read-tasks.js';
 import { HOOKS } from './hook-principal.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest, type HookIngest } from './ingest.js';
 import { LargeCalls, strangerOf } from './large-calls.js';
 import { LastCalls } from './last-calls.js';
-import { markArmed, NEVER_PAUSE } from './pause-points.js';
-import { Previews } from './previews.js';
-import { Reconciler } from './reconciler/reconciler.js';
 import { hookRoute } from './route.js';
-import type { HookControl, LiveSessions } from './services.js';
 import { approvalTimes, captureVariables, findLevels, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
-import { lowerCommand } from './stored-commands.js';
-import { TraceWriter } from './trace-steps.js';
-import { FROM_TRANSCRIPTS } from './transcripts/import-file.js';
-import { Imports } from './transcripts/import-job.js';
-import type { ReadTasks } from './transcripts/read-tasks.js';
 
 /**
  * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
@@ -188,10 +188,13 @@ export class HookServer {
       flushSpools,
     });
     this.imports = new Imports(state, {
-      thread: new Thread<ReadTasks>(threadUrl('transcript-thread', import.meta.url), {
-        name: 'aepkit transcripts',
-        resourceLimits: READER_MEMORY,
-      }),
+      thread: new Thread<ReadTasks>(
+        threadUrl('../transcripts/transcript-thread', import.meta.url),
+        {
+          name: 'aepkit transcripts',
+          resourceLimits: READER_MEMORY,
+        },
+      ),
       planCapture: (capture) => ({
         levels: findLevels(this.values, capture),
         redaction: this.redaction,

@@ -7,23 +7,23 @@ import { API } from '@aepkit/plugin-core';
 import { REDACTION } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
+import { previewRoute } from '../approvals/previews.js';
+import { takeProgramPreviews } from '../approvals/program-previews.js';
+import { PluginListeners } from '../session/agent-plugins.js';
+import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
+import { TRACE_STEPS } from '../session/trace-steps.js';
+import { agentsRoute } from '../setup/agents-route.js';
+import { commandRoutes } from '../setup/command-routes.js';
+import { checkAgents } from '../setup/doctor/check-agents.js';
+import { checkCalls } from '../setup/doctor/check-calls.js';
+import { checkStart } from '../setup/doctor/check-start.js';
+import { setupRoutes } from '../setup/setup-routes.js';
 import { checkSharedStore } from '../shared-store.js';
-import { PluginListeners } from './agent-plugins.js';
-import { agentsRoute } from './agents-route.js';
-import { commandRoutes } from './command-routes.js';
-import { checkAgents } from './doctor/check-agents.js';
-import { checkCalls } from './doctor/check-calls.js';
-import { checkStart } from './doctor/check-start.js';
+import { importRoutes } from '../transcripts/import-routes.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
-import { previewRoute } from './previews.js';
-import { takeProgramPreviews } from './program-previews.js';
-import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from './services.js';
 import { approvalTimes } from './setting-values.js';
 import { hookSettings, type HookValues } from './settings.js';
-import { setupRoutes } from './setup-routes.js';
-import { TRACE_STEPS } from './trace-steps.js';
-import { importRoutes } from './transcripts/import-routes.js';
 
 /** The program that runs the collector. */
 export interface Program {

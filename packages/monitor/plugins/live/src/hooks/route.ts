@@ -18,13 +18,18 @@ import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/p
 import { countJsonValues, defined, ignoreErrors, MAX_JSON_VALUES, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
-import type { ApprovalResult, Approvals, PendingApproval, StoredCall } from './approvals.js';
+import type {
+  ApprovalResult,
+  Approvals,
+  PendingApproval,
+  StoredCall,
+} from '../approvals/approvals.js';
+import type { Previews } from '../approvals/previews.js';
+import type { Reconciler } from '../session/reconciler.js';
+import type { PausePointId } from '../steering/pause-points.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls, strangerOf } from './large-calls.js';
-import type { PausePointId } from './pause-points.js';
-import type { Previews } from './previews.js';
 import { readPayload } from './read-payload.js';
-import type { Reconciler } from './reconciler/reconciler.js';
 import { type HookSpools, parseLine } from './spools.js';
 import { respondAfterWait, WAIT_HEADER, type WaitDeps, writeProcessing } from './waits.js';
 

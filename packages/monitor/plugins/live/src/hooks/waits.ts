@@ -7,8 +7,8 @@ import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 
-import type { PluginListeners } from './agent-plugins.js';
-import { parseTicket, type PauseController } from './pause-points.js';
+import type { PluginListeners } from '../session/agent-plugins.js';
+import { parseTicket, type PauseController } from '../steering/pause-points.js';
 
 /** Header of a request whose hook command can wait: for how long, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';

@@ -7,7 +7,7 @@ import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { type Live, type Poster, startLive } from '../support.js';
-import { claude } from './transcript-lines.js';
+import { claude } from '../transcripts/transcript-lines.js';
 
 const FILE = 'PORT=80\nDB_PASSWORD=tiger-42\n';
 const REPEAT = 'Sign in as admin with tiger-42';

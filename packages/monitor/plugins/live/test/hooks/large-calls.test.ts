@@ -4,7 +4,7 @@ import { SessionSecrets } from '@aepkit/redaction';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { LARGE_CALL_BYTES, LargeCalls } from '../../src/hooks/large-calls.js';
-import { FROM_TRANSCRIPTS } from '../../src/hooks/transcripts/import-file.js';
+import { FROM_TRANSCRIPTS } from '../../src/transcripts/import-file.js';
 
 it('a large step of a transcript is redacted in a thread, with the same result', async () => {
   const settings = {

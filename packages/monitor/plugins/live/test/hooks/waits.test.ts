@@ -2,10 +2,10 @@ import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { Hono } from 'hono';
 import { expect, it, vi } from 'vitest';
 
-import { PluginListeners } from '../../src/hooks/agent-plugins.js';
 import { HOOKS } from '../../src/hooks/hook-principal.js';
-import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
 import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
+import { PluginListeners } from '../../src/session/agent-plugins.js';
+import { NEVER_PAUSE } from '../../src/steering/pause-points.js';
 
 const TICKET = 'claude-code/PreToolUse/s1';
 

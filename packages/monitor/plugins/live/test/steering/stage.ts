@@ -16,8 +16,8 @@ import {
   type HookControl,
   LIVE_SESSIONS,
 } from '../../src/hooks/index.js';
-import { NEVER_PAUSE } from '../../src/hooks/pause-points.js';
 import { type PauseQuestion, PAUSES, steeringPlugin } from '../../src/steering/index.js';
+import { NEVER_PAUSE } from '../../src/steering/pause-points.js';
 import { FIND_TERMINAL, type FindTerminal } from '../../src/terminal/index.js';
 import { fakeAgentPlugins, fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 

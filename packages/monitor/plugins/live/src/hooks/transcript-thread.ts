@@ -1,6 +1,0 @@
-// Entry of the thread that finds and reads transcripts for imports.
-import { serveTasks } from '@aepkit/utils/threads';
-
-import { createReadTasks } from './transcripts/read-tasks.js';
-
-serveTasks(createReadTasks);

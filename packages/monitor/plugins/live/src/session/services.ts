@@ -1,0 +1,82 @@
+// Services that tell other plugins about the agents on this machine.
+import type { Gauges, HookAdapter, Observation } from '@aepkit/adapter-kit';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { defineService, type RouteHandler } from '@aepkit/plugin';
+
+import type { PauseController } from '../steering/pause-points.js';
+import type { CommandHandler } from './control-targets.js';
+import type { SessionName } from './session-name.js';
+
+/** A session of the owner that the collector follows. */
+export interface LiveSessionInfo {
+  /** Process of the agent, for `@aepkit/agents/process`. It may have ended. */
+  readonly process: string | undefined;
+  /** Whether its capture level allows numbers. */
+  readonly allowsNumbers: boolean;
+  /** Returns the `command` digest of a recent call that has ended: see `RecordedEvent.tool`. */
+  readonly findCommandDigest: (callId: string) => string | undefined;
+  /** Looks at the agent now. Never throws. */
+  readonly observe: () => Observation;
+  /** Returns a prompt as the history would store it. Undefined if that would have no text. */
+  readonly lowerPrompt: (text: string) => string | undefined;
+}
+
+/** Gets the latest figures in the transcript of a session. Must not throw. */
+export type GaugeListener = (name: SessionName, gauges: Gauges) => void;
+
+/** The sessions whose agents run on this machine. */
+export interface LiveSessions {
+  /** Returns undefined if the session has ended, or if no hook call of the owner has named it. */
+  find(name: SessionName): LiveSessionInfo | undefined;
+  /** Returns the sessions that `find` knows. */
+  list(): readonly SessionName[];
+  onGauges(listener: GaugeListener): void;
+}
+
+/** See {@link LiveSessions}. Collectors that share a database have none. */
+export const LIVE_SESSIONS = defineService<LiveSessions>('@aepkit/plugin-live/live-sessions');
+
+/**
+ * Adds a POST route to the socket in the hook folder, which only the owner can open. Call it in
+ * `setup`. Windows has no such socket. Undefined if collectors share a database.
+ */
+export const HOOK_SOCKET = defineService<
+  ((path: string, handle: RouteHandler) => void) | undefined
+>('@aepkit/plugin-live/socket');
+
+/** The plugins that run inside the agents of the owner. */
+export interface AgentPlugins {
+  /** Returns whether the plugin of a session takes messages now, also between turns. */
+  isListening(name: SessionName): boolean;
+  /**
+   * Sends a message to `onMessage` of the plugin, at most once. Returns whether it was written.
+   * Only later hook calls show its effect. Never rejects.
+   */
+  send(name: SessionName, message: JsonObject & { readonly type: string }): Promise<boolean>;
+}
+
+/** See {@link AgentPlugins}. */
+export const AGENT_PLUGINS = defineService<AgentPlugins>('@aepkit/plugin-live/agent-plugins');
+
+/** Lets a plugin take commands for the sessions of hooks (AEP-0004), and hold their agents. */
+export interface HookControl {
+  /** Call it in `setup`. */
+  addCommandHandler(handler: CommandHandler): void;
+  /** Call it in `setup`. There is only one controller. */
+  setPauseController(pauseController: PauseController): void;
+  /**
+   * Tells hook commands whether any pause point is armed, for when the collector responds too late.
+   */
+  markArmed(isAnyArmed: boolean): void;
+  /**
+   * Stores Events at the next positions of a session, all or none. `create` runs between its hook
+   * calls. Rejects with errors of the hub.
+   */
+  addEvents(
+    name: SessionName,
+    create: (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>,
+  ): Promise<unknown>;
+}
+
+/** See {@link HookControl}. Undefined if collectors share a database. */
+export const HOOK_CONTROL = defineService<HookControl | undefined>('@aepkit/plugin-live/control');

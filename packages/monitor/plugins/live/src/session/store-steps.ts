@@ -1,0 +1,213 @@
+// Stores what the files of a live session say, and its hooks do not.
+import {
+  AdapterError,
+  ADDED_PROMPT,
+  branchEvent,
+  type HookAdapter,
+  type HookRecord,
+  OTHER_ANSWER,
+  type ReadOptions,
+  type TranscriptStep,
+} from '@aepkit/adapter-kit';
+import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import { Slices } from '@aepkit/utils/slices';
+
+import type { HookIngest } from '../hooks/ingest.js';
+import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
+import { toStepIdempotencyKey } from '../transcripts/read-file.js';
+import { isImported } from '../transcripts/stored-session.js';
+import type { SavedSession } from './saved-sessions.js';
+
+/** Dependencies of the collector that store the steps of live sessions. */
+export interface TranscriptDeps {
+  /**
+   * Creates an adapter with the capture levels and the redaction of hooks. It assigns each call to
+   * the turn that the transcript names.
+   */
+  readonly createAdapter: (agent: string) => HookAdapter | undefined;
+  /** Returns the record of a step, as `adapter.read` does. A large step is read in a thread. */
+  readonly readStep: (
+    step: TranscriptStep,
+    adapter: HookAdapter,
+    options: ReadOptions,
+  ) => Promise<HookRecord>;
+  readonly hookIngest: Pick<HookIngest, 'add'>;
+  readonly history: Pick<History, 'event' | 'events' | 'has' | 'sessions' | 'deletedPosition'>;
+  /** Waits until hook calls in the spools are stored. */
+  readonly flushSpools: () => Promise<void>;
+}
+
+/** Ends of the types that no hook reports, or not for every agent. */
+const UNREPORTED =
+  /\.(?:run\.(?:usage|answer|error)|tool\.status|message\.(?:submitted|replied)|session\.(?:branch|model|named))$/;
+
+/**
+ * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
+ * the session: people import the past if they want it.
+ */
+export async function storeUnreported(
+  deps: TranscriptDeps,
+  { agent, session, run, levels }: SavedSession,
+  steps: readonly TranscriptStep[],
+): Promise<void> {
+  const unreported = steps.filter(({ events = [] }) =>
+    events.some(({ type = '' }) => UNREPORTED.test(type)),
+  );
+  const adapter = unreported.length === 0 ? undefined : deps.createAdapter(agent);
+  if (adapter === undefined) return;
+  const summaries = await deps.history.sessions({ session });
+  const known = summaries.find((summary) => summary.agent === agent);
+  if (known === undefined) return;
+
+  // A resumed session keeps its name.
+  const present = unreported.filter(
+    ({ time, events = [] }) =>
+      time >= known.firstTime || events.some(({ type }) => type?.endsWith('.session.named')),
+  );
+  const fresh: AepEvent[] = [];
+  const seen = new Set<string>();
+  for await (const event of toEvents(deps, adapter, { steps: present, levels })) {
+    if (event.session !== session) continue;
+    if (seen.has(event.id) || (await deps.history.has(undefined, event.id))) continue;
+    seen.add(event.id);
+    if (await isReportedPrompt(deps.history, event)) continue;
+    const placed = run === undefined ? await assignRunByTime(deps.history, event) : event;
+    if (!(await isStoredAnswer(deps.history, placed))) fresh.push(placed);
+  }
+  if (fresh.length === 0) return;
+  const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, fresh);
+  await deps.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
+}
+
+/** Yields the Events of some steps. Skips a step that is not what a hook could have sent. */
+async function* toEvents(
+  { readStep }: TranscriptDeps,
+  adapter: HookAdapter,
+  { steps, levels }: { readonly steps: readonly TranscriptStep[] } & Pick<SavedSession, 'levels'>,
+): AsyncGenerator<AepEvent> {
+  const slices = new Slices();
+  for (const step of steps) {
+    await slices.next();
+    const idempotencyKey = toStepIdempotencyKey(adapter.agent, step.id);
+    try {
+      const record = await readStep(step, adapter, { ...levels, idempotencyKey });
+      for (const { event } of adapter.place(record)) yield event;
+    } catch (error) {
+      if (!(error instanceof AdapterError)) throw error;
+    }
+  }
+}
+
+/** Returns whether an Event is a prompt during a turn that a hook call has reported as well. */
+async function isReportedPrompt(
+  history: TranscriptDeps['history'],
+  { session, type, data }: AepEvent,
+): Promise<boolean> {
+  if (!type.endsWith(`.${ADDED_PROMPT}`)) return false;
+  for await (const { event } of history.events({ session, types: [type] })) {
+    if (!isImported(event) && event.data?.text === data?.text) return true;
+  }
+  return false;
+}
+
+/** Returns whether an Event adds the answer to the end of a run, and that end has it already. */
+async function isStoredAnswer(
+  history: TranscriptDeps['history'],
+  { session, run, type, data }: AepEvent,
+): Promise<boolean> {
+  if (!type.endsWith(`.${OTHER_ANSWER}`) || data?.is_answer !== true) return false;
+  const ends = history.events({ session, types: ['run.finished'], order: 'descending' });
+  for await (const { event } of ends) {
+    if (event.run === run) return event.data?.summary !== undefined;
+  }
+  return false;
+}
+
+/** Stores steps in place of hook calls that the agent has not made, unless they are outdated. */
+export async function storeMissedCalls(
+  deps: TranscriptDeps,
+  live: SavedSession,
+  steps: readonly TranscriptStep[],
+): Promise<void> {
+  if (steps.length === 0) return;
+  const { agent, session, levels } = live;
+  const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
+    const events: WireEvent[] = [];
+    for (const step of steps) {
+      if (isOutdated(step, live.run, adapter.runStartedAt(session))) continue;
+      const payload = { ...step.payload, session_id: session };
+      const made = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
+      live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
+      events.push(...made);
+    }
+    return events;
+  };
+
+  await deps.flushSpools();
+  await deps.hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+}
+
+/**
+ * @param run the latest run, as the agent names it
+ * @param startedAt start of the open run, if there is one
+ */
+function isOutdated(step: TranscriptStep, run: string | undefined, startedAt = Infinity): boolean {
+  const type = step.events?.[0]?.type;
+  // The adapter knows which runs have started already.
+  if (type === 'run.started') return false;
+  if (run === undefined) return step.time <= startedAt;
+  // Agents name the member with the run differently, so any member counts.
+  if (!Object.values(step.payload).includes(run)) return true;
+  // The line of a denial can come after the end of its run.
+  return type !== 'attention.answered' && step.time <= startedAt;
+}
+
+/** Stores that a session continues, although its agent has reported its end. */
+export async function storeResume(
+  deps: TranscriptDeps,
+  { agent, session, levels }: SavedSession,
+): Promise<void> {
+  const payload = { session_id: session, hook_event_name: 'SessionStart' };
+  const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, levels);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+}
+
+/** Stores the Git branch of a session, unless the history has it. */
+export async function storeBranch(
+  deps: TranscriptDeps,
+  { agent, session, levels }: SavedSession,
+  branch: string,
+): Promise<void> {
+  const summaries = await deps.history.sessions({ session });
+  const activity = summaries.find((summary) => summary.agent === agent)?.activity;
+  // A capture level that leaves out the folder would leave out the branch, too.
+  if (typeof activity?.folder !== 'string' || activity.branch === branch) return;
+
+  // A person can change the branch beside an idle agent. That is no sign of life of the agent.
+  const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };
+  const payload = { session_id: session, hook_event_name: 'Branch' };
+  const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, options);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+}
+
+/**
+ * Returns an Event with the stored run that started last before it. For agents whose hooks and
+ * transcripts do not name runs alike.
+ */
+async function assignRunByTime(
+  history: TranscriptDeps['history'],
+  event: AepEvent,
+): Promise<AepEvent> {
+  const starts = history.events({
+    session: event.session,
+    types: ['run.started'],
+    order: 'descending',
+  });
+  for await (const { event: start } of starts) {
+    if (start.run !== undefined && timeMs(start.time) <= timeMs(event.time)) {
+      return { ...event, run: start.run };
+    }
+  }
+  return event;
+}

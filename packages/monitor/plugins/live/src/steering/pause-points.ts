@@ -1,0 +1,51 @@
+// The collector's side of `protocol/pause-point.ts` in `@aepkit/hook-client`.
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { ARMED_FILE, type PauseResponse } from '@aepkit/hook-client/protocol';
+import { ignoreErrors } from '@aepkit/utils';
+
+import type { SessionName } from '../session/session-name.js';
+
+/** A hook of a session at which its agent waits for the collector. */
+export interface PausePointId extends SessionName {
+  /** Name of the hook. Empty for a plugin, which waits before a tool call. */
+  readonly hook: string;
+}
+
+/** An agent that has come to an armed pause point. */
+export interface PausePointArrival extends PausePointId {
+  /** How long it may wait, in milliseconds. 0 if no person attends it. */
+  readonly waitMs: number;
+  /** Aborts when it no longer waits. */
+  readonly signal: AbortSignal;
+}
+
+/** Decides whether agents pass their pause points. */
+export interface PauseController {
+  /** Called for each hook call of the owner, so it has to be quick. */
+  isArmed(place: PausePointId): boolean;
+  /** Returns the verdict, within `waitMs`. Never rejects. */
+  arrive(arrival: PausePointArrival): Promise<PauseResponse>;
+}
+
+/** The {@link PauseController} of a collector that steers no agent. */
+export const NEVER_PAUSE: PauseController = {
+  isArmed: () => false,
+  arrive: () => Promise.resolve({ verdict: 'go' }),
+};
+
+/** Creates or removes the file that says that a pause point is armed. Never throws. */
+export function markArmed(folders: readonly string[], isAnyArmed: boolean): void {
+  for (const file of folders.map((folder) => join(folder, ARMED_FILE))) {
+    // Without the file, only a busy collector misses a call.
+    ignoreErrors(() => (isAnyArmed ? writeFileSync(file, '') : rmSync(file, { force: true })));
+  }
+}
+
+/** Returns the pause point that a ticket names. Undefined if the ticket is invalid. */
+export function parseTicket(ticket: string): PausePointId | undefined {
+  const [agent = '', hook = '', session] =
+    ignoreErrors(() => ticket.split('/').map(decodeURIComponent)) ?? [];
+  return session === undefined ? undefined : { agent, hook, session };
+}

@@ -1,0 +1,140 @@
+// Stores the Events of one transcript, as far as the history does not have them.
+import { type HookAdapter, isFromTraces } from '@aepkit/adapter-kit';
+import type { ImportProgress } from '@aepkit/api';
+import { type AepEvent, captureOf, captureRank, type WireEvent, wireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import type { Hub, Ingress } from '@aepkit/hub';
+import { BoundedMap, defined } from '@aepkit/utils';
+
+import { HOOKS } from '../hooks/hook-principal.js';
+import type { HookIngest } from '../hooks/ingest.js';
+import { countEvent } from './progress.js';
+import { StoredSession } from './stored-session.js';
+
+/** Sessions of one file that are compared at the same time. Nearly always there is one. */
+const MAX_SESSIONS = 100;
+
+/** Transcripts count as hook calls, because only the user who runs the collector can write them. */
+export const FROM_TRANSCRIPTS: Ingress = { principal: HOOKS, via: 'adapter' };
+
+/** Dependencies of the collector that store what transcripts say. */
+export interface StoreDeps {
+  readonly hookIngest: Pick<HookIngest, 'add'>;
+  readonly history: History;
+  readonly hub: Pick<Hub, 'prepare'>;
+}
+
+/** Options of a {@link FileImport}. */
+export interface FileOptions {
+  readonly agent: string;
+  /** Numbers to which the file adds its own. */
+  readonly totals: ImportProgress;
+  /**
+   * Ids of the sessions that started in a wanted folder. Those that start in this file are added.
+   * The transcript of a subagent may name only its session. These ids then decide whether it is
+   * wanted. Default: all sessions are wanted.
+   */
+  readonly wantedSessions?:
+    { has(session: string): boolean; add(session: string): void } | undefined;
+  /** Whether Events that were imported before get the text of a higher capture level. */
+  readonly addsText: boolean;
+  /** Whether sessions that hooks have reported stay as they are. */
+  readonly skipsHooked: boolean;
+  /** Whether the file of a subagent gives a session, if the history does not know that. */
+  readonly adopts: boolean;
+  /** Whether the file gets another try after the one of its session. */
+  readonly canWait: boolean;
+}
+
+/** Stores the batches of one transcript. */
+export class FileImport {
+  /**
+   * - `done`: the history has all of it, or it is not wanted.
+   * - `open`: hooks report a turn that has not ended yet.
+   * - `hooked`: hooks have reported the session, and `skipsHooked` is set.
+   * - `orphan`: the history does not know the session, or it is not known to be wanted. The
+   *   transcript of a subagent can come before the one of its session.
+   */
+  result: 'done' | 'open' | 'hooked' | 'orphan' = 'done';
+  /** The session that an orphan belongs to. */
+  missingSession: string | undefined;
+  /** The sessions that start in this file. */
+  readonly startedSessions: Set<string> = new Set<string>();
+  readonly #deps: StoreDeps;
+  readonly #options: FileOptions;
+  readonly #sessions = new BoundedMap<StoredSession>(MAX_SESSIONS);
+
+  constructor(deps: StoreDeps, options: FileOptions) {
+    this.#deps = deps;
+    this.#options = options;
+  }
+
+  /** Stores the Events of a batch. Rejects with errors of the hub and the history. */
+  async store(texts: readonly string[]): Promise<void> {
+    const all = texts.map((text) => JSON.parse(text) as AepEvent);
+    for (const [session, events] of Map.groupBy(all, (event) => event.session ?? '')) {
+      await this.#storeSession(session, events);
+    }
+  }
+
+  async #storeSession(session: string, events: readonly AepEvent[]): Promise<void> {
+    const { history, hookIngest } = this.#deps;
+    const { agent, totals, wantedSessions, addsText } = this.#options;
+    if (events.some(({ type }) => type === 'session.started')) {
+      this.startedSessions.add(session);
+      wantedSessions?.add(session);
+    }
+    // Traces name their turns and calls in another way, so the import would repeat each of them.
+    const known = await history.sessions({ session });
+    if (known.some(({ source }) => isFromTraces(source))) return;
+
+    const isWanted = wantedSessions?.has(session) ?? true;
+    const source = known.find((summary) => summary.agent === agent)?.source;
+    if (addsText && isWanted && source !== undefined) await this.#addText(source, events);
+
+    const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
+      const found = isWanted ? await this.#findNew(session, events) : undefined;
+      if (found === undefined) {
+        this.result = 'orphan';
+        this.missingSession = session;
+      }
+      return found === undefined || found.length === 0 ? [] : adapter.append(session, found);
+    };
+    const added = await hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+    for (const { event } of added) countEvent(totals, event);
+  }
+
+  async #findNew(
+    session: string,
+    events: readonly AepEvent[],
+  ): Promise<readonly AepEvent[] | undefined> {
+    const { agent, skipsHooked, adopts, canWait } = this.#options;
+    const stored =
+      this.#sessions.get(session) ?? new StoredSession(this.#deps.history, agent, session);
+    this.#sessions.set(session, stored);
+
+    const found = await stored.findNew(events, { adopt: adopts, canWait });
+    if (skipsHooked && stored.isReported) {
+      this.result = 'hooked';
+      return [];
+    }
+    if (stored.hasOpenTurn) this.result = 'open';
+    return found;
+  }
+
+  /** Stored Events keep their positions and links. Only their data changes. */
+  async #addText(source: string, events: readonly AepEvent[]): Promise<void> {
+    const { history, hub } = this.#deps;
+    const richer: WireEvent[] = [];
+    for (const event of events) {
+      const stored = (await history.event(source, event.id))?.event;
+      if (stored?.type !== event.type) continue;
+      const capture = captureOf(event);
+      if (captureRank(capture) <= captureRank(captureOf(stored))) continue;
+      richer.push(wireEvent(defined({ ...stored, capture, data: event.data })));
+    }
+    if (richer.length === 0) return;
+    const allowed = await hub.prepare(richer, FROM_TRANSCRIPTS.principal);
+    this.#options.totals.eventsWithText += (await history.addContent?.(allowed)) ?? 0;
+  }
+}

@@ -1,0 +1,6 @@
+// Entry of the thread that finds and reads transcripts for imports.
+import { serveTasks } from '@aepkit/utils/threads';
+
+import { createReadTasks } from './read-tasks.js';
+
+serveTasks(createReadTasks);

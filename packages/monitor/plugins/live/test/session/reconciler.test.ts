@@ -1,0 +1,361 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { AGENTS, loadAgent } from '@aepkit/agents';
+import { findAgentProcess, processScope } from '@aepkit/agents/process';
+import { createStateStore } from '@aepkit/endpoint/testing';
+import type { WireEvent } from '@aepkit/envelope';
+import { type History, openHistory } from '@aepkit/history';
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { createHookIngest } from '../../src/hooks/ingest.js';
+import { Reconciler } from '../../src/session/reconciler.js';
+import { FROM_TRANSCRIPTS } from '../../src/transcripts/import-file.js';
+import { createDeps } from '../transcripts/transcript-support.js';
+
+/** Hook calls have this time, so that a state after them has lasted long enough. */
+const BEFORE = Date.now() - 60_000;
+const CALL = { tool_name: 'Bash', tool_input: { command: 'make' } };
+
+let dir: Awaited<ReturnType<typeof tempDir>>;
+let history: History;
+let sessions = 0;
+
+beforeAll(async () => {
+  dir = await tempDir();
+  for (const folder of ['sessions', 'projects/shop']) {
+    mkdirSync(dir.file(folder), { recursive: true });
+  }
+  vi.stubEnv('CLAUDE_CONFIG_DIR', dir.path);
+  history = await openHistory({ path: dir.file('history.sqlite') });
+});
+
+afterAll(async () => {
+  await history.close();
+  await dir.remove();
+  vi.unstubAllEnvs();
+});
+
+/** Starts a program that stands in for an agent. */
+async function startProcess() {
+  const child = spawn('cat');
+  onTestFinished(() => void child.kill());
+  await once(child, 'spawn');
+  return {
+    pid: child.pid!,
+    name: (await findAgentProcess(`${child.pid}@${processScope()}`))!,
+    async kill() {
+      child.kill('SIGKILL');
+      await once(child, 'exit');
+    },
+  };
+}
+
+/** A collector without its server, and a new session. */
+async function follow(agent = 'claude-code') {
+  sessions += 1;
+  const session = `s${sessions}`;
+  const data = dir.file(session);
+  mkdirSync(data);
+  const loaded = await loadAgent(agent);
+  const options = { host: 'box', ceiling: 'redacted' } as const;
+  const transcript = dir.file('projects', 'shop', `${session}.jsonl`);
+
+  async function start() {
+    const adapters = new Map([[agent, loaded.adapter.create(options)]]);
+    const ingest = async (events: readonly WireEvent[]) => ({
+      admissions: await history.append(events),
+    });
+    const hookIngest = createHookIngest({
+      adapters,
+      history,
+      hub: { ingest },
+      consultSources: (record) => reconciler.consultSources(record),
+      onStored: (record) => reconciler.hookCalled(record),
+    });
+    const reconciler: Reconciler = new Reconciler({
+      agents: [loaded],
+      adapters,
+      state: createStateStore(data),
+      ...createDeps({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
+    });
+    await reconciler.load();
+    return { hookIngest, reconciler };
+  }
+  let collector = await start();
+
+  async function hook(process: string, name: string, members: object = {}) {
+    const payload = { session_id: session, hook_event_name: name, ...members };
+    const record = { ...loaded.adapter.create(options).read(payload, { time: BEFORE }), process };
+    const events = await collector.hookIngest.take(record, FROM_TRANSCRIPTS);
+    collector.reconciler.setPaths(record, { transcript, folder: undefined });
+    return events;
+  }
+
+  return {
+    session,
+    transcript,
+    saved: `${data}/plugin-state/live-sessions.json`,
+    hook,
+    reconciler: () => collector.reconciler,
+    /** Starts a turn that asks, and returns its request. */
+    async ask(process: string) {
+      await hook(process, 'UserPromptSubmit');
+      await hook(process, 'PreToolUse', CALL);
+      return (await hook(process, 'PermissionRequest', CALL))[0]!.event;
+    },
+    setStatus(pid: number, members: object | string) {
+      const usual = { sessionId: session, statusUpdatedAt: BEFORE + 1000 };
+      const text = typeof members === 'string' ? members : JSON.stringify({ ...usual, ...members });
+      writeFileSync(dir.file('sessions', `${pid}.json`), text);
+    },
+    /** Returns the types of the Events that one look adds. */
+    async look() {
+      const before = await Array.fromAsync(history.events({ session }));
+      await collector.reconciler.pollAll();
+      const after = await Array.fromAsync(history.events({ session }));
+      return after.slice(before.length).map(({ event }) => event.type);
+    },
+    async restart(meanwhile: () => unknown) {
+      await collector.reconciler.close();
+      await meanwhile();
+      collector = await start();
+    },
+  };
+}
+
+describe('the reconciler, with /proc of Linux', () => {
+  needs('/proc');
+
+  it.each([...AGENTS.keys()])('ends the session of %s when its process is gone', async (agent) => {
+    const [live, process] = await Promise.all([follow(agent), startProcess()]);
+    const { hooks } = (await loadAgent(agent)).adapter;
+    await live.hook(
+      process.name,
+      hooks.find((hook) => /^sessionStart$/i.test(hook))!,
+    );
+    await live.hook(process.name, 'Other');
+    expect(await live.look()).toEqual([]);
+    await process.kill();
+    expect(await live.look()).toEqual(['session.ended']);
+  });
+
+  it('takes no answer for an agent that is gone, or has continued', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    live.setStatus(process.pid, { status: 'waiting' });
+    expect(live.reconciler().mayStillWait(request)).toBe(true);
+    live.setStatus(process.pid, { status: 'busy', statusUpdatedAt: Date.now() });
+    expect(live.reconciler().mayStillWait(request)).toBe(false);
+    live.setStatus(process.pid, { status: 'waiting' });
+    await process.kill();
+    expect(live.reconciler().mayStillWait(request)).toBe(false);
+  });
+
+  it('sees a dialog only while the agent says that it waits', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    expect(live.reconciler().showsDialog(request)).toBe(false);
+    live.setStatus(process.pid, { status: 'waiting' });
+    expect(live.reconciler().showsDialog(request)).toBe(true);
+    expect(live.reconciler().showsDialog({ ...request, session: 'unknown' })).toBe(false);
+    live.setStatus(process.pid, { status: 'busy' });
+    expect(live.reconciler().showsDialog(request)).toBe(false);
+  });
+
+  it('suspects an exit once the status file that used to work is gone', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    live.setStatus(process.pid, { status: 'waiting' });
+    await live.look();
+    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    rmSync(dir.file('sessions', `${process.pid}.json`));
+    expect(live.reconciler().mayBeExiting(request)).toBe(true);
+  });
+
+  it("doesn't offer a session for steering under another agent's name, or after its end", async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const name = { agent: 'claude-code', session: live.session };
+    await live.ask(process.name);
+    expect(live.reconciler().list()).toEqual([name]);
+    expect(live.reconciler().find(name)).toMatchObject({ process: process.name });
+    expect(live.reconciler().find({ ...name, agent: 'codex' })).toBeUndefined();
+
+    await live.hook(process.name, 'SessionEnd');
+    expect(live.reconciler().list()).toEqual([]);
+    expect(live.reconciler().find(name)).toBeUndefined();
+  });
+
+  it('notices Esc that came while no collector ran', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(process.name);
+    await live.restart(() => live.setStatus(process.pid, { status: 'idle' }));
+    expect(await live.look()).toContain('run.cancelled');
+  });
+
+  it.each([
+    ['half written', '{"status":"idle","sess'],
+    ['of another format', '[1]'],
+    ['about another session', { status: 'idle', sessionId: 'other' }],
+    ['in an unknown state', { status: 'constructor' }],
+    ['without a time', { status: 'idle', statusUpdatedAt: 'now' }],
+    ['from the future', { status: 'idle', statusUpdatedAt: Date.now() * 1000 }],
+    ['stale and idle', { status: 'idle', statusUpdatedAt: BEFORE - 1 }],
+    ['stale and busy', { status: 'busy', statusUpdatedAt: BEFORE - 1 }],
+  ])('ends and answers nothing for a status file that is %s', async (_name, status) => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const request = await live.ask(process.name);
+    live.setStatus(process.pid, status);
+    expect(await live.look()).toEqual([]);
+    expect(live.reconciler().mayStillWait(request)).toBe(true);
+  });
+
+  it('does not take a new process with the same id for the agent', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(`${process.pid}@${processScope()}@1`);
+    live.setStatus(process.pid, { status: 'busy' });
+    const types = await live.look();
+    expect(types).toContain('session.ended');
+    expect(types).not.toContain('attention.answered');
+  });
+
+  it('does not end the session of an agent in a container or on another machine', async () => {
+    const live = await follow();
+    await live.ask('999999999@other-boot/pid:[1]@1');
+    expect(await live.look()).toEqual([]);
+    expect(await findAgentProcess(`${process.pid}@other-boot/pid:[1]`)).toBeUndefined();
+    expect(live.reconciler().describeSignals('claude-code')).toContainEqual({
+      signal: 'process',
+      works: false,
+    });
+  });
+
+  it('does not end a session with a program that runs one hook call', async () => {
+    const live = await follow();
+    for (const name of ['SessionStart', 'UserPromptSubmit', 'Notification']) {
+      const wrapper = await startProcess();
+      await live.hook(wrapper.name, name);
+      await live.look();
+      await wrapper.kill();
+      expect(await live.look()).toEqual([]);
+    }
+  });
+
+  it.each([
+    ['this machine has started again', /@[^/@]+\//, '@earlier/', true],
+    ['another machine has the same data folder', /"host":"/, '"host":"other-', false],
+    ['the file of sessions is broken', /.\n$/, '', false],
+  ])('knows what a saved process means if %s', async (_name, old, changed, isGone) => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(process.name);
+    await live.restart(async () => {
+      if (!isGone) await process.kill();
+      writeFileSync(live.saved, readFileSync(live.saved, 'utf8').replace(old, changed));
+    });
+    expect((await live.look()).includes('session.ended')).toBe(isGone);
+  });
+
+  it('keeps a request open through the sleep of a laptop', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(process.name);
+    live.setStatus(process.pid, { status: 'waiting' });
+    await live.look();
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 86_400_000 });
+    onTestFinished(() => void vi.useRealTimers());
+    expect(await live.look()).toEqual([]);
+    await process.kill();
+    expect(await live.look()).toContain('session.ended');
+  });
+
+  it.each([
+    ['end the only other session of its process', ['s'], 'UserPromptSubmit Stop', 1],
+    ['end no session that works', ['s'], 'UserPromptSubmit', 0],
+    ['end no session of a shared server', ['s', 't'], 'UserPromptSubmit Stop', 0],
+  ])('lets a session that starts with /clear %s', async (_name, others, hooks, ends) => {
+    const [live, process] = await Promise.all([follow('codex'), startProcess()]);
+    for (const other of others) {
+      const session_id = other === 's' ? live.session : `${live.session}-${other}`;
+      for (const hook of hooks.split(' ')) await live.hook(process.name, hook, { session_id });
+    }
+    const successor = { session_id: `${live.session}-new`, source: 'clear' };
+    await live.hook(process.name, 'SessionStart', successor);
+    expect(await live.look()).toEqual(Array(ends).fill('session.ended'));
+  });
+
+  it('does not bring back a session that was deleted', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(process.name);
+    const [summary] = await history.sessions({ session: live.session });
+    await history.delete([summary!.sessionId]);
+    await live.look();
+    await process.kill();
+    expect(await live.look()).toEqual([]);
+  });
+
+  it('stores a prompt from the queue once, with the turn that takes it', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    let lines = 0;
+    const append = (members: object): void => {
+      lines += 1;
+      const timestamp = new Date(BEFORE + lines);
+      const common = { sessionId: live.session, uuid: `${live.session}-${lines}`, timestamp };
+      appendFileSync(live.transcript, `${JSON.stringify({ ...common, ...members })}\n`);
+    };
+    const type = (prompt: string) =>
+      live.hook(process.name, 'UserPromptSubmit', { prompt, prompt_id: 'p1' });
+    const absorb = (prompt: string) =>
+      append({ type: 'attachment', attachment: { type: 'queued_command', prompt } });
+
+    await type('Build');
+    // Nothing says that a transcript will come, so the hook call counts.
+    expect(await type('Quickly')).toHaveLength(1);
+    live.setStatus(process.pid, { status: 'busy' });
+    expect(await type('Safely')).toEqual([]);
+    append({ type: 'user', promptId: 'p1', message: { content: 'Build' } });
+    append({ type: 'assistant', requestId: 'r', message: { content: [] } });
+    absorb('Quickly');
+    absorb('Safely');
+    expect(await live.look()).toEqual(['x.claude-code.message.submitted']);
+
+    expect([...(await type('Quietly')), ...(await type('Test'))]).toEqual([]);
+    absorb('Quietly');
+    append({ type: 'user', promptId: 'p2', promptSource: 'queued', message: { content: 'Test' } });
+    expect(await live.look()).toEqual([
+      'x.claude-code.message.submitted',
+      'run.cancelled',
+      'run.started',
+    ]);
+    await live.restart(() => undefined);
+    expect(await live.look()).toEqual([]);
+  });
+
+  it('reads on in a transcript that was rewritten or deleted, and repeats nothing', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    const line = (members: object, at = 0): string => {
+      const common = { sessionId: live.session, uuid: `u${at}`, timestamp: new Date(BEFORE + at) };
+      return `${JSON.stringify({ ...common, ...members })}\n`;
+    };
+    const user = (content: string, at: number) => line({ type: 'user', message: { content } }, at);
+    const title = (type: string, name: object) => line({ type, ...name });
+    const old = user('Old', -9) + user('[Request interrupted by user]', -8);
+    const named = old + title('custom-title', { customTitle: 'Billing' });
+
+    await live.ask(process.name);
+    writeFileSync(live.transcript, named + title('ai-title', { aiTitle: 'A guess' }));
+    expect(await live.look()).toEqual(['x.claude-code.session.named']);
+    writeFileSync(live.transcript, named);
+    expect(await live.look()).toEqual([]);
+    rmSync(live.transcript);
+    expect(await live.look()).toEqual([]);
+    appendFileSync(live.transcript, user('New', 1) + user('[Request interrupted by user]', 2));
+    expect(await live.look()).toContain('run.cancelled');
+
+    await history.caughtUp();
+    const [summary] = await history.sessions({ session: live.session });
+    expect(summary?.activity?.label).toBe('Billing');
+  });
+});

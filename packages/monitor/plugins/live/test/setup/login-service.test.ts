@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+import { fakeService, startPlugins, type TestOptions } from '@aepkit/endpoint/testing';
+import type { Installation } from '@aepkit/installation';
+import { apiPlugin } from '@aepkit/plugin-core';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { PROGRAM } from '../../src/hooks/index.js';
+import { loginServicePlugin } from '../../src/setup/login-service.js';
+import { fakePrograms, freshHome } from '../fakes.js';
+
+needs('systemd');
+
+interface Options {
+  readonly hasProgram?: boolean;
+  /** The subcommand of `systemctl` that fails. */
+  readonly failing?: string;
+  readonly sources?: TestOptions['sources'];
+}
+
+async function start({ hasProgram = true, failing = '', sources }: Options = {}) {
+  const home = await freshHome();
+  await fakePrograms({ systemctl: `shift; echo "$*" >> ~/calls; [ "$1" != "${failing}" ]` });
+  const keep = vi.fn(() => Promise.resolve());
+  const program = fakeService(PROGRAM, { installation: { keep } as unknown as Installation });
+  const plugins = [apiPlugin, ...(hasProgram ? [program] : []), loginServicePlugin];
+  const endpoint = await startPlugins(plugins, { sources });
+  onTestFinished(() => endpoint.close());
+  return {
+    keep,
+    file: home.file('.config/systemd/user/aepkit.service'),
+    call: async (method: string) => (await endpoint.call(`${method} /api/setup/service`)).body,
+    readCalls: () => readFile(home.file('calls'), 'utf8'),
+  };
+}
+
+it('the service is installed and removed without starting or stopping a collector', async () => {
+  const { call, file, keep, readCalls } = await start();
+  expect(await call('GET')).toEqual({ installed: false, file });
+  expect(await call('PUT')).toEqual({ installed: true, file });
+  expect(keep).toHaveBeenCalledOnce();
+  expect(await call('DELETE')).toEqual({ installed: false, file });
+  expect(await readCalls()).toMatch(/\nenable aepkit\ndisable aepkit\n$/);
+});
+
+it.for<Options>([
+  { hasProgram: false },
+  { sources: { flags: { data: '/elsewhere' } } },
+  { sources: { config: '/dev/null' } },
+  { failing: 'show' },
+])('with %j, nothing is installed or copied', async (options) => {
+  const { call, file, keep } = await start(options);
+  expect(await call('PUT')).toMatchObject({ error: 'no-service' });
+  expect([existsSync(file), keep.mock.calls]).toEqual([false, []]);
+});
+
+it('a service that cannot be enabled, or has no program to run, is removed again', async () => {
+  const { call, file, keep } = await start({ failing: 'enable' });
+  expect([await call('PUT'), existsSync(file)]).toMatchObject([{ error: 'no-service' }, false]);
+  keep.mockRejectedValue(new Error('/home/kim is full'));
+  expect([await call('PUT'), existsSync(file)]).toMatchObject([{ error: 'internal-error' }, false]);
+});
+
+it("a person's own service of the same name is left alone", async () => {
+  const { call, file } = await start();
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, 'mine');
+  for (const method of ['PUT', 'DELETE']) {
+    expect(await call(method)).toMatchObject({ error: 'no-service' });
+  }
+  expect(await readFile(file, 'utf8')).toBe('mine');
+});
