@@ -21,6 +21,9 @@ export const NOT_FOR_THE_PERSON = /^(?!your-turn|asks-you|failed|ended|quiet|no)
 /** The title of a session, without the markup that the agent writes to itself. */
 export const NO_TAG = /^[^<]+$/;
 
+/** Gives Claude Code its task list, which is opt-in with its default model. Call it in `prepare`. */
+export const enableTasks = (t) => t.setVariable('CLAUDE_CODE_ENABLE_TODO_TOOLS', '1');
+
 /** One whole turn without calls. */
 export async function firstTurn(t) {
   await t.say('Count the orders', [{ text: 'There are twelve.' }]);
@@ -97,7 +100,7 @@ export async function startPlan(t, then) {
   await t.agree('at the plan', ASKING);
 }
 
-export const CHOICE_DIALOG = /Enter to select/;
+export const CHOICE_DIALOG = /Enter to select/i;
 
 /** Claude Code asks which region to take: 1 is Northland, 2 is Westland. */
 export async function startChoice(t) {

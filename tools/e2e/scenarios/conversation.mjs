@@ -1,7 +1,7 @@
 // What an agent says, thinks, plans and changes, as the conversation of its session.
 import { execFileSync } from 'node:child_process';
 
-import { FINISHED } from '../lib/steps.mjs';
+import { enableTasks, FINISHED } from '../lib/steps.mjs';
 
 const THINKING = 'The price may be a quince.';
 const REMARK = 'I build the kumquat first.';
@@ -102,6 +102,7 @@ export const scenarios = [
       'Thinking, texts, to-do list, edits, commit and report are there once, also after an import.',
     isTrusted: true,
     prepare(t) {
+      enableTasks(t);
       t.write('cart.js', CART);
       const git = (...words) => execFileSync('git', words, { cwd: t.path('.'), stdio: 'ignore' });
       git('init', '--initial-branch', 'main');

@@ -108,6 +108,7 @@ export const scenarios = [
       'The page shows conversation, calls and changes while the agent works, and saves them.',
     async prepare(t) {
       prepareProject(t);
+      steps.enableTasks(t);
       // The pictures show how full the context is. Only the status line reports that.
       if (wantsPictures) {
         await t.aep.run('agents', 'connect', 'claude-code', '--add-on', 'status-line');

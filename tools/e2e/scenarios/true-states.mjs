@@ -84,7 +84,7 @@ export const scenarios = [
     async run(t) {
       await steps.startChoice(t);
       await t.keeps('at the question', ASKING);
-      await t.choose('Escape', /Enter to select/);
+      await t.choose('Escape', steps.CHOICE_DIALOG);
       await t.agree('after Esc at the question', CANCELLED);
       await steps.startAsking(t);
       await t.choose('Escape');

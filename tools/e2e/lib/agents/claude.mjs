@@ -8,7 +8,7 @@ export const claude = {
   name: 'claude',
   aepName: 'claude-code',
   package: '@anthropic-ai/claude-code',
-  version: '2.1.332',
+  version: '2.1.358',
   hooksFile: '.claude/settings.json',
   flagsForAnswers: [],
   program: /claude$/,
@@ -16,7 +16,7 @@ export const claude = {
   configure({ home, project, modelUrl, isTrusted, hasSubscription }) {
     const permissions = { allow: ['Bash(sh build.sh)', 'Bash(echo *)'] };
     if (isTrusted) permissions.allow.push('Bash', 'Edit', 'Write');
-    writeJson(join(home, '.claude/settings.json'), { permissions, spinnerTipsEnabled: false });
+    writeJson(join(home, '.claude/settings.json'), { permissions });
     writeJson(join(home, '.claude.json'), {
       hasCompletedOnboarding: true,
       theme: 'dark',
@@ -27,7 +27,6 @@ export const claude = {
       // Claude Code reads the headers with the limits only with the token of a subscription.
       [hasSubscription ? 'CLAUDE_CODE_OAUTH_TOKEN' : 'ANTHROPIC_API_KEY']: 'test-key',
       ANTHROPIC_BASE_URL: modelUrl,
-      CLAUDE_CODE_ENABLE_TODO_TOOLS: '1',
       CLAUDE_CODE_TMPDIR: join(home, 'tmp'),
       CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: '1',
       CLAUDE_CODE_DISABLE_OFFICIAL_MARKETPLACE_AUTOINSTALL: '1',
@@ -37,6 +36,7 @@ export const claude = {
     };
   },
 
+  // Auto mode, the default, has its calls checked by a server that the scripted model can't play.
   command: ({ resume, mode = 'default' }) => [
     'claude',
     '--permission-mode',
@@ -51,7 +51,7 @@ export const claude = {
   runAsking: (command) => claude.run(command),
 
   screen: {
-    ready: /for shortcuts|mode on/,
+    ready: /for shortcuts|shift\+tab to cycle|mode on/,
     busy: /esc to interrupt/i,
     asks: /Do you want to /,
     waits: /Do you want to /,

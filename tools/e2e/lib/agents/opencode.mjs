@@ -13,7 +13,6 @@ export function describeProgram(program) {
     writeJson(join(home, `.config/${program}/${program}.json`), {
       autoupdate: false,
       share: 'disabled',
-      snapshot: false,
       model: 'mock/mock-model',
       small_model: 'mock/mock-model',
       enabled_providers: ['mock'],
@@ -59,7 +58,7 @@ export const opencode = {
   name: 'opencode',
   aepName: 'opencode',
   package: 'opencode-ai',
-  version: '1.18.33',
+  version: '1.19.5',
   loadsPlugin: true,
   flagsForAnswers: [],
   program: /opencode(\.exe)?$/,
