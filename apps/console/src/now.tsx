@@ -239,6 +239,7 @@ function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefine
         <span class="cut desktop">{visible(session.name)}</span>
         <h3 class="cut">
           {session.turn?.outcome === 'failed' && <span class="fail">Failed: </span>}
+          {session.turn?.outcome === 'crashed' && <span class="fail">Crashed: </span>}
           {toPlainLine(title)}
         </h3>
         <div class="line desktop">

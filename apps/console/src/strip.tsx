@@ -147,6 +147,7 @@ function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode |
 function describeTurn(turn: NonNullable<Session['turn']>, state: Session['state']): string {
   const result = state === 'failed' ? turn.error : turn.answer;
   if (result !== null) return toPlainLine(result);
+  if (turn.outcome === 'crashed') return 'The agent crashed.';
   if (turn.outcome === 'cancelled') return 'This turn was stopped.';
   if (turn.calls === 0) return state === 'working' ? 'No call yet' : 'No calls';
   // Without a prompt, the first line has the number of calls.

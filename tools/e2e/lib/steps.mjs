@@ -1,5 +1,4 @@
 // Beginnings and expectations that several scenarios share.
-import { oneOf } from './match.mjs';
 import { latch } from './model.mjs';
 import { until } from './wait.mjs';
 
@@ -10,11 +9,7 @@ export const IDLE = { state: 'your-turn', questions: 0, doing: null, running: 0 
 export const FINISHED = { ...IDLE, turns: ['finished'] };
 export const CANCELLED = { ...IDLE, turns: ['cancelled'] };
 /** The agent's process is gone in the middle of a turn. */
-export const DEAD = {
-  ...IDLE,
-  state: oneOf('ended', 'failed'),
-  turns: [oneOf('cancelled', 'failed', 'unfinished')],
-};
+export const DEAD = { ...IDLE, state: 'ended', turns: ['crashed'] };
 
 /** A state that does not call for the person. It may be a new one, such as "background". */
 export const NOT_FOR_THE_PERSON = /^(?!your-turn|asks-you|failed|ended|quiet|no)/;

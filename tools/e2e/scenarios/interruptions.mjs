@@ -33,11 +33,39 @@ export const scenarios = [
   {
     name: 'killed-while-working',
     agents: ['claude', 'codex', 'opencode', 'opencode2', 'kilo', 'kimi'],
-    expects: 'A killed agent no longer works.',
+    settings: { 'notify-delay-ms': 0 },
+    expects: 'An agent that is killed during a turn shows as crashed, and that notifies.',
     async run(t) {
       await steps.startBuilding(t);
       await t.terminal.kill(t.agent.program);
       await t.agree('after kill -9', DEAD);
+      await t.notified('after kill -9', [{ reason: 'failed', title: /crashed/ }]);
+    },
+  },
+  {
+    name: 'window-closed-while-working',
+    agents: ['claude', 'codex', 'opencode', 'kilo', 'kimi'],
+    settings: { 'notify-delay-ms': 0 },
+    expects: 'Closing the window stops the turn. It is no crash.',
+    async run(t) {
+      await steps.startBuilding(t);
+      await t.terminal.hangUp();
+      await t.keeps('without the window', { ...CANCELLED, state: 'ended' });
+      t.expectNow('notifications', t.notifications(), []);
+    },
+  },
+  {
+    name: 'resumed-after-an-unseen-crash',
+    agents: ['claude'],
+    expects: 'A crash counts even if the session was resumed before the collector was back.',
+    async run(t) {
+      await steps.startBuilding(t);
+      const session = await t.sessionId();
+      await t.aep.stop();
+      await t.terminal.kill(t.agent.program);
+      await t.startAgent({ resume: session });
+      await t.aep.start();
+      await t.agree('after the start', { ...steps.IDLE, turns: ['crashed'] });
     },
   },
 ];

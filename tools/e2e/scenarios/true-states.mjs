@@ -62,7 +62,7 @@ export const scenarios = [
       await steps.startBuilding(t);
       await t.keeps('after the resume', WORKING);
       await t.terminal.kill(t.agent.program);
-      await t.agree('after the second kill', { state: 'ended', turns: ['finished', 'cancelled'] });
+      await t.agree('after the second kill', { state: 'ended', turns: ['finished', 'crashed'] });
     },
   },
   {
@@ -221,7 +221,7 @@ export const scenarios = [
       await t.started('build.sh');
       await t.terminal.kill(t.agent.program);
       await t.aep.start();
-      await t.agree('after the start', { ...DEAD, turns: ['finished', 'cancelled'] });
+      await t.agree('after the start', { ...DEAD, turns: ['finished', 'crashed'] });
     },
   },
   {

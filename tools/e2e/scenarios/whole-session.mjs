@@ -32,7 +32,7 @@ export const scenarios = [
       await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
       await t.agree('while the model thinks', steps.WORKING);
       await t.terminal.kill(t.agent.program);
-      await t.agree('after kill -9', { ...DEAD, turns: [...turns, 'cancelled'] });
+      await t.agree('after kill -9', { ...DEAD, turns: [...turns, 'crashed'] });
 
       const { prompts, outputTokens } = await readFacts(t.aep);
       t.expectNow(

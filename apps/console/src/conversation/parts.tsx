@@ -31,9 +31,12 @@ export function isMessage(item: ConversationItem): item is MessageItem {
 
 const ENDS: Readonly<Record<Item<'end'>['outcome'], string>> = {
   failed: 'This turn failed.',
+  crashed: 'The agent crashed during this turn.',
   cancelled: 'This turn was stopped.',
   unfinished: 'The end of this turn was not reported.',
 };
+
+const isFailure = ({ outcome }: Item<'end'>) => outcome === 'failed' || outcome === 'crashed';
 
 interface MessageProps {
   readonly item: MessageItem;
@@ -68,7 +71,7 @@ export function Message({ item, isAnswer, approver, children }: MessageProps) {
         )}
         {item.kind === 'end' && (
           <>
-            <p class={item.outcome === 'failed' ? 'fail' : 'quiet'}>{ENDS[item.outcome]}</p>
+            <p class={isFailure(item) ? 'fail' : 'quiet'}>{ENDS[item.outcome]}</p>
             {children}
           </>
         )}
@@ -79,7 +82,7 @@ export function Message({ item, isAnswer, approver, children }: MessageProps) {
 
 function MessageIcon({ item, isAnswer }: Pick<MessageProps, 'item' | 'isAnswer'>) {
   if (item.kind === 'prompt') return <Icon shape="prompt" label="You" />;
-  if (item.kind === 'end') return <Icon shape={item.outcome === 'failed' ? 'failed' : 'ended'} />;
+  if (item.kind === 'end') return <Icon shape={isFailure(item) ? 'failed' : 'ended'} />;
   return isAnswer ? <Icon shape="answer" label="Answer" /> : <i />;
 }
 

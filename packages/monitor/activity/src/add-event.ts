@@ -154,7 +154,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['run.started', startRun],
   ['run.prompt', setLatePrompt],
   ['run.finished', finishRun],
-  ['run.failed', (step) => endTurn(step, 'failed')],
+  ['run.failed', failRun],
   ['run.cancelled', (step) => endTurn(step, 'cancelled')],
   ['run.error', correctEnd],
   ['run.answer', correctAnswer],
@@ -234,6 +234,12 @@ function finishRun(step: Step): void {
   endTurn(step, 'finished');
   addAnswer(step);
   addUsage(step);
+}
+
+/** At the capture level `none`, only the subject says that the agent has crashed. */
+function failRun(step: Step): void {
+  const isCrash = (stringAt(step.data, 'reason') ?? step.event.subject) === 'crashed';
+  endTurn(step, isCrash ? 'crashed' : 'failed');
 }
 
 function useTool(step: Step): void {

@@ -25,8 +25,13 @@ export interface Turn extends Tokens {
   startedAt: number;
   /** Null while the agent works. */
   endedAt: number | null;
-  /** `unfinished`: no end was reported, but the agent has gone on to something else. */
-  outcome: 'working' | 'finished' | 'failed' | 'cancelled' | 'unfinished';
+  /**
+   * - `failed`: the agent reported an error.
+   * - `crashed`: its process vanished during the turn.
+   * - `cancelled`: a person stopped it, or closed the agent.
+   * - `unfinished`: no end was reported, but the agent has gone on to something else.
+   */
+  outcome: 'working' | 'finished' | 'failed' | 'crashed' | 'cancelled' | 'unfinished';
   /** Beginning of the prompt, of the last message, and of the error. */
   prompt: string | null;
   answer: string | null;

@@ -107,7 +107,10 @@ export function continueTurn(step: Step): void {
  * Handles `run.finished`, `run.failed`, `run.cancelled`. Requests stay open: a subagent in the
  * background can still ask, and only the agent closes a request (AEP-0002 §7.2).
  */
-export function endTurn(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void {
+export function endTurn(
+  step: Step,
+  outcome: 'finished' | 'failed' | 'crashed' | 'cancelled',
+): void {
   const { event, data, time } = step;
   const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return;

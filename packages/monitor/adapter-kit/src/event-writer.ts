@@ -26,6 +26,9 @@ type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
 export interface InferredAttributes extends Link {
   readonly subject?: string | undefined;
   readonly capture?: RecordedEvent['capture'];
+  readonly severity?: RecordedEvent['severity'];
+  /** Milliseconds since 1970. Default: the time of the hook call. */
+  readonly time?: number;
 }
 
 /** Adds the Events of one hook call to its session, and collects them. */
@@ -45,11 +48,11 @@ export class EventWriter {
   emitInferred(
     type: string,
     data: JsonObject,
-    { subject, capture = 'metadata', ...link }: InferredAttributes,
+    { subject, severity, capture = 'metadata', time, ...link }: InferredAttributes,
   ): string {
     const isHidden = ceilingOf(this.record, type) === 'none';
     const payload = isHidden ? { capture: 'none' as const } : { capture, data };
-    return this.emit(defined({ type, subject, ...payload }), link);
+    return this.emit(defined({ type, subject, severity, ...payload }), link, time);
   }
 
   /** Returns the type `x.{agent}.{name}`. */

@@ -107,6 +107,11 @@ export interface PlaceOptions {
    * may add it to that run, or start the next one with it. Default false: it is added.
    */
   readonly readsQueue?: boolean | undefined;
+  /**
+   * Whether a new process starts the session, and the previous one is gone. A run that is still
+   * open has then crashed. Default false.
+   */
+  readonly isRestarted?: boolean | undefined;
   /** The commands that ran during the hook call. Default: not known. */
   readonly commands?: Observation['commands'];
 }

@@ -23,6 +23,7 @@ import { ADDED_PROMPT } from './prompts.js';
 import {
   BACKGROUND,
   CONTINUED,
+  CRASHED,
   LATE_PROMPT,
   OTHER_ANSWER,
   PROPOSED_END,
@@ -35,6 +36,7 @@ import {
  */
 export function linkEvents(record: HookRecord, options: LinkOptions): readonly WireEvent[] {
   const linker = new Linker(record, options);
+  if (options.isRestarted === true) linker.crashRun(options.session.lastAt);
   for (const event of record.events) linker.add(event);
   linker.endCalls(record.endedCalls ?? []);
   return linker.events;
@@ -108,6 +110,26 @@ export class Linker {
     const end = { type: 'run.finished', ...proposedEnd.payload, endsCalls: true };
     this.#closeWithRun(end);
     this.#writer.emit(end, { run: run.id, cause: run.event }, proposedEnd.time);
+  }
+
+  /**
+   * Fails the open run because the agent's process is gone. Returns false if there is none, or if
+   * it had stopped and only its confirmation was missing.
+   */
+  crashRun(time: number = this.#record.time): boolean {
+    const { run, proposedEnd } = this.#session;
+    if (run === undefined || proposedEnd?.hasBackgroundWork === false) return false;
+    this.#withdrawEnd();
+    for (const request of this.#session.requests()) this.requests.dismiss(request);
+    this.#markAllUnfinished();
+    // The subject says it at the capture level `none`, too.
+    const attributes = { subject: CRASHED, severity: 'error', run: run.id, time } as const;
+    this.#writer.emitInferred(
+      'run.failed',
+      { reason: CRASHED },
+      { ...attributes, cause: run.event },
+    );
+    return true;
   }
 
   /**

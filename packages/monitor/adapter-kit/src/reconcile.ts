@@ -40,18 +40,20 @@ export function reconcile(
   const { session, now } = options;
   const { state, since, name } = observation;
   if (!session.isLive) return [];
-  if (state === 'gone') {
-    // A run without `Stop` was cut off. Otherwise nobody knows why the agent has left.
-    const isKilled = session.run !== undefined && session.proposedEnd === undefined;
-    const end: HookEvent = { type: 'session.ended', data: isKilled ? { reason: 'killed' } : {} };
-    return link(end, Math.max(since, session.lastAt), options);
-  }
+  if (state === 'gone') return endSession(Math.max(since, session.lastAt), options);
   return [
     ...(name === undefined ? [] : link(nameEvent(options.lowering.agent, name), now, options)),
     ...closeRequests(observation, options),
     ...endRun(observation, options),
     ...followOtherWork(observation, options),
   ];
+}
+
+/** Between turns, nobody knows why the agent has left. */
+function endSession(time: number, options: ReconcileOptions): readonly WireEvent[] {
+  const linker = createLinker(time, options);
+  const data = linker.crashRun() ? { reason: 'killed' } : {};
+  return [...linker.events, ...link({ type: 'session.ended', data }, time, options)];
 }
 
 function closeRequests(observation: Observation, options: ReconcileOptions): readonly WireEvent[] {

@@ -21,6 +21,8 @@ export const CONTINUED = 'run.continued';
 export const COMPACTION = 'compaction';
 /** Subject of the `run.started` of a run that the agent has started without a hook call. */
 export const UNANNOUNCED = 'unannounced';
+/** Subject and `reason` of the `run.failed` of a run whose agent has vanished. */
+export const CRASHED = 'crashed';
 /** The prompt of an {@link UNANNOUNCED} run, if a hook call of the run came before its text. */
 export const LATE_PROMPT = 'run.prompt';
 /** The agent works outside of any run, as on a shell command that a person has typed. */

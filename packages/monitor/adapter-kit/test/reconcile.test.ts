@@ -48,13 +48,14 @@ function startTurn(options: Partial<AdapterOptions> = {}) {
   const session = {
     stored,
     isObserved: true,
+    isRestarted: false,
     commands: undefined as PlaceOptions['commands'],
     hook(second: number, name: string, members: object = {}, read: ReadOptions = {}) {
       now = START + second * 1000;
       const payload = { session_id: 's', hook_event_name: name, turn_id: 't1', ...members };
       const record = adapter.parse(JSON.parse(JSON.stringify(adapter.read(payload, read))));
-      const { isObserved, commands } = session;
-      return store(adapter.place(record, { isObserved, commands }));
+      const { isObserved, isRestarted, commands } = session;
+      return store(adapter.place(record, { isObserved, isRestarted, commands }));
     },
     look(second: number, state: Observation['state'], since: number, more: object = {}) {
       now = START + second * 1000;
@@ -227,19 +228,43 @@ describe('Stop', () => {
   });
 });
 
-it('an agent that is gone ends its request, turn and session, at its last sign of life', () => {
+it('an agent that vanishes during a turn has crashed, at its last sign of life', () => {
   const session = startAsking();
   expect(session.look(9999, 'gone', 0)).toEqual([
     'attention.resolved',
     'tool.unfinished',
-    'run.cancelled',
+    'run.failed',
     'session.ended',
   ]);
+  expect(session.stored.at(-2)).toMatchObject({ subject: 'crashed', data: { reason: 'crashed' } });
   expect(session.stored.at(-1)).toMatchObject({
     time: new Date(START + 12_000).toISOString(),
     data: { reason: 'killed' },
   });
   expect(session.look(9999, 'gone', 0)).toEqual([]);
+});
+
+it.each([
+  ['after its last answer', {}, 'run.finished'],
+  ['while a subagent works on', { background: true }, 'run.failed'],
+])('an agent that vanishes %s ends its turn accordingly', (_, members, end) => {
+  const session = startTurn();
+  session.hook(11, 'Stop', members);
+  expect(session.look(12, 'gone', 11).slice(-2)).toEqual([end, 'session.ended']);
+});
+
+it('an agent that reports its exit during a turn was stopped', () => {
+  const session = startTurn();
+  expect(session.hook(11, 'SessionEnd')).toEqual(['run.cancelled', 'session.ended']);
+  expect(session.look(12, 'gone', 11)).toEqual([]);
+});
+
+it('a turn has crashed if a new process resumes its session', () => {
+  const session = startTurn();
+  expect(session.hook(20, 'SessionStart')).toEqual(['session.started']);
+  session.isRestarted = true;
+  expect(session.hook(99, 'SessionStart')).toEqual(['run.failed', 'session.started']);
+  expect(session.stored.at(-2)?.time).toBe(new Date(START + 20_000).toISOString());
 });
 
 it('a name is stored when it changes, also after a restart', async () => {

@@ -58,7 +58,7 @@ export const CONVERSATION_ITEM = Type.Union(
       questions: Type.Array(Type.Object({ question: CONTENT, answer: CONTENT })),
       request: nullable(REQUEST),
     }),
-    item('end', { ...TEXT, outcome: Type.Enum(['failed', 'cancelled', 'unfinished']) }),
+    item('end', { ...TEXT, outcome: Type.Enum(['failed', 'crashed', 'cancelled', 'unfinished']) }),
   ],
   { title: 'ConversationItem' },
 );

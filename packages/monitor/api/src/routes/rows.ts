@@ -36,7 +36,7 @@ export const TURN_PROPERTIES = {
   run: nullable(METADATA),
   startedAt: NUMBER,
   endedAt: NUMBER_OR_NULL,
-  outcome: Type.Enum(['working', 'finished', 'failed', 'cancelled', 'unfinished']),
+  outcome: Type.Enum(['working', 'finished', 'failed', 'crashed', 'cancelled', 'unfinished']),
   prompt: CONTENT,
   answer: CONTENT,
   error: CONTENT,

@@ -50,7 +50,7 @@ export function itemLines(item: ConversationItem, showsThinking: boolean): strin
     case 'call':
       return [item.call.outcome === 'failed' ? paint.red(`  × ${line}`) : step(line)];
     case 'end':
-      return [item.outcome === 'failed' ? paint.red(`  × ${line}`) : step(line)];
+      return [['failed', 'crashed'].includes(item.outcome) ? paint.red(`  × ${line}`) : step(line)];
     default:
       return line === '' ? [] : [step(line)];
   }

@@ -77,6 +77,7 @@ const OUTCOMES = [
   'denied',
   'working',
   'finished',
+  'crashed',
   'cancelled',
   'unfinished',
 ];

@@ -72,6 +72,7 @@ function describeSubject(session: Session): string {
   if (action !== null && (state === 'asks-you' || state === 'working')) {
     return `${action.tool ?? ''} ${action.text ?? ''}`;
   }
+  if (turn?.outcome === 'crashed' && state === 'ended') return `Crashed: ${describeWork(session)}`;
   if (turn?.outcome !== 'failed') return describeWork(session);
   // An agent in a script ends right after its turn, and `Ended` alone would hide the failure.
   const reason = turn.error ?? describeWork(session);

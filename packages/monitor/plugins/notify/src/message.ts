@@ -134,8 +134,16 @@ interface Details {
 }
 
 function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
-  const { startedAt, error, answer } = trigger.turn;
+  const { startedAt, outcome, error, answer } = trigger.turn;
   const length = formatDuration(trigger.since - startedAt);
+  if (outcome === 'crashed') {
+    return {
+      titleEnd: ' crashed',
+      action: `exited unexpectedly after ${length}`,
+      content: '',
+      options: [],
+    };
+  }
   if (trigger.reason === 'failed') {
     return {
       titleEnd: ' failed',

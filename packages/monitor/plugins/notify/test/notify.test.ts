@@ -259,6 +259,14 @@ it('a finished and a failed turn notify once, but old and cancelled ones do not'
   expect((await server.next()).json.title).toBe('script failed');
 });
 
+it('a crash notifies, unless the session was resumed since', async () => {
+  await useWebhook({});
+  const crash = ['run.started', 'run.failed', 'session.ended'];
+  await tell('resumed', [...crash, 'session.started'], { reason: 'crashed' });
+  await tell('shop', crash, { reason: 'crashed' });
+  expect((await server.next()).json).toMatchObject({ reason: 'failed', title: 'shop crashed' });
+});
+
 it('a session stays silent if a person reacts within the delay, or if its state is not in notify-on', async () => {
   await useWebhook({ 'notify-delay-ms': 12_345, 'notify-on': ['your-turn'] });
   const delays = stopTimers(12_345);

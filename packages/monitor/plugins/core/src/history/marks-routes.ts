@@ -32,9 +32,9 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
     });
     const ended = turns.filter(
       ({ endedAt, outcome }) =>
-        (endedAt ?? 0) > seenAt && (outcome === 'finished' || outcome === 'failed'),
+        (endedAt ?? 0) > seenAt && ['finished', 'failed', 'crashed'].includes(outcome),
     );
-    const failed = ended.filter(({ outcome }) => outcome === 'failed');
+    const failed = ended.filter(({ outcome }) => outcome !== 'finished');
 
     const requests = await history.rows('requests', {
       since: seenAt,

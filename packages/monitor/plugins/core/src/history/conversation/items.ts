@@ -114,7 +114,7 @@ class ItemReader {
     const turn = (await this.#session.readRows('turns', [number])).get(number);
     const data = await this.#session.readData(turn?.endEvent ?? null);
     const error = ownString(own(data, 'error'), 'message');
-    const known = outcome === 'failed' || outcome === 'cancelled' ? outcome : 'unfinished';
+    const known = outcome === 'working' || outcome === 'finished' ? 'unfinished' : outcome;
     return { kind: 'end', ...this.#cut(error), outcome: known };
   }
 
