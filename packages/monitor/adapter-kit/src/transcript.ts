@@ -98,8 +98,8 @@ export interface TranscriptReader {
    */
   end(): readonly TranscriptStep[];
   /**
-   * Returns the start of a turn that no hook reports, while `read` still holds it back to see what
-   * follows. It changes nothing in the reader.
+   * Returns steps that no hook reports, such as the start of a turn, while `read` still holds them
+   * back to see what follows. It changes nothing in the reader.
    */
   peek?(): readonly TranscriptStep[];
   /**

@@ -11,6 +11,8 @@ export class Cursor {
   reader: TranscriptReader;
   readonly #format: TranscriptFormat;
   #offset = 0;
+  /** Lines of a known form, less the others. */
+  #balance = 0;
   /** The file when it was last read to its end. */
   #read: Stats | undefined;
 
@@ -18,6 +20,11 @@ export class Cursor {
     this.#format = format;
     this.path = path;
     this.reader = format.createReader(path);
+  }
+
+  /** False if most lines have a form that the reader doesn't know. */
+  get isUnderstood(): boolean {
+    return this.#balance >= 0;
   }
 
   /** Returns the file if it has changed since it was read. A missing one says nothing any more. */
@@ -49,7 +56,9 @@ export class Cursor {
       const steps: TranscriptStep[] = [];
       for (const line of lines) {
         await slices.next();
-        steps.push(...(this.reader.read(line) ?? []));
+        const found = this.reader.read(line);
+        this.#balance += found === undefined ? -1 : 1;
+        steps.push(...(found ?? []));
       }
       this.#offset = end;
       yield steps;
@@ -60,6 +69,7 @@ export class Cursor {
   #rewind(): void {
     this.reader = this.#format.createReader(this.path);
     this.#offset = 0;
+    this.#balance = 0;
     this.#read = undefined;
   }
 }

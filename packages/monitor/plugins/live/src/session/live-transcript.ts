@@ -39,6 +39,8 @@ export class LiveTranscript {
   #searchedAt = 0;
   /** Whether the main file has grown since the subagents were read. */
   #hasGrown = false;
+  /** Whether the main file has grown since the steps that its reader holds back were taken. */
+  #mayHoldSteps = false;
   #takenGauges: Gauges | undefined;
 
   /**
@@ -54,6 +56,11 @@ export class LiveTranscript {
   /** Whether the file was found. */
   get isOpen(): boolean {
     return this.#main !== undefined;
+  }
+
+  /** Whether the file was found, and most of its lines have a form that the adapter knows. */
+  get isUnderstood(): boolean {
+    return this.#main?.isUnderstood === true;
   }
 
   /** Whether the file says which turn takes a queued prompt. */
@@ -106,7 +113,7 @@ export class LiveTranscript {
   }
 
   /** Yields the steps of all new lines. Rejects with the error of the file system. */
-  async *readOn(isWorking: boolean): AsyncGenerator<NewSteps> {
+  async *readOn(isWorking: boolean, showsDialog: () => boolean): AsyncGenerator<NewSteps> {
     const main = this.#main;
     if (main === undefined) return;
     const file = main.findChange();
@@ -116,9 +123,10 @@ export class LiveTranscript {
         const steps = await completeSteps(place, main.reader, read);
         yield { steps, missedCalls: steps.filter((step) => this.#isMissedCall(step)) };
       }
-      yield { steps: [], missedCalls: main.reader.peek?.() ?? [] };
       this.#hasGrown = true;
+      this.#mayHoldSteps = true;
     }
+    yield* this.#peek(main, showsDialog);
     if (main.reader.isDetour === true && !isWorking) this.#main = this.#previous ?? main;
 
     if (!this.#hasGrown) return;
@@ -126,6 +134,13 @@ export class LiveTranscript {
     this.#hasGrown = false;
     this.#searchedAt = performance.now();
     yield* this.#readSubagents(main);
+  }
+
+  /** While the agent still acts on the choice in a dialog, a hook may say more than the lines. */
+  *#peek({ reader }: Cursor, showsDialog: () => boolean): Generator<NewSteps> {
+    const missedCalls = this.#mayHoldSteps ? (reader.peek?.() ?? []) : [];
+    this.#mayHoldSteps = missedCalls.length > 0 && showsDialog();
+    if (missedCalls.length > 0 && !this.#mayHoldSteps) yield { steps: [], missedCalls };
   }
 
   #isMissedCall({ payload }: TranscriptStep): boolean {

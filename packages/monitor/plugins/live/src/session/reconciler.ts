@@ -2,6 +2,7 @@
 // session twice a second, and stores what differs from its Events. It keeps no list of changes, so
 // a restart loses nothing. The rules are in `reconcile.ts` of `@aepkit/adapter-kit`.
 import { hostname } from 'node:os';
+import { basename } from 'node:path';
 
 import {
   findRequestEnd,
@@ -137,10 +138,11 @@ export class Reconciler implements LiveSessions {
   setPaths(record: HookRecord, paths: Pick<ReadCall, 'transcript' | 'folder'>): void {
     const saved = this.#sessions.get(toSessionKey(record))?.saved;
     if (saved === undefined) return;
-    // Other calls can come from a subagent, and name its transcript or its worktree.
+    // A call of the agent can move it, as into a worktree. A subagent has paths of its own.
+    const isOwn = isStart(record) || (endsOwnCall(record) && namesSession(paths, record));
     for (const name of ['transcript', 'folder'] as const) {
       const path = paths[name];
-      if (isPath(path) && (isStart(record) || saved[name] === undefined)) saved[name] = path;
+      if (isPath(path) && (isOwn || saved[name] === undefined)) saved[name] = path;
     }
   }
 
@@ -159,7 +161,9 @@ export class Reconciler implements LiveSessions {
     const endsRun = ['run.finished', 'run.failed', 'run.cancelled'].some(has);
     // The commands of now say nothing about a call that has waited in a spool.
     const isFresh = Date.now() - record.time < FRESH_CALL_MS;
+    const isNewProcess = record.process !== undefined && record.process !== live.saved.process;
     return {
+      isRestarted: has('session.started') && isNewProcess && live.observe().state === 'gone',
       isObserved: endsRun && live.observe().state !== 'unknown',
       readsQueue: has('run.started') && live.readsQueue(),
       commands: has('run.cancelled') && isFresh ? live.observe(true).commands : undefined,
@@ -297,13 +301,15 @@ export class Reconciler implements LiveSessions {
     }
     const isWorking = this.#isWorking(live);
     if (isWorking || live.expectsLines) await transcript.open(saved.session, saved.transcript);
-    if (transcript.isOpen) live.signals.add('transcript');
 
-    for await (const { steps, missedCalls } of transcript.readOn(isWorking)) {
+    const showsDialog = (): boolean => live.observe().state === 'waiting';
+    for await (const { steps, missedCalls } of transcript.readOn(isWorking, showsDialog)) {
       await storeMissedCalls(this.#deps, saved, missedCalls);
       await storeUnreported(this.#deps, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
+    if (transcript.isUnderstood) live.signals.add('transcript');
+    else live.signals.delete('transcript');
   }
 
   #reportGauges({ saved, transcript }: LiveSession): void {
@@ -365,4 +371,15 @@ export class Reconciler implements LiveSessions {
 
 function isPath(value: unknown): value is string {
   return typeof value === 'string' && value.length <= MAX_PATH_LENGTH;
+}
+
+/** Without data, nothing says whether a subagent has made the call. */
+function endsOwnCall({ events }: HookRecord): boolean {
+  return events.some(
+    ({ type, data }) => type === 'tool.completed' && data !== undefined && !('subagent' in data),
+  );
+}
+
+function namesSession({ transcript }: Pick<ReadCall, 'transcript'>, { session }: HookRecord) {
+  return isPath(transcript) && basename(transcript).includes(session);
 }

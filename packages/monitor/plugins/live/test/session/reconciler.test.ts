@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAgentProcess, processScope } from '@aepkit/agents/process';
@@ -9,6 +10,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
+import { ownString } from '@aepkit/utils';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { createHookIngest } from '../../src/hooks/ingest.js';
@@ -91,7 +93,8 @@ async function follow(agent = 'claude-code') {
     const payload = { session_id: session, hook_event_name: name, ...members };
     const record = { ...loaded.adapter.create(options).read(payload, { time: BEFORE }), process };
     const events = await collector.hookIngest.take(record, FROM_TRANSCRIPTS);
-    collector.reconciler.setPaths(record, { transcript, folder: undefined });
+    const named = ownString(members, 'transcript_path') ?? transcript;
+    collector.reconciler.setPaths(record, { transcript: named, folder: undefined });
     return events;
   }
 
@@ -284,6 +287,49 @@ describe('the reconciler, with /proc of Linux', () => {
     const successor = { session_id: `${live.session}-new`, source: 'clear' };
     await live.hook(process.name, 'SessionStart', successor);
     expect(await live.look()).toEqual(Array(ends).fill('session.ended'));
+  });
+
+  it('counts a turn as crashed if another process resumes it before the next poll', async () => {
+    const [live, first, second] = await Promise.all([follow(), startProcess(), startProcess()]);
+    await live.ask(first.name);
+    await first.kill();
+    const events = await live.hook(second.name, 'SessionStart');
+    expect(events.map(({ event }) => event.subject)).toContain('crashed');
+  });
+
+  it.each([
+    ['the agent', {}, ['x.claude-code.session.named']],
+    ['a subagent', { agent_id: 'a1' }, []],
+  ])(
+    'knows whether a transcript that %s names in mid-turn is the new one',
+    async (_name, caller, added) => {
+      const [live, process] = await Promise.all([follow(), startProcess()]);
+      const common = { sessionId: live.session, timestamp: new Date(BEFORE), uuid: live.session };
+      const lines = [
+        { type: 'user', message: { content: 'Build' } },
+        { type: 'assistant', requestId: 'r', message: { content: [] } },
+        { type: 'ai-title', aiTitle: 'Billing' },
+      ];
+      const moved = dir.file('projects', 'worktree', `${live.session}.jsonl`);
+      mkdirSync(dirname(moved), { recursive: true });
+      writeFileSync(
+        moved,
+        lines.map((line) => `${JSON.stringify({ ...common, ...line })}\n`).join(''),
+      );
+
+      await live.hook(process.name, 'UserPromptSubmit');
+      await live.hook(process.name, 'PostToolUse', { ...CALL, ...caller, transcript_path: moved });
+      expect(await live.look()).toEqual(added);
+    },
+  );
+
+  it('reports a transcript in an unknown format as a signal that does not work', async () => {
+    const [live, process] = await Promise.all([follow(), startProcess()]);
+    await live.ask(process.name);
+    writeFileSync(live.transcript, '{"v":2,"entry":"interrupted"}\n');
+    expect(await live.look()).toEqual([]);
+    const signals = live.reconciler().describeSignals('claude-code');
+    expect(signals).toContainEqual({ signal: 'transcript', works: false });
   });
 
   it('does not bring back a session that was deleted', async () => {
