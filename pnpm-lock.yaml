@@ -464,10 +464,10 @@ importers:
         specifier: workspace:^
         version: link:../packages/utils
       eventsource-parser:
-        specifier: 4.1.3
+        specifier: ^4.1.3
         version: 4.1.3
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@aepkit/client-weida':
@@ -623,10 +623,10 @@ importers:
         specifier: workspace:^
         version: link:../utils
       aedes:
-        specifier: 1.2.0
+        specifier: ^1.2.0
         version: 1.2.0
       mqtt:
-        specifier: 5.17.0
+        specifier: ^5.17.0
         version: 5.17.0
     devDependencies:
       '@aepkit/collector':
@@ -710,7 +710,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@aepkit/client':
@@ -750,7 +750,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@aepkit/testkit':
@@ -852,13 +852,13 @@ importers:
         specifier: workspace:^
         version: link:../weida-codec
       '@commander-js/extra-typings':
-        specifier: 15.1.0
+        specifier: ^15.1.0
         version: 15.1.0(commander@15.1.0)
       commander:
-        specifier: 15.1.0
+        specifier: ^15.1.0
         version: 15.1.0
       string-width:
-        specifier: 9.0.0
+        specifier: ^9.0.0
         version: 9.0.0
     devDependencies:
       '@aepkit/relay':
@@ -874,10 +874,10 @@ importers:
         specifier: workspace:^
         version: link:../utils
       leven:
-        specifier: 4.1.0
+        specifier: ^4.1.0
         version: 4.1.0
       smol-toml:
-        specifier: 1.9.1
+        specifier: ^1.9.1
         version: 1.9.1
     devDependencies:
       '@aepkit/testkit':
@@ -994,16 +994,16 @@ importers:
         specifier: workspace:^
         version: link:../utils
       '@hono/node-server':
-        specifier: 2.1.9
+        specifier: ^2.1.9
         version: 2.1.9(hono@4.13.19)
       import-meta-resolve:
-        specifier: 4.2.0
+        specifier: ^4.2.0
         version: 4.2.0
       pino:
-        specifier: 10.4.0
+        specifier: ^10.4.0
         version: 10.4.0
       prom-client:
-        specifier: 15.1.3
+        specifier: ^15.1.3
         version: 15.1.3
     devDependencies:
       '@aepkit/replay-buffer':
@@ -1022,7 +1022,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       '@noble/hashes':
-        specifier: 2.4.0
+        specifier: ^2.4.0
         version: 2.4.0
     devDependencies:
       ajv:
@@ -1078,7 +1078,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       jose:
-        specifier: 6.3.1
+        specifier: ^6.3.1
         version: 6.3.1
 
   packages/monitor/activity:
@@ -1090,7 +1090,7 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       diff:
-        specifier: 9.0.0
+        specifier: ^9.0.0
         version: 9.0.0
     devDependencies:
       fast-check:
@@ -1171,13 +1171,13 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       diff:
-        specifier: 9.0.0
+        specifier: ^9.0.0
         version: 9.0.0
       jsonc-parser:
-        specifier: 3.3.1
+        specifier: ^3.3.1
         version: 3.3.1
       smol-toml:
-        specifier: 1.9.1
+        specifier: ^1.9.1
         version: 1.9.1
     devDependencies:
       '@aepkit/activity':
@@ -1217,10 +1217,10 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       ajv:
-        specifier: 8.20.0
+        specifier: ^8.20.0
         version: 8.20.0
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
     devDependencies:
       '@hono/node-server':
@@ -1308,16 +1308,16 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       '@clack/prompts':
-        specifier: 1.9.0
+        specifier: ^1.9.0
         version: 1.9.0
       '@commander-js/extra-typings':
-        specifier: 15.1.0
+        specifier: ^15.1.0
         version: 15.1.0(commander@15.1.0)
       commander:
-        specifier: 15.1.0
+        specifier: ^15.1.0
         version: 15.1.0
       uqr:
-        specifier: 0.1.3
+        specifier: ^0.1.3
         version: 0.1.3
     devDependencies:
       '@aepkit/adapters':
@@ -1391,7 +1391,7 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       pg:
-        specifier: 8.23.1
+        specifier: ^8.23.1
         version: 8.23.1
     devDependencies:
       '@aepkit/testkit':
@@ -1472,10 +1472,10 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       '@modelcontextprotocol/server':
-        specifier: 2.6.0
+        specifier: ^2.6.0
         version: 2.6.0
       zod:
-        specifier: 4.6.7
+        specifier: ^4.6.7
         version: 4.6.7
     devDependencies:
       '@aepkit/testkit':
@@ -1497,7 +1497,7 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       protobufjs:
-        specifier: 8.8.1
+        specifier: ^8.8.1
         version: 8.8.1
     devDependencies:
       '@aepkit/testkit':
@@ -1555,10 +1555,10 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
       '@pydantic/genai-prices':
-        specifier: 0.1.13
+        specifier: ^0.1.13
         version: 0.1.13
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
     devDependencies:
       '@aepkit/testkit':
@@ -1680,13 +1680,13 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
       '@hono/node-server':
-        specifier: 2.1.9
+        specifier: ^2.1.9
         version: 2.1.9(hono@4.13.19)
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@aepkit/adapters':
@@ -1753,7 +1753,7 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
     devDependencies:
       '@aepkit/endpoint':
@@ -1934,7 +1934,7 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
     devDependencies:
       '@aepkit/endpoint':
@@ -2017,10 +2017,10 @@ importers:
         specifier: workspace:^
         version: link:../../../utils
       typebox:
-        specifier: 1.4.7
+        specifier: ^1.4.7
         version: 1.4.7
       web-push:
-        specifier: 4.0.0
+        specifier: ^4.0.0
         version: 4.0.0
     devDependencies:
       '@aepkit/endpoint':
@@ -2045,7 +2045,7 @@ importers:
         specifier: workspace:^
         version: link:../../utils
       diff:
-        specifier: 9.0.0
+        specifier: ^9.0.0
         version: 9.0.0
 
   packages/monitor/storage:
@@ -2288,7 +2288,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       '@hono/node-server':
-        specifier: 2.1.9
+        specifier: ^2.1.9
         version: 2.1.9(hono@4.13.19)
     devDependencies:
       '@aepkit/client':
@@ -2338,7 +2338,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@aepkit/history':
