@@ -63,7 +63,7 @@ export const COMMANDS: Program<MonitorContext>['commands'] = {
   },
 };
 
-/** What people try after `aep hooks`, and the subcommand of `aep agents` that does it. */
+/** What people try after the word `hooks`, and the subcommand of `aep agents` that does it. */
 const HOOK_COMMANDS = new Map([
   ['uninstall', 'disconnect'],
   ['status', 'list'],

@@ -203,7 +203,15 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
   await aepIn(other.path).run(['setup'], options);
   expect(JSON.parse(await readFile(other.file('.claude/settings.json'), 'utf8'))).toMatchObject({
     sandbox: {
-      filesystem: { denyRead: [...new Set([other.file(DATA), other.file(SETTINGS, '..')])] },
+      filesystem: {
+        denyRead: [
+          ...new Set([
+            other.file(DATA),
+            other.file(SETTINGS, '..'),
+            other.file('.local/state/aepkit'),
+          ]),
+        ],
+      },
     },
   });
 

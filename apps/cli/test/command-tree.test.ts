@@ -7,7 +7,8 @@ import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 
-import { rejectAgent } from '../src/agent-guard.js';
+import { ALLOWLIST } from '../src/agent-guard/allowlist.js';
+import { rejectAgent } from '../src/agent-guard/index.js';
 import { COMMANDS, createContext } from '../src/program.js';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -27,39 +28,30 @@ async function loadTree(env: Record<string, string | undefined> = process.env) {
   return { context, root, commands: new Map(walk(root, '')) };
 }
 
-it('an agent may run only these commands, and no other flag opens one of the rest', async () => {
+it('the allowlist for agents names only commands and flags that exist', async () => {
+  const { commands } = await loadTree();
+  const unknown = [...ALLOWLIST].flatMap(([name, { flags, settings }]) => {
+    const command = commands.get(name);
+    if (command === undefined) return [name];
+    // Plugins add flags to the servers, and the hook command parses its own.
+    if (settings !== undefined || name === 'hook') return [];
+    const known = ['', ...command.options.map((option) => option.name())];
+    return flags.split(' ').flatMap((flag) => (known.includes(flag) ? [] : `${name} --${flag}`));
+  });
+  expect(unknown).toEqual([]);
+});
+
+it('an agent may run no command outside the allowlist', async () => {
   await using home = await tempDir();
   using borrowed = borrowEnv(cleanEnv(home.path, { CODEX_THREAD_ID: 't' }));
   const { context, commands } = await loadTree(borrowed.env);
-  const isAllowed = (command: CommandUnknownOpts) =>
-    rejectAgent(context, command).then(
-      () => true,
-      () => false,
-    );
-
-  const allowed: string[] = [];
-  for (const [name, command] of commands) {
-    if (await isAllowed(command)) {
-      allowed.push(name);
-      continue;
-    }
-    for (const option of command.options) {
-      command.setOptionValue(option.attributeName(), true);
-      if (await isAllowed(command)) allowed.push(`${name} --${option.name()}`);
-      command.setOptionValue(option.attributeName(), undefined);
-    }
+  const others = [...commands].filter(([name]) => !ALLOWLIST.has(name));
+  expect(others.map(([name]) => name)).toEqual(
+    expect.arrayContaining(['setup', 'inbox answer', 'access pair', 'access create-token']),
+  );
+  for (const [, command] of others) {
+    await expect(rejectAgent(context, command)).rejects.toThrow('run-by-agent');
   }
-
-  expect(allowed).toEqual([
-    ...['collector', 'collector run', 'collector status', 'collector autostart', 'relay'],
-    ...['emit', 'tail', 'roster', 'validate', 'conformance', 'identity verify'],
-    ...['weida serve', 'weida request', 'weida push', 'weida sub', 'weida inspect'],
-    ...['status', 'inbox', 'sessions', 'search', 'show', 'usage', 'resume --print'],
-    ...['demo', 'doctor', 'help'],
-    ...['agents list', 'agents connect --dry-run', 'agents disconnect --dry-run'],
-    ...['history import', 'access list tokens', 'access list senders'],
-    ...['config list', 'config check', 'hook', 'mcp', 'mcp scope', 'completion'],
-  ]);
 });
 
 const TEXTS = [

@@ -243,7 +243,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       '--hold-subagents',
       '60',
     ]);
-    const request = await requestOf(desk, flag);
+    const request = await requestOf(desk, 'subagent');
     expect(
       Date.parse(request.data?.expires_at as string) - Date.parse(request.time),
     ).toBeLessThanOrEqual(60_000);

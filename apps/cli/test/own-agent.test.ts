@@ -92,7 +92,7 @@ it('the AI SDK program waits for approval, shows its cost, and exits by itself',
   const { rows } = JSON.parse(stdout) as { rows: { key: string }[] };
   expect(rows.find(({ key }) => key === 'support')).toMatchObject({
     inputTokens: 100_000,
-    usd: expect.closeTo(0.33) as number,
+    cost: { usd: expect.closeTo(0.33) as number },
   });
 });
 

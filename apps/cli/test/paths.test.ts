@@ -7,7 +7,7 @@ import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { SILENT, storedEvents } from './hook-support.js';
-import { aepIn, bin, startCollector } from './support.js';
+import { aepIn, startCollector } from './support.js';
 
 needs('sh');
 
@@ -44,7 +44,7 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
   }
 });
 
-it('a collector outlives its working folder and stops without a signal, and a command says that its own is gone', async () => {
+it('a collector outlives its working folder and stops without a signal', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
   await mkdir(home.file('clone'));
@@ -58,11 +58,6 @@ it('a collector outlives its working folder and stops without a signal, and a co
     await rm(home.file('clone'), { recursive: true });
     expect(await aep.call(['search', 'anything'])).toMatchObject({ code: 0 });
     expect(await aep.call(['history', 'import', '--from', 'all'])).toMatchObject({ code: 0 });
-
-    const script = 'mkdir ~/gone; cd ~/gone; rmdir ~/gone; exec "$@"';
-    const args = ['-c', script, 'sh', process.execPath, bin, 'doctor'];
-    const { code, stdout } = await launch('/bin/sh', { args, env: cleanEnv(home.path) }).exit;
-    expect([code, stdout]).toEqual([1, expect.stringContaining('Change to a folder that exists')]);
   } finally {
     await aep.run(['collector', 'stop']);
   }

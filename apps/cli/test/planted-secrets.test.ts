@@ -1,8 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { orMissing } from '@aepkit/utils/files';
@@ -137,13 +136,9 @@ async function play(capture: string): Promise<
   await tail.output(/tool\.completed/);
   // One call is reduced by the hook command, the others by the collector.
   await aep.run(['hook', 'claude-code'], { input: CALLS[EARLY] ?? '', env: hookEnv });
-  const owner = await readOwnerToken(ownerTokenFile(data));
   for (const body of CALLS.slice(EARLY + 1)) {
-    const response = await fetch(`${hookEnv.AEP_URL}/hooks/claude-code`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', authorization: `Bearer ${owner?.token}` },
-      body,
-    });
+    const url = `${hookEnv.AEP_URL}/hooks/claude-code`;
+    const response = await fetchAsHook(url, { body, home: home.path });
     expect(response.status).toBe(202);
     await response.body?.cancel();
   }

@@ -33,7 +33,9 @@ it('the API counts a hook call that cannot be read as lost', async () => {
     headers: { 'content-type': 'application/json' },
     body: '{}',
   });
-  expect((await api.call('GET /api/agents')).lost).toMatchObject({ count: 1 });
+  await expect
+    .poll(async () => (await api.call('GET /api/agents')).lost)
+    .toMatchObject({ count: 1 });
 });
 
 it('the time of the last hook call survives a restart', async () => {

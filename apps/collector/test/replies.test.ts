@@ -54,7 +54,7 @@ it('a reply needs more than the file owner-token, and the default level stores n
   await expect.poll(read).toMatchObject({ channel: { kind: 'prompt', when: 'now' } });
   await api.call(SEND, { sessionId, body });
   expect(await (await poll).json()).toMatchObject({ message: { type: 'prompt', text: 'Ship it' } });
-  expect(await readFile(dir.file('replies.json'), 'utf8')).not.toContain('Ship it');
+  expect(await readFile(dir.file('plugin-state/replies.json'), 'utf8')).not.toContain('Ship it');
   expect(await read()).toMatchObject({ latest: { state: 'sending' } });
 
   await call({ hook_event_name: 'UserPromptSubmit', turn_id: 't', prompt: 'Ship it' });

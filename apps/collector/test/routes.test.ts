@@ -162,12 +162,6 @@ describe('hooks', () => {
     ['no JSON', 'hello', 400, 'invalid-payload'],
     ['no payload', '[]', 400, 'invalid-payload'],
     ['nothing', '', 400, 'invalid-payload'],
-    [
-      'a deep value',
-      `{"session_id":"s","hook_event_name":"PreToolUse","tool_name":"t","tool_input":${'['.repeat(20_000)}${']'.repeat(20_000)}}`,
-      400,
-      'invalid-payload',
-    ],
     ['too much', JSON.stringify({ session_id: 's', pad: 'x'.repeat(70_000) }), 413, 'too-large'],
   ])('collector rejects %s', async (_, body, status, code) => {
     const response = await hook(body);
@@ -175,6 +169,14 @@ describe('hooks', () => {
       status,
       expect.objectContaining({ error: code }),
     ]);
+  });
+
+  it('collector accepts a call with a deep value, without that value', async () => {
+    const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
+    const call = '"session_id":"deep","hook_event_name":"PreToolUse","tool_name":"t"';
+    expect((await hook(`{${call},"tool_input":${deep}}`)).status).toBe(202);
+    const { data } = await readReplay(collector.url, { from: 'all', filter: '{"session":"deep"}' });
+    expect(data).toEqual([expect.not.stringContaining('[[')]);
   });
 
   it('collector rejects an agent for which it has no adapter', async () => {

@@ -118,7 +118,7 @@ describe('subscribe', () => {
     ['a word as from', { from: 'some' }],
     ['null as from', { from: null }],
     ['a position without an epoch', { from: [{ session: 's1', seq: 1 }] }],
-    ['a negative seq', { from: [at(-1)] }],
+    ['a seq below -1', { from: [at(-2)] }],
     ['an empty session', { from: [at(1, '')] }],
   ])(
     'subscribe with %s is rejected with invalid-filter [B-154, B-155, B-160]',

@@ -36,8 +36,13 @@ it('a request shows the whole rule, and Claude Code gets no other suggestion wit
 
 const TOKEN = `ghp_${'aB3'.repeat(12)}`;
 
+it('a secret in the call does not hide the rule, since the owner sees the real call', () => {
+  const { data } = ask(`deploy --token ${TOKEN}`, 'deploy *');
+  expect(data).toHaveProperty('options.2.id', 'always-allow');
+  expect(JSON.stringify(data)).not.toContain(TOKEN);
+});
+
 it.each([
-  ['a secret in the call', ask(`deploy --token ${TOKEN}`, 'deploy *')],
   ['a secret in the rule', ask('deploy', `deploy --token ${TOKEN}`)],
   ['a second line in the rule', ask('ls', 'ls)\nBash(ls')],
   ['an invisible character in the rule', ask('ls', 'ls\u202e*')],

@@ -125,10 +125,10 @@ it('a session that is in two schemas of a database is found once, where it chang
 it('a session of JSON files with millions of values counts as unreadable, and is not parsed', async () => {
   await using dir = await tempDir();
   const path = dir.file('a.json');
-  writeFileSync(path, `[${'{},'.repeat(2_100_000)}{}]`);
+  writeFileSync(path, `[${'{},'.repeat(4_100_000)}{}]`);
   await expect(
     transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next(),
-  ).rejects.toMatchObject({ errno: -5, cause: { name: 'RangeError' } });
+  ).rejects.toMatchObject({ errno: -5, cause: { code: 'too-many-values' } });
 });
 
 it('long rows of a database are cut as long lines are', async () => {

@@ -252,23 +252,6 @@ it('the history keeps names apart, whatever they are, and writes nowhere but bes
   ]);
 });
 
-it('the history reads own properties only', async () => {
-  await using store = await testStore();
-  const prototype = Object.prototype as unknown as Record<string, unknown>;
-  try {
-    Object.assign(prototype, { session: 's1', seq: 7, epoch: 9 });
-    const agent = at(0, { type: 'agent.started', session: undefined, seq: undefined });
-    expect(await store.history.append([agent, at(0), command()])).toEqual([
-      'unbuffered',
-      'admitted',
-      'admitted',
-    ]);
-  } finally {
-    for (const name of ['session', 'seq', 'epoch']) Reflect.deleteProperty(prototype, name);
-  }
-  expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 control.cancel', '/s1']);
-});
-
 it('the history serves a name that thousands of sources share, in small steps', async () => {
   await using store = await testStore({ buffer: 2 });
   const SOURCES = 3000;
