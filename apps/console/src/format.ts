@@ -4,6 +4,7 @@ import {
   formatCallDuration,
   formatCost,
   formatDuration,
+  GUESS_NOTE,
   STATE_NAMES,
   visibleText as visible,
 } from '@aepkit/activity';
@@ -11,7 +12,15 @@ import { formatCount } from '@aepkit/utils';
 
 // The page shares these with the `aep` command. `visible` escapes characters that could hide a part
 // of a string: use it for all text of agents.
-export { describeState, formatCallDuration, formatCost, formatDuration, STATE_NAMES, visible };
+export {
+  describeState,
+  formatCallDuration,
+  formatCost,
+  formatDuration,
+  GUESS_NOTE,
+  STATE_NAMES,
+  visible,
+};
 
 /** One minute in milliseconds. */
 export const MINUTE_MS = 60_000;

@@ -245,7 +245,7 @@ function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefine
         <div class="line desktop">
           <span class="quiet cut">{agentName(session.agent)}</span>
           <span class="num push">{formatDuration(lastAt - session.startedAt)}</span>
-          <span class="num price">{cost && formatCost(cost.usd)}</span>
+          <span class="num price">{cost && formatCost(cost)}</span>
         </div>
       </a>
     </li>

@@ -1,10 +1,10 @@
 // What the collector has lost or held back, such as a history that was found empty.
 import type { Output } from '@aepkit/api/client';
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal, untracked } from '@preact/signals';
 
 import { api } from './api.js';
 import { hasBrowserKey } from './browser-key.js';
-import { connection } from './live.js';
+import { connection, minute } from './live.js';
 
 const notices = signal<Output<'GET /api/notices'>['notices']>([]);
 
@@ -12,13 +12,11 @@ async function load(): Promise<void> {
   notices.value = (await api.call('GET /api/notices').catch(() => undefined))?.notices ?? [];
 }
 
-/** Loads the notices at each connection, since most of them arise when the collector starts. */
+/** Loads the notices at each connection, and then once a minute. */
 export function followNotices(): void {
-  let wasLive = false;
+  const due = computed(() => connection.value.live && minute.value);
   effect(() => {
-    const { live } = connection.value;
-    if (live && !wasLive && hasBrowserKey()) void load();
-    wasLive = live;
+    if (due.value !== false && untracked(hasBrowserKey)) void load();
   });
 }
 

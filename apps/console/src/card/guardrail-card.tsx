@@ -5,7 +5,7 @@ import { formatCount } from '@aepkit/utils';
 import type { Payload } from '../api.js';
 import { hasBrowserKey } from '../browser-key.js';
 import { readItems } from '../decision-form.js';
-import { formatDuration, visible } from '../format.js';
+import { formatDuration, GUESS_NOTE, visible } from '../format.js';
 import { connection, now, type Question, sessions } from '../live.js';
 
 interface GuardrailProps {
@@ -66,7 +66,7 @@ function CostDetails({
     <p>
       {turn &&
         `${formatCount(turn.calls, 'call')} in ${formatDuration(askedAt - turn.startedAt)}. `}
-      An estimate at list prices.
+      An estimate at list prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}
     </p>
   );
 }

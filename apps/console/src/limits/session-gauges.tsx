@@ -34,7 +34,10 @@ function Cache(cache: NonNullable<SessionGauges['cache']>) {
   const isEnding = isCacheEnding(cache, now.value);
   const end = isEnding ? `in ${formatMinutesLeft(endsAt, now.value)}` : formatClock(endsAt);
   const state = endsAt <= now.value ? 'cache ended, next prompt' : `cache ends ${end}, then`;
-  const cost = extraUsd === null ? `${tokens.toLocaleString('en')} tokens` : formatCost(extraUsd);
+  const cost =
+    extraUsd === null
+      ? `${tokens.toLocaleString('en')} tokens`
+      : formatCost({ ...cache, usd: extraUsd });
   return (
     <span
       class={`cache num desktop${isEnding ? ' full' : ''}`}

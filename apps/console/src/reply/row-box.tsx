@@ -31,5 +31,5 @@ function describeCache(session: Session): string | undefined {
   const cache = findGauges(session)?.cache ?? null;
   if (cache === null || !isCacheEnding(cache, now.value)) return undefined;
   const left = formatMinutesLeft(cache.endsAt, now.value);
-  return `The cache ends in ${left}. After that, going on costs about ${formatCost(cache.extraUsd)} more.`;
+  return `The cache ends in ${left}. After that, going on costs about ${formatCost({ ...cache, usd: cache.extraUsd })} more.`;
 }

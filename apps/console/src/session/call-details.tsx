@@ -269,7 +269,7 @@ function TurnTokens({ turn, cost }: { turn: Turn; cost: Cost | undefined }) {
   const sums = {
     Tokens: (inputTokens + outputTokens).toLocaleString('en'),
     'From cache': percent(cacheReadTokens, inputTokens),
-    Cost: formatCost(cost?.usd),
+    Cost: formatCost(cost),
   };
   const origin =
     cost && (cost.estimatedUsd > 0 ? 'estimate at list prices' : 'cost as the agent reported it');

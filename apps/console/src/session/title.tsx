@@ -9,7 +9,7 @@ import { hasBrowserKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
 import { splitPath } from '../conversation/parts.js';
 import { findStateShape, Icon } from '../drawing.js';
-import { describeState, formatCost, visible } from '../format.js';
+import { describeState, formatCost, GUESS_NOTE, visible } from '../format.js';
 import { ConnectionState } from '../header.js';
 import { ContextMeter } from '../limits/session-gauges.js';
 import { agentName, agents, connection, describeSession, isNameShared } from '../live.js';
@@ -157,8 +157,8 @@ function About({ session, cost }: Pick<TitleProps, 'session' | 'cost'>) {
         </span>
       </span>
       {cost !== undefined && (
-        <span class="num desktop">
-          {formatCost(cost.usd)} {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}
+        <span class="num desktop" title={cost.guessedUsd > 0 ? GUESS_NOTE : undefined}>
+          {formatCost(cost)} {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}
         </span>
       )}
       <ContextMeter session={session} />

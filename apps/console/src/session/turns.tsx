@@ -24,7 +24,7 @@ export function Turns({ session, turns, costs, chosen, onChoose }: TurnsProps) {
           <TurnButton
             key={turn.number}
             turn={turn}
-            usd={costs.get(turn.number)?.usd}
+            cost={costs.get(turn.number)}
             isChosen={turn.number === chosen}
             onChoose={onChoose}
           />
@@ -42,12 +42,12 @@ export function Turns({ session, turns, costs, chosen, onChoose }: TurnsProps) {
 
 interface TurnButtonProps extends Pick<TurnsProps, 'onChoose'> {
   readonly turn: Turn;
-  readonly usd: number | null | undefined;
+  readonly cost: Cost | undefined;
   readonly isChosen: boolean;
 }
 
 /** It reads a signal, so it is drawn again only if a property changes. */
-function TurnButton({ turn, usd, isChosen, onChoose }: TurnButtonProps) {
+function TurnButton({ turn, cost, isChosen, onChoose }: TurnButtonProps) {
   return (
     <li>
       <button
@@ -62,7 +62,7 @@ function TurnButton({ turn, usd, isChosen, onChoose }: TurnButtonProps) {
         <small class="line">
           {formatTime(turn.startedAt, minute.value)}
           <span class="cut">{callCount(turn)}</span>
-          {usd !== undefined && <span class="num push">{formatCost(usd)}</span>}
+          {cost !== undefined && <span class="num push">{formatCost(cost)}</span>}
         </small>
       </button>
     </li>

@@ -7,6 +7,7 @@ import {
   formatCallDuration,
   formatCost,
   formatDuration,
+  GUESS_NOTE,
   HOUR_MS,
   MINUTE_MS,
   percent,
@@ -39,7 +40,7 @@ export function costContent(
   const findTone = ({ key }: UsageRow): Tone =>
     TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
   const toParts = (day: UsageRow): (readonly [tone: Tone, usd: number])[] => {
-    const parts = models.map((model) => [findTone(model), findCost(day, model)] as const);
+    const parts = models.map((model) => [findTone(model), findCost(day, model)?.usd ?? 0] as const);
     // An agent can state a cost without a model.
     const rest = (day.cost.usd ?? 0) - parts.reduce((sum, [_tone, usd]) => sum + usd, 0);
     return rest < MIN_USD ? parts : [...parts, ['pale', rest]];
@@ -48,20 +49,20 @@ export function costContent(
   const listed = models.slice(0, MAX_MODELS);
   const modelRows = listed.map((model) => [
     <Legend tone={findTone(model)} name={modelName(model)} />,
-    formatCost(model.cost.usd),
+    formatCost(model.cost),
     model.turns,
   ]);
   const turnRows = turns.map(({ key, turn, name, prompt, cost }) => [
     <a class="link" href={`s/${key}?turn=${turn}`}>
       {visible(prompt ?? `${name}, turn ${turn}`)}
     </a>,
-    formatCost(cost.usd),
+    formatCost(cost),
   ]);
   const dayRows = rows.map((day) => [
     day.key,
-    formatCost(day.cost.usd),
+    formatCost(day.cost),
     day.turns,
-    ...listed.map((model) => formatCost(findCost(day, model))),
+    ...listed.map((model) => formatCost(findCost(day, model) ?? 0)),
   ]);
   return {
     ...summarizeCost(total, days),
@@ -84,8 +85,8 @@ function modelName({ key }: UsageRow): string {
   return String(key ?? 'unknown');
 }
 
-function findCost({ models }: UsageRow, model: UsageRow): number {
-  return models.find(({ key }) => key === model.key)?.cost.usd ?? 0;
+function findCost({ models }: UsageRow, model: UsageRow): UsageRow['cost'] | undefined {
+  return models.find(({ key }) => key === model.key)?.cost;
 }
 
 function summarizeCost({ cost, inputTokens }: UsageSums, days: number): PanelContent {
@@ -98,12 +99,13 @@ function summarizeCost({ cost, inputTokens }: UsageSums, days: number): PanelCon
   }
 
   const atLeast = cost.unpricedTokens > 0 ? 'At least ' : '';
+  const guess = cost.guessedUsd > 0 ? ` ${GUESS_NOTE}` : '';
   const period = days === 1 ? 'today' : `in ${days} days`;
   return {
-    headline: `${atLeast}${formatCost(cost.usd)} ${period}`,
+    headline: `${atLeast}${formatCost(cost)} ${period}`,
     note:
       cost.estimatedUsd > 0
-        ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.'
+        ? `An estimate at list prices. With a flat-rate plan, you do not pay this.${guess}`
         : 'As the agents reported it.',
   };
 }

@@ -52,13 +52,24 @@ export function formatCallDuration(ms: number): string {
   return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
 }
 
-/** Returns US dollars: `$1.20`, `<$0.01`, or a dash if the price is not known. */
-export function formatCost(usd: number | null | undefined): string {
-  if (typeof usd !== 'number') return '–';
-  return usd > 0 && usd < 0.01
-    ? '<$0.01'
-    : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
+/** A cost, and the part of it for which a new model was priced like a relative. */
+interface GuessedCost {
+  readonly usd: number | null;
+  readonly guessedUsd?: number;
 }
+
+/** Returns US dollars: `$1.20`, `<$0.01`, `~$1.20` if a price is guessed, or a dash if unknown. */
+export function formatCost(cost: number | GuessedCost | null | undefined): string {
+  const parts: GuessedCost = typeof cost === 'number' ? { usd: cost } : (cost ?? { usd: null });
+  const { usd, guessedUsd = 0 } = parts;
+  if (usd === null) return '–';
+  if (usd > 0 && usd < 0.01) return '<$0.01';
+  const amount = usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
+  return guessedUsd > 0 ? `~${amount}` : amount;
+}
+
+/** Explains the `~` of {@link formatCost}. */
+export const GUESS_NOTE = '~ marks a new model that is priced like the newest of its family.';
 
 /**
  * Returns a string with codes such as `\u202e` for control and format characters, which could hide

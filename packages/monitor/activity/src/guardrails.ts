@@ -21,7 +21,7 @@ export const GUARDRAIL_OPTIONS: ReadonlyMap<string, string> = new Map([
 /** Why a guardrail has paused an agent. After "Continue", it asks again at `next`. */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
-  | { rule: 'turn-cost' | 'day-cost'; usd: number; next: number }
+  | { rule: 'turn-cost' | 'day-cost'; usd: number; guessedUsd?: number; next: number }
 >;
 
 /** Returns the reason in the payload of a request. Undefined if it isn't a guardrail's. */
@@ -30,7 +30,10 @@ export function readGuardrailReason(payload: unknown): GuardrailReason | undefin
   const rule = stringAt(data, GUARDRAIL_SUBJECT, 'rule');
   const count = (name: string): number => numberAt(data, GUARDRAIL_SUBJECT, name) ?? 0;
   const next = count('next');
-  if (rule === 'turn-cost' || rule === 'day-cost') return { rule, usd: count('usd'), next };
+  if (rule === 'turn-cost' || rule === 'day-cost') {
+    const guessedUsd = count('guessedUsd');
+    return { rule, usd: count('usd'), ...(guessedUsd > 0 && { guessedUsd }), next };
+  }
   if (rule !== 'failures') return undefined;
   // Any program can send such a request, and a notification shows this name.
   const tool =
@@ -44,5 +47,5 @@ export function describeGuardrailReason(reason: GuardrailReason): string {
     return `The same ${reason.tool} call failed ${reason.times} times.`;
   }
   const subject = reason.rule === 'turn-cost' ? 'This turn has' : 'Today, your agents have';
-  return `${subject} cost ${formatCost(reason.usd)}.`;
+  return `${subject} cost ${formatCost(reason)}.`;
 }

@@ -16,6 +16,7 @@ export {
   formatCallDuration,
   formatCost,
   formatDuration,
+  GUESS_NOTE,
   STATE_NAMES,
   visibleText,
 } from './format.js';

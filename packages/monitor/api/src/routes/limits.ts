@@ -22,11 +22,14 @@ export const SESSION_GAUGES = Type.Object({
   agent: METADATA,
   session: METADATA,
   contextPercent: NUMBER_OR_NULL,
-  cache: nullable(Type.Object({ endsAt: NUMBER, tokens: NUMBER, extraUsd: NUMBER_OR_NULL })),
+  cache: nullable(
+    Type.Object({ endsAt: NUMBER, tokens: NUMBER, extraUsd: NUMBER_OR_NULL, guessedUsd: NUMBER }),
+  ),
 });
 /**
  * How full the context of a session is, and when its prompt cache ends. After that, the next
  * request writes `tokens` to the cache again. At list prices, that costs `extraUsd` more.
+ * `guessedUsd` repeats that amount if the model is new and priced like a relative.
  */
 export type SessionGauges = Data<typeof SESSION_GAUGES>;
 

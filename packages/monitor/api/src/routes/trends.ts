@@ -23,11 +23,13 @@ const PERIOD = { since: NUMBER, until: NUMBER };
 export const COST = Type.Object({
   usd: NUMBER_OR_NULL,
   estimatedUsd: NUMBER,
+  guessedUsd: NUMBER,
   unpricedTokens: NUMBER,
 });
 /**
  * A cost in US dollars. `usd` is null if no price is known. `estimatedUsd` is the part of `usd`
- * that is estimated from list prices. `usd` leaves out the `unpricedTokens`.
+ * that is estimated from list prices. `guessedUsd` is the part of that for new models, which are
+ * priced like a relative. `usd` leaves out the `unpricedTokens`.
  */
 export type Cost = Data<typeof COST>;
 
@@ -74,12 +76,14 @@ export const USAGE_REPORT = Type.Object({
   by: USAGE_GROUP,
   total: USAGE_SUMS,
   unpriced: Type.Array(Type.Object({ model: nullable(METADATA), tokens: NUMBER })),
+  guessed: Type.Array(Type.Object({ model: nullable(METADATA), like: METADATA })),
   groups: NUMBER,
   rows: Type.Array(USAGE_ROW),
 });
 /**
  * Usage of a period. `groups` is the number of all rows, including those beyond `limit`. `unpriced`
- * has the models without a price, the one with the most tokens first, at most 100.
+ * has the models without a price, the one with the most tokens first, at most 100. `guessed` has
+ * up to 100 new models, each with the relative that it's priced `like`.
  */
 export type UsageReport = Data<typeof USAGE_REPORT>;
 

@@ -24,7 +24,7 @@ export function turnHeading(
   // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent.
   // Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
-  const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
+  const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost)}` : '';
   const state = outcome === 'unfinished' ? 'no end reported' : outcome;
   return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
 }

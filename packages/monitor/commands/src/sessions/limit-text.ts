@@ -61,7 +61,7 @@ function describeGauges({ contextPercent, cache }: SessionGauges, { state }: Ses
   const percent = roundPercent(contextPercent ?? 0);
   if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent} %`);
   if (cache !== null && state !== 'working' && isCacheEnding(cache, now)) {
-    const cost = formatCost(cache.extraUsd);
+    const cost = formatCost({ ...cache, usd: cache.extraUsd });
     remarks.push(
       `cache ends in ${formatMinutesLeft(cache.endsAt, now)}, then going on costs about ${cost} more`,
     );

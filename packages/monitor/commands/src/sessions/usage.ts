@@ -1,4 +1,4 @@
-import { formatCost } from '@aepkit/activity';
+import { formatCost, GUESS_NOTE } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/api';
 import {
@@ -160,7 +160,7 @@ function formatCells({
     cached,
     turns.toLocaleString('en'),
     calls.toLocaleString('en'),
-    formatCost(cost.usd) + unpricedMark,
+    formatCost(cost) + unpricedMark,
   ];
 }
 
@@ -176,6 +176,7 @@ function summary({ total: { turnsWithoutTokens, cost } }: UsageReport): string[]
       'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
     );
   }
+  if (cost.guessedUsd > 0) lines.push(GUESS_NOTE);
   if (cost.unpricedTokens > 0) {
     lines.push(
       `The price of ${formatTokens(cost.unpricedTokens)} tokens is unknown. To see their models, add --explain.`,
@@ -187,7 +188,7 @@ function summary({ total: { turnsWithoutTokens, cost } }: UsageReport): string[]
   return lines;
 }
 
-function explanation({ total, unpriced }: UsageReport): string[] {
+function explanation({ total, guessed, unpriced }: UsageReport): string[] {
   const { inputTokens, outputTokens, cacheReadTokens, cost, turnsWithoutTokens } = total;
   const usd = cost.usd ?? 0;
   return [
@@ -198,8 +199,14 @@ function explanation({ total, unpriced }: UsageReport): string[] {
     '         long requests and fast modes. Subscriptions with a flat rate are not billed like this.',
     `Missing  ${formatTokens(cost.unpricedTokens)} tokens of models without a known price (marked +), and the tokens of ${formatCount(turnsWithoutTokens, 'turn')} without a report.`,
     '         Agents do not report all they use: summaries of long conversations and interrupted answers can be missing.',
+    ...guessed.map(guessedLine),
     ...unpricedLines(unpriced),
   ];
+}
+
+function guessedLine({ model, like }: UsageReport['guessed'][number], index: number): string {
+  const heading = index === 0 ? 'Guessed' : '';
+  return `${heading.padEnd(9)}${oneLine(model ?? '')} is priced like ${like} (marked ~).`;
 }
 
 function unpricedLines(unpriced: UsageReport['unpriced']): string[] {

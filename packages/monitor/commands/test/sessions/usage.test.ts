@@ -15,7 +15,7 @@ const sums = {
   turns: 12,
   turnsWithoutTokens: 0,
   calls: 1410,
-  cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 },
+  cost: { usd: 8.1, estimatedUsd: 8.1, guessedUsd: 0, unpricedTokens: 0 },
 };
 
 it('usage keeps columns in line for Chinese names, emoji and combining accents', () => {
@@ -29,6 +29,7 @@ it('usage keeps columns in line for Chinese names, emoji and combining accents',
   ];
   const usage: UsageReport = {
     unpriced: [],
+    guessed: [],
     since: 0,
     until: 1,
     by: 'folder',
@@ -43,6 +44,26 @@ it('usage keeps columns in line for Chinese names, emoji and combining accents',
   ).toHaveProperty('size', 1);
   expect(table[0]).toMatch(/^~\/shop +5\.71M +93 % +12 +1,410 +\$8\.10$/);
   expect(table.join('')).not.toContain('\u001b');
+});
+
+it('usage marks the cost of a new model as a guess, and names its stand-in', async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const collector = await startCollector(aep, { data: home.file('data') });
+  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  const models = [{ model: 'gpt-9-mini', requests: 1, input: 100_000, output: 0 }];
+  const time = new Date().toISOString();
+  const usage = { type: 'x.codex.run.usage', session: 's1', seq: 0, run: 'r1', time } as const;
+  await fetch(`${collector.url}/events`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+    body: buildWire({ ...usage, data: { models }, capture: 'redacted' }).json,
+  });
+
+  expect((await aep.run(['usage'], { env })).stdout).toMatch(/~\$0\.08[^]*~ marks a new model/);
+  expect((await aep.run(['usage', '--explain'], { env })).stdout).toContain(
+    'gpt-9-mini is priced like gpt-5.4-mini',
+  );
 });
 
 it('usage prints tokens and cost, and says what is an estimate and what is missing', async () => {

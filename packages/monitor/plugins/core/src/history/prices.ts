@@ -1,6 +1,7 @@
 import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
+import { findRelative, MAKERS } from './model-families.js';
 import { findSpellings, findTierInName } from './model-names.js';
 import { findOwnPrice, parseOwnPrice } from './own-prices.js';
 
@@ -28,8 +29,15 @@ interface TokenUsage {
   readonly cacheWrite1hTokens?: number;
 }
 
-/** Returns the cost in US dollars. Undefined if the price of the model is unknown. */
-export type EstimateCost = (usage: TokenUsage) => number | undefined;
+/** The cost of tokens at list prices, or at the user's own. */
+interface Estimate {
+  readonly usd: number;
+  /** Set if the model has no price yet: the relative whose price was used as a guess. */
+  readonly pricedLike?: string;
+}
+
+/** Returns undefined if neither the model nor a relative has a price. */
+export type EstimateCost = (usage: TokenUsage) => Estimate | undefined;
 
 const DAY_MS = 86_400_000;
 /**
@@ -71,21 +79,27 @@ export function createPrices(entries: readonly string[] = []): Prices {
 
 async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
   const library = await import('@pydantic/genai-prices');
-  const list = new PriceList(library.calcPrice);
+  const list = new PriceList(
+    library.calcPrice,
+    MAKERS.flatMap((providerId) => library.findProvider({ providerId })?.models ?? []),
+  );
   const ownPrices = entries.flatMap((entry) => parseOwnPrice(entry) ?? []);
   return (usage) => {
     if (usage.model === null) return undefined;
     const own = findOwnPrice(ownPrices, usage.model);
     const model = own?.like ?? usage.model;
     const isListed = own === undefined || own.like !== undefined;
-    const prices = isListed ? list.findPrices(model, usage.time) : own.prices;
+    const exact = isListed ? list.findPrices(model, usage.time) : own.prices;
+    const pricedLike = exact === undefined ? list.findRelative(model) : undefined;
+    const prices = pricedLike === undefined ? exact : list.findPrices(pricedLike, usage.time);
     if (prices === undefined) return undefined;
 
     // An own price for a name with a tier is the price of that tier.
     const tierInName = isListed ? findTierInName(model) : undefined;
     const tier = usage.tier ?? tierInName;
-    const factor = tier === undefined ? 1 : list.findFactor(model, tier);
-    return factor * computeCost(usage, prices);
+    const factor = tier === undefined ? 1 : list.findFactor(pricedLike ?? model, tier);
+    const usd = factor * computeCost(usage, prices);
+    return pricedLike === undefined ? { usd } : { usd, pricedLike };
   };
 }
 
@@ -94,9 +108,19 @@ class PriceList {
   readonly #calcPrice: typeof calcPrice;
   readonly #prices = new BoundedMap<PriceCalculation | null>(MAX_REMEMBERED);
   readonly #factors = new BoundedMap<number>(MAX_REMEMBERED);
+  readonly #relatives = new BoundedMap<string | undefined>(MAX_REMEMBERED);
+  readonly #names: readonly string[];
 
-  constructor(calculate: typeof calcPrice) {
+  constructor(calculate: typeof calcPrice, models: readonly ModelInfo[]) {
     this.#calcPrice = calculate;
+    this.#names = models.map(({ id }) => id);
+  }
+
+  /** Returns the listed model that stands in for one without a price. */
+  findRelative(model: string): string | undefined {
+    if (model.length > MAX_NAME_CHARS) return undefined;
+    if (!this.#relatives.has(model)) this.#relatives.set(model, findRelative(model, this.#names));
+    return this.#relatives.get(model);
   }
 
   /** Returns the standard prices of a model at a time. */

@@ -50,6 +50,7 @@ function usageRoute(api: AddRoute, history: HistoryReader, prices: Prices): void
       by,
       total: table.total,
       unpriced: table.unpriced,
+      guessed: table.guessed,
     };
 
     if (by === 'day') {

@@ -22,6 +22,8 @@ export interface UsageGroup {
 interface Cost {
   readonly usd: number;
   readonly isEstimate: boolean;
+  /** The relative whose price stands in for that of a new model. */
+  readonly pricedLike?: string;
 }
 
 /** Options for {@link usageTable}. */
@@ -45,6 +47,7 @@ export async function usageTable(
   const total = new UsageAdder();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   const unpriced = new Map<string | null, number>();
+  const guessed = new Map<string | null, string>();
   for await (const usage of usages) {
     const key = groupKey(usage);
     const row: UsageGroup = rows.get(key) ?? {
@@ -61,6 +64,7 @@ export async function usageTable(
     if (cost === undefined && countTokens(usage) > 0) {
       unpriced.set(usage.model, (unpriced.get(usage.model) ?? 0) + countTokens(usage));
     }
+    if (cost?.pricedLike !== undefined) guessed.set(usage.model, cost.pricedLike);
 
     if (!withModels || (countTokens(usage) === 0 && cost === undefined)) continue;
     const model = row.models.get(usage.model) ?? new UsageAdder();
@@ -72,6 +76,7 @@ export async function usageTable(
     unpriced: Array.from(unpriced, ([model, tokens]) => ({ model, tokens }))
       .sort((a, b) => b.tokens - a.tokens)
       .slice(0, MAX_UNPRICED),
+    guessed: Array.from(guessed, ([model, like]) => ({ model, like })).slice(0, MAX_UNPRICED),
     rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)),
   };
 }
@@ -84,8 +89,8 @@ export function findCost(usage: TurnUsage, estimateCost: EstimateCost): Cost | u
   if (usage.cost !== null && usage.currency === 'USD') {
     return { usd: usage.cost, isEstimate: false };
   }
-  const usd = countTokens(usage) === 0 ? undefined : estimateCost(usage);
-  return usd === undefined ? undefined : { usd, isEstimate: true };
+  const estimate = countTokens(usage) === 0 ? undefined : estimateCost(usage);
+  return estimate && { ...estimate, isEstimate: true };
 }
 
 /** Sorts the most expensive first, then those with the most tokens. */
@@ -105,7 +110,7 @@ export class UsageAdder {
     turns: 0,
     turnsWithoutTokens: 0,
     calls: 0,
-    cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
+    cost: { usd: null, estimatedUsd: 0, guessedUsd: 0, unpricedTokens: 0 },
   };
   #sessionId = 0;
   #turn: number | null = null;
@@ -131,6 +136,7 @@ export class UsageAdder {
     if (cost === undefined) sums.cost.unpricedTokens += tokens;
     else sums.cost.usd = (sums.cost.usd ?? 0) + cost.usd;
     if (cost?.isEstimate === true) sums.cost.estimatedUsd += cost.usd;
+    if (cost?.pricedLike !== undefined) sums.cost.guessedUsd += cost.usd;
   }
 }
 

@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import { PRICE_SETTINGS } from '../../src/history/own-prices.js';
 import { createPrices } from '../../src/history/prices.js';
 
-const estimateCost = await createPrices()();
+const listPrices = await createPrices()();
+const estimateCost = (usage: Parameters<typeof listPrices>[0]) => listPrices(usage)?.usd;
 const TIME = Date.UTC(2026, 9, 20);
 const MODELS = [
   ['claude-sonnet-4-5-20250929', 'anthropic'],
@@ -131,6 +132,33 @@ it.each([
   expect(estimateCost({ ...REQUEST, model, tier })).toBeCloseTo(price / 10, 9);
 });
 
+it.each([
+  ['claude-opus-9-1', 'claude-opus-5-5'],
+  ['us.anthropic.claude-haiku-9-20290101-v1:0', 'claude-haiku-5-5'],
+  ['claude-9.5-sonnet-thinking', 'claude-sonnet-5-5'],
+  ['claude-opus-9[1m]', 'claude-opus-5-5'],
+  ['gpt-9.3-astra', 'gpt-6-astra'],
+  ['openai/gpt-9.2-sol-high', 'gpt-6.1-sol'],
+  ['gpt-9-mini', 'gpt-5.4-mini'],
+  ['gpt-9-unheard-of', 'gpt-6.1-sol'],
+  ['gemini-9-flash-lite-preview-09-2029', 'gemini-3.5-flash-lite'],
+  ['grok-9', 'grok-4.7'],
+  ['kimi-k9', 'kimi-k3'],
+  ['deepseek-v9-pro', 'deepseek-v4-pro'],
+  ['glm-9', 'GLM-5.3'],
+])('the new model %s is priced like %s, and marked', (model, relative) => {
+  const listed = listPrices({ ...REQUEST, model: relative });
+  expect(listed).toEqual({ usd: expect.any(Number) as number });
+  expect(listPrices({ ...REQUEST, model })).toEqual({ ...listed, pricedLike: relative });
+});
+
+it("an own price is no guess, and a model of no known series doesn't get one", async () => {
+  const estimate = await createPrices(['claude-opus-9 input=10 output=10'])();
+  expect(estimate({ ...REQUEST, model: 'claude-opus-9' })).toEqual({ usd: 1 });
+  expect(estimate({ ...REQUEST, model: 'acme-9' })).toBeUndefined();
+  expect(estimate({ ...REQUEST, model: 'ollama/gpt-oss-900b' })).toBeUndefined();
+});
+
 it('own prices replace list prices, and the first entry about a model counts', async () => {
   const estimate = await createPrices([
     'Acme-Large input=4 output=20 cache-read=0.5',
@@ -139,11 +167,14 @@ it('own prices replace list prices, and the first entry about a model counts', a
     'shop-deployment like=gpt-5.5',
   ])();
   const cached = { ...REQUEST, cacheReadTokens: 50_000, outputTokens: 1000 };
-  expect(estimate({ ...cached, model: 'acme-large' })).toBeCloseTo(0.2 + 0.025 + 0.02, 9);
-  expect(estimate({ ...REQUEST, model: 'ACME-small' })).toBeCloseTo(0.1, 9);
-  expect(estimate({ ...REQUEST, model: 'gpt-5.4' })).toBe(0);
-  expect(estimate({ ...REQUEST, model: 'gpt-5.4-mini' })).toBeCloseTo(0.075, 9);
-  expect(estimate({ ...REQUEST, model: 'shop-deployment', tier: 'priority' })).toBeCloseTo(1.25, 9);
+  expect(estimate({ ...cached, model: 'acme-large' })?.usd).toBeCloseTo(0.2 + 0.025 + 0.02, 9);
+  expect(estimate({ ...REQUEST, model: 'ACME-small' })?.usd).toBeCloseTo(0.1, 9);
+  expect(estimate({ ...REQUEST, model: 'gpt-5.4' })?.usd).toBe(0);
+  expect(estimate({ ...REQUEST, model: 'gpt-5.4-mini' })?.usd).toBeCloseTo(0.075, 9);
+  expect(estimate({ ...REQUEST, model: 'shop-deployment', tier: 'priority' })?.usd).toBeCloseTo(
+    1.25,
+    9,
+  );
 });
 
 it.each([

@@ -105,7 +105,7 @@ it('the trends API counts tokens and cost on the day of the time zone, with what
       turns: 3,
       turnsWithoutTokens: 1,
       calls: 2,
-      cost: { usd: 3.1, estimatedUsd: 0.6, unpricedTokens: 707 },
+      cost: { usd: 3.1, estimatedUsd: 0.6, guessedUsd: 0, unpricedTokens: 707 },
     },
     rows: [
       {

@@ -6,13 +6,16 @@ import { BoundedMap } from '@aepkit/utils';
 
 import type { LiveSessions, SessionName } from '../hooks/index.js';
 import type { Pauses } from '../steering/index.js';
-import { checkCost, findLoop, type OpenTurn, sumSince, sumTurn } from './rules.js';
+import type { BlindSpots } from './blind-spots.js';
+import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
 import type { GuardrailValues } from './settings.js';
 
 /** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
 const ANSWER_MS = 600_000;
 /** Turns for which an answer "Continue" is remembered. */
 const MAX_TURNS = 1000;
+/** A turn with this many calls and no tokens isn't just late in reporting them. */
+const CALLS_WITHOUT_TOKENS = 10;
 
 /** Failures and cost that a person has accepted for a turn. */
 interface Allowance {
@@ -33,6 +36,7 @@ export interface GuardrailsDeps {
   readonly live: Pick<LiveSessions, 'find'>;
   readonly pauses: Pauses;
   readonly prices: Prices;
+  readonly blindSpots: BlindSpots;
 }
 
 /** Checks the rules for a session, and asks if one applies. A restart forgets the answers. */
@@ -51,8 +55,12 @@ export class Guardrails {
 
   /** Rejects with errors of the history. */
   async check(name: SessionName): Promise<void> {
-    const { history, live, pauses } = this.#deps;
+    const { history, live, pauses, prices, blindSpots } = this.#deps;
     const session = live.find(name);
+    const hasCostLimit = this.values['guardrail-turn-usd'] + this.values['guardrail-day-usd'] > 0;
+    if (hasCostLimit && session?.allowsNumbers === false) {
+      blindSpots.addAgentWithoutNumbers(name.agent);
+    }
     // Without numbers, a question would have no payload, and nobody could answer it.
     if (session?.allowsNumbers !== true || !pauses.canAsk(name)) return;
     const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
@@ -65,9 +73,13 @@ export class Guardrails {
     const key = `${sessionId} ${turn.run}`;
     const allowance = this.#allowances.get(key) ?? { afterCall: 0, usd: 0 };
     this.#allowances.set(key, allowance);
+    const spending = hasCostLimit ? await sumTurn(history, open, await prices()) : undefined;
+    if (spending?.isReported === false && turn.calls >= CALLS_WITHOUT_TOKENS) {
+      blindSpots.addAgentWithoutTokens(name.agent);
+    }
     const violation =
       (await this.#checkFailures(open, allowance)) ??
-      (await this.#checkTurnCost(open, allowance)) ??
+      (spending && this.#checkTurnCost(spending, allowance)) ??
       (await this.#checkDayCost());
     if (violation === undefined) return;
 
@@ -98,11 +110,11 @@ export class Guardrails {
     };
   }
 
-  async #checkTurnCost(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
+  #checkTurnCost(spending: Spending, allowance: Allowance): Violation | undefined {
     const limit = this.values['guardrail-turn-usd'];
     if (limit === 0) return undefined;
-    const usd = await sumTurn(this.#deps.history, open, await this.#deps.prices());
-    const reason = checkCost('turn-cost', usd, { limit, allowed: allowance.usd });
+    this.#reportUnpriced(spending);
+    const reason = checkCost('turn-cost', spending, { limit, allowed: allowance.usd });
     if (reason === undefined) return undefined;
     return {
       reason,
@@ -118,8 +130,9 @@ export class Guardrails {
     const since = new Date().setHours(0, 0, 0, 0);
     if (this.#day.since !== since) this.#day = { since, usd: 0 };
     const day = this.#day;
-    const usd = await sumSince(this.#deps.history, since, await this.#deps.prices());
-    const reason = checkCost('day-cost', usd, { limit, allowed: day.usd });
+    const spending = await sumSince(this.#deps.history, since, await this.#deps.prices());
+    this.#reportUnpriced(spending);
+    const reason = checkCost('day-cost', spending, { limit, allowed: day.usd });
     if (reason === undefined) return undefined;
     return {
       reason,
@@ -128,5 +141,9 @@ export class Guardrails {
         day.usd = Math.max(day.usd, reason.next);
       },
     };
+  }
+
+  #reportUnpriced({ unpricedModels }: Spending): void {
+    for (const model of unpricedModels) this.#deps.blindSpots.addModel(model);
   }
 }

@@ -9,6 +9,7 @@ import { coalesced } from '@aepkit/utils';
 import { LIVE_SESSIONS, type SessionName, toSessionKey } from '../hooks/index.js';
 import { checkSharedStore } from '../shared-store.js';
 import { PAUSES } from '../steering/index.js';
+import { BlindSpots } from './blind-spots.js';
 import { Guardrails } from './guardrails.js';
 import { guardrailSettings, type GuardrailValues, isOn } from './settings.js';
 
@@ -34,10 +35,11 @@ export const guardrailsPlugin = definePlugin({
   settings: guardrailSettings,
   needs: { history: HISTORY, live: LIVE_SESSIONS, pauses: PAUSES, prices: optional(PRICES) },
   check: (values) => checkSharedStore(guardrailSettings, values),
-  setup({ hub, log }, values, { history, live, pauses, prices = createPrices() }) {
+  setup({ hub, log, notices }, values, { history, live, pauses, prices = createPrices() }) {
     if (pauses === undefined) return undefined;
 
-    const guardrails = new Guardrails({ history, live, pauses, prices }, values);
+    const blindSpots = new BlindSpots(notices);
+    const guardrails = new Guardrails({ history, live, pauses, prices, blindSpots }, values);
     /** The sessions with news. Only live ones get here, which limits their number. */
     const due = new Map<string, SessionName>();
     let connection: Connection | undefined;
@@ -59,6 +61,7 @@ export const guardrailsPlugin = definePlugin({
 
     const apply = (changed: GuardrailValues): void => {
       guardrails.values = changed;
+      blindSpots.clear();
       connection?.close();
       // Guardrails cost nothing while they are off.
       if (!isOn(changed)) return;

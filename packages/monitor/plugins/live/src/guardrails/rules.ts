@@ -1,7 +1,7 @@
 // The reasons to pause an agent. They need names, numbers and digests, but no stored text.
 import { OWNER } from '@aepkit/access';
 import type { GuardrailReason, Turn } from '@aepkit/activity';
-import type { HistoryReader, StoredRow } from '@aepkit/history';
+import type { HistoryReader, StoredRow, TurnUsage } from '@aepkit/history';
 import { type EstimateCost, findCost } from '@aepkit/plugin-core';
 
 /** Number of the latest calls of a turn in which failures are counted. */
@@ -59,30 +59,48 @@ function identify(call: Call, findCommandDigest: OpenTurn['findCommandDigest']) 
   return input === null ? undefined : `${call.tool} ${input}`;
 }
 
-/** Returns the cost of a turn in US dollars. Models without a price count as free. */
+/** What some usage has cost, and what is missing from that. */
+export class Spending {
+  usd = 0;
+  /** The part of `usd` for new models, which are priced like a relative. */
+  guessedUsd = 0;
+  isReported = false;
+  readonly unpricedModels = new Set<string | null>();
+
+  add(usage: TurnUsage, estimateCost: EstimateCost): void {
+    const cost = findCost(usage, estimateCost);
+    if (cost === undefined && usage.inputTokens + usage.outputTokens === 0) return;
+    this.isReported = true;
+    if (cost === undefined) this.unpricedModels.add(usage.model);
+    else this.usd += cost.usd;
+    if (cost?.pricedLike !== undefined) this.guessedUsd += cost.usd;
+  }
+}
+
+/** Adds up the cost of a turn. */
 export async function sumTurn(
   history: Pick<HistoryReader, 'usage'>,
   { sessionId, turn }: OpenTurn,
   estimateCost: EstimateCost,
-): Promise<number> {
-  let usd = 0;
+): Promise<Spending> {
+  const spending = new Spending();
   for await (const usage of history.usage({ sessionId, since: turn.startedAt, until: soon() })) {
-    if (usage.turn === turn.number) usd += findCost(usage, estimateCost)?.usd ?? 0;
+    if (usage.turn === turn.number) spending.add(usage, estimateCost);
   }
-  return usd;
+  return spending;
 }
 
-/** Returns the cost of all agents of the owner since a time, in US dollars. */
+/** Adds up the cost of all agents of the owner since a time. */
 export async function sumSince(
   history: Pick<HistoryReader, 'usage'>,
   since: number,
   estimateCost: EstimateCost,
-): Promise<number> {
-  let usd = 0;
+): Promise<Spending> {
+  const spending = new Spending();
   for await (const usage of history.usage({ senders: [OWNER], since, until: soon() })) {
-    usd += findCost(usage, estimateCost)?.usd ?? 0;
+    spending.add(usage, estimateCost);
   }
-  return usd;
+  return spending;
 }
 
 /** The clock of an Event may be a little ahead. */
@@ -96,9 +114,10 @@ function soon(): number {
  */
 export function checkCost(
   rule: 'turn-cost' | 'day-cost',
-  usd: number,
+  { usd, guessedUsd }: Spending,
   { limit, allowed }: { readonly limit: number; readonly allowed: number },
 ): GuardrailReason | undefined {
   if (usd < Math.max(limit, allowed)) return undefined;
-  return { rule, usd: Math.round(100 * usd) / 100, next: (Math.floor(usd / limit) + 1) * limit };
+  const next = (Math.floor(usd / limit) + 1) * limit;
+  return { rule, usd: Math.round(100 * usd) / 100, ...(guessedUsd > 0 && { guessedUsd }), next };
 }

@@ -48,8 +48,9 @@ async function viewCache(cache: PromptCache, prices: Prices): Promise<SessionGau
   const warm = estimate({ ...request, cacheReadTokens: tokens });
   const cacheWrite1hTokens = lastsAnHour ? tokens : 0;
   const cold = estimate({ ...request, cacheWriteTokens: tokens, cacheWrite1hTokens });
-  const extraUsd = warm === undefined || cold === undefined ? null : cold - warm;
-  return { endsAt, tokens, extraUsd };
+  const extraUsd = warm === undefined || cold === undefined ? null : cold.usd - warm.usd;
+  const guessedUsd = cold?.pricedLike === undefined ? 0 : (extraUsd ?? 0);
+  return { endsAt, tokens, extraUsd, guessedUsd };
 }
 
 /** Returns the notification for a limit that is nearly or fully used. */

@@ -1,6 +1,7 @@
 import { OWNER } from '@aepkit/access';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { History } from '@aepkit/history';
+import { definePlugin, type Notices } from '@aepkit/plugin';
 import { PRICES } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { buildEvent, tick, watchLog } from '@aepkit/testkit';
@@ -43,7 +44,11 @@ async function start(settings: Record<string, number>) {
   const summarize = ({ turns, ...names }: (typeof sessions)[number]) => {
     const recentTurns = turns.map((turn) => {
       const own = callsOf({ ...names, turn: turn.number });
-      return { ...turn, failedCalls: own.filter(({ outcome }) => outcome === 'failed').length };
+      return {
+        ...turn,
+        calls: own.length,
+        failedCalls: own.filter(({ outcome }) => outcome === 'failed').length,
+      };
     });
     return { ...names, sender: senders.get(names.sessionId), activity: { recentTurns } };
   };
@@ -66,15 +71,22 @@ async function start(settings: Record<string, number>) {
   const live = fakeLiveSessions();
   const pauses = { canAsk: vi.fn(() => true), ask: vi.fn<Pauses['ask']>() };
   const { log, messages } = watchLog();
+  const added = vi.fn<Notices['add']>().mockResolvedValue();
   const endpoint = await startPlugins(
     [
+      definePlugin({
+        name: 'spy',
+        setup: ({ notices }) => void vi.spyOn(notices, 'add').mockImplementation(added),
+      }),
       fakeService(HISTORY, history as unknown as History),
       fakeService(LIVE_SESSIONS, live),
       fakeService(PAUSES, pauses),
       // A token of output costs one dollar, unless its model is unknown.
       fakeService(PRICES, () =>
         Promise.resolve(({ model, outputTokens }) =>
-          model === 'unknown' ? undefined : outputTokens,
+          model === 'unknown'
+            ? undefined
+            : { usd: outputTokens, ...(model === 'new' && { pricedLike: 'old' }) },
         ),
       ),
       guardrailsPlugin,
@@ -123,7 +135,8 @@ async function start(settings: Record<string, number>) {
     self.startTurn();
     return self;
   }
-  return { clock, endpoint, history, live, pauses, messages, open, session: open() };
+  const noticed = () => added.mock.calls.map(([{ text }]) => text);
+  return { clock, endpoint, history, live, pauses, messages, noticed, open, session: open() };
 }
 
 describe('failures', () => {
@@ -240,6 +253,45 @@ describe('the cost of a turn', () => {
   });
 });
 
+describe.each([
+  ['turn', TURN_COST],
+  ['day', DAY_COST],
+])('what the limit for a %s can count', (_name, settings) => {
+  it('counts a new model like its relative, and marks the guess', async () => {
+    const { session, noticed } = await start(settings);
+    session.spend(null, { outputTokens: 25, model: 'new' });
+    const question = await session.check();
+    expect(question?.reason).toMatchObject({ usd: 25, guessedUsd: 25 });
+    expect(question?.prompt).toContain('~$25.00');
+    expect(noticed()).toEqual([]);
+  });
+
+  it('tells the owner about a model without a price', async () => {
+    const { session, noticed } = await start(settings);
+    session.spend(null, { outputTokens: 100, model: 'unknown' });
+    await session.check();
+    expect(noticed()).toEqual([expect.stringContaining('the model unknown, which has no price')]);
+  });
+
+  it('tells the owner about a long turn without tokens, but not about a short one', async () => {
+    const { session, noticed } = await start(settings);
+    session.fail(9);
+    await session.check();
+    expect(noticed()).toEqual([]);
+    session.fail(1);
+    await session.check();
+    expect(noticed()).toEqual([expect.stringContaining('has reported no tokens')]);
+  });
+
+  it('tells the owner about a capture level without numbers', async () => {
+    const { session, live, noticed } = await start(settings);
+    live.set(session.name, { allowsNumbers: false });
+    session.spend(100);
+    expect(await session.check()).toBeUndefined();
+    expect(noticed()).toEqual([expect.stringContaining('capture level "none"')]);
+  });
+});
+
 describe('the cost of a day', () => {
   it("the day counts all of the owner's agents since midnight", async () => {
     const { session, open } = await start(DAY_COST);
@@ -337,7 +389,6 @@ describe('when a session is checked', () => {
 
   it.for<[string, Change]>([
     ['has ended', ({ live, session }) => live.end(session.name)],
-    ['stores no numbers', ({ live, session }) => live.set(session.name, { allowsNumbers: false })],
     ['cannot wait', ({ pauses }) => pauses.canAsk.mockReturnValue(false)],
     [
       'is between turns',
