@@ -4,7 +4,6 @@ export {
   encodeName,
   LOG_EXTENSION,
   logPath,
-  MAX_NAME_LENGTH,
   JsonlLog,
   JsonlWriter,
   JsonlOutput,

@@ -1,4 +1,4 @@
-export { decodeName, encodeName, LOG_EXTENSION, logPath, MAX_NAME_LENGTH } from './file-names.js';
+export { decodeName, encodeName, LOG_EXTENSION, logPath } from './file-names.js';
 export { JsonlLog, JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';
 export { JsonlWriteError } from './errors.js';

@@ -1,4 +1,3 @@
-export { DROPS_ATTRIBUTE } from './draft.js';
 export { createEmitter } from './emitter.js';
 export { EmitterError, TransportError } from './errors.js';
 export { emitFromModel } from './session.js';

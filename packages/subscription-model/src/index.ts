@@ -1,23 +1,13 @@
 export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
-export {
-  ConsumerError,
-  FilterError,
-  MessageError,
-  readWireError,
-  StreamError,
-  WIRE_ERROR_CODES,
-  wireError,
-} from './errors.js';
+export { ConsumerError, FilterError, MessageError, StreamError } from './errors.js';
 export { eventLogStream } from './event-log-stream.js';
 export { decodeEventMessage, encodeEventMessage, eventToMessage } from './event-message.js';
 export { memoryStream } from './event-stream.js';
-export { CRITERIA, FILTER_FIELDS } from './filter.js';
-export { checkMessage, DELIVERY_MODES, MESSAGE_VERSION, parseMessage } from './message.js';
+export { DELIVERY_MODES } from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
-export { compilePattern } from './type-pattern.js';
 
 export type { CompileOptions, FilterLimits } from './compile-filter.js';
 export type { ConsumerItem, ConsumerOptions, EventItem } from './consumer-options.js';

@@ -7,8 +7,8 @@ import {
   type EventItem,
   type Message,
   SubscriptionConsumer,
-  wireError,
 } from '../src/index.js';
+import { wireError } from '../src/errors.js';
 import { errorOf, ids, message } from './support.js';
 
 interface Bench {

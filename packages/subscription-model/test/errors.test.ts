@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
+import { WIRE_ERROR_CODES } from '../src/errors.js';
 import * as model from '../src/index.js';
 
 describe('@aepkit/subscription-model', () => {
@@ -24,7 +25,7 @@ describe('@aepkit/subscription-model', () => {
   });
 
   it('the codes on the wire are those of the draft', () => {
-    expect(model.WIRE_ERROR_CODES).toEqual([
+    expect(WIRE_ERROR_CODES).toEqual([
       'protocol_error',
       'invalid_envelope',
       'invalid_event_type',

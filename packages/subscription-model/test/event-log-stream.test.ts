@@ -11,11 +11,11 @@ import {
   type EventLogLike,
   eventLogStream,
   eventToMessage,
-  parseMessage,
   type ProducerConnection,
   SubscriptionConsumer,
   SubscriptionProducer,
 } from '../src/index.js';
+import { parseMessage } from '../src/message.js';
 import { errorOf, events, part, rig } from './support.js';
 
 const logOf = (perSession = 100): EventLog => memoryLog(new ReplayBuffer({ perSession }));

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import { compilePattern } from '../src/index.js';
+import { compilePattern } from '../src/type-pattern.js';
 import { errorOf, events, part, rig } from './support.js';
 
 describe('subscription.requested', () => {

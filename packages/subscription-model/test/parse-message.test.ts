@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { checkMessage, type MessageErrorCode, parseMessage } from '../src/index.js';
+import { type MessageErrorCode } from '../src/index.js';
+import { parseMessage, checkMessage } from '../src/message.js';
 import { message } from './support.js';
 
 function errorFrom(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { wireError } from '../src/index.js';
+import { wireError } from '../src/errors.js';
 import { errorOf, events, part, rig } from './support.js';
 
 describe('a session', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import * as model from '../src/index.js';
+import { compilePattern } from '../src/type-pattern.js';
 
 describe('the README', () => {
   it('README describes patterns correctly', () => {
@@ -11,7 +11,7 @@ describe('the README', () => {
       ['*.b', 'a.b', true],
       ['*.b', 'a.c.b', false],
     ] as const) {
-      expect(model.compilePattern(pattern).matches(type)).toBe(verdict);
+      expect(compilePattern(pattern).matches(type)).toBe(verdict);
     }
   });
 });

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, compilePattern, FilterError } from '../src/index.js';
+import { compileFilter, FilterError } from '../src/index.js';
+import { compilePattern } from '../src/type-pattern.js';
 import { message } from './support.js';
 
 /** In a lenient filter, an invalid pattern matches nothing. */

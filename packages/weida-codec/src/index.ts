@@ -2,24 +2,16 @@
 // spec/clauses/weida.tsv.
 export { decodeHeader } from './decode-header.js';
 export { dispatch, NO_REPLY } from './dispatch.js';
-export { encodeFrame, encodeHeader } from './encode-frame.js';
+export { encodeFrame } from './encode-frame.js';
 export { APPLICATION_CODE, ERROR_CODE, WeidaDecodeError, WeidaEncodeError } from './errors.js';
 export { decodeFrame, FrameReader, readFrame } from './frame-reader.js';
-export { FRAME_KINDS, isHeaderOnly, mayBeDuplicate, traceContext } from './frames.js';
-export {
-  BACKPRESSURE,
-  withoutDefaults,
-  DEDUPLICATION,
-  DELIVERY,
-  guaranteeIssue,
-  ORDERING,
-} from './guarantees.js';
+export { FRAME_KINDS, mayBeDuplicate, traceContext } from './frames.js';
+export { BACKPRESSURE, DEDUPLICATION, DELIVERY, ORDERING } from './guarantees.js';
 export { inspectStreams } from './inspect.js';
-export { isUint, MAX_UINT } from './integers.js';
+export { MAX_UINT } from './integers.js';
 export {
   DEFAULT_BROKER_LIMITS,
   DEFAULT_CONNECTION_LIMITS,
-  DEFAULT_MAX_HEADER_BYTES,
   DEFAULT_RUNTIME_LIMITS,
 } from './limits.js';
 export {

@@ -4,12 +4,11 @@ import {
   type CursorRecord,
   type DataFrame,
   type Frame,
-  guaranteeIssue,
   type GuaranteeSet,
   MAX_UINT,
   type Uint,
-  withoutDefaults,
 } from '../src/index.js';
+import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 
 /** Unsigned integers as a decoder returns them, with the limits of each width. */
 export const arbitraryUint: fc.Arbitrary<Uint> = fc.oneof(

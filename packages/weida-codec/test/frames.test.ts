@@ -4,7 +4,6 @@ import {
   type DataFrame,
   decodeHeader,
   encodeFrame,
-  encodeHeader,
   type EncodeOptions,
   encodeRecord,
   ERROR_CODE,
@@ -12,11 +11,12 @@ import {
   FRAME_KINDS,
   hello,
   type HelloFrame,
-  isHeaderOnly,
   LEVEL,
   type StreamRole,
   WeidaEncodeError,
 } from '../src/index.js';
+import { isHeaderOnly } from '../src/frames.js';
+import { encodeHeader } from '../src/encode-frame.js';
 import { header, hex, readPieces, rejection, toHex } from './support.js';
 
 /** Returns `code field clause` of an encoding error. */

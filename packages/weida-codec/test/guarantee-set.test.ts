@@ -2,16 +2,13 @@ import { describe, expect, it } from 'vitest';
 
 import {
   BACKPRESSURE,
-  DEDUPLICATION,
-  DELIVERY,
-  encodeHeader,
-  guaranteeIssue,
   type GuaranteeSet,
   type HelloFrame,
   ORDERING,
   type WeidaEncodeError,
-  withoutDefaults,
 } from '../src/index.js';
+import { guaranteeIssue, DELIVERY, DEDUPLICATION, withoutDefaults } from '../src/guarantees.js';
+import { encodeHeader } from '../src/encode-frame.js';
 import { header, rejection, toHex } from './support.js';
 
 const V0 = '008100011940000219040003800480';

@@ -43,7 +43,6 @@ describe('the package', () => {
 
 describe('the limits', () => {
   it('limits of a connection have these defaults [W-069, W-118, W-403, W-404, W-405, W-406, W-411]', () => {
-    expect(weida.DEFAULT_MAX_HEADER_BYTES).toBe(16_384);
     expect(weida.DEFAULT_CONNECTION_LIMITS).toEqual({
       maxHeaderBytes: 16_384,
       maxHeaderStreams: 64,

@@ -5,15 +5,14 @@ import {
   APPLICATION_CODE,
   encodeFrame,
   FrameReader,
-  guaranteeIssue,
   type GuaranteeSet,
   hello,
   type HelloFrame,
   negotiate,
   type Uint,
   WeidaEncodeError,
-  withoutDefaults,
 } from '../src/index.js';
+import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 import { arbitrarySet } from './arbitraries.js';
 
 const V0 = hello();

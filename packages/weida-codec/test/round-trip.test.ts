@@ -8,13 +8,13 @@ import {
   decodeFrame,
   decodeHeader,
   encodeFrame,
-  encodeHeader,
   encodeRecord,
   type Frame,
   FRAME_KINDS,
   type Uint,
   WeidaDecodeError,
 } from '../src/index.js';
+import { encodeHeader } from '../src/encode-frame.js';
 import {
   arbitraryFrame,
   arbitraryRecord,

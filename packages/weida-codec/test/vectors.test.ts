@@ -16,8 +16,8 @@ import {
   TopicFilter,
   TopicFilterIndex,
   WeidaDecodeError,
-  withoutDefaults,
 } from '../src/index.js';
+import { withoutDefaults } from '../src/guarantees.js';
 import {
   allSplits,
   errorOf,

@@ -1,5 +1,4 @@
 // Entry `@aepkit/client/control`: create, check and answer commands, without any connection.
-export { REJECT_REASONS } from './acks.js';
 export { checkAnswer } from './check-answer.js';
 export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';

@@ -5,6 +5,7 @@ import { buildEvent, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
+import { REJECT_REASONS } from '../../src/control/acks.js';
 import { MAX_COMMANDS } from '../../src/control/correlation.js';
 import {
   type CommandOutcome,
@@ -12,7 +13,6 @@ import {
   createDispatcher,
   type Dispatcher,
   type DispatcherOptions,
-  REJECT_REASONS,
   type SendRequest,
 } from '../../src/control/index.js';
 import { CORE, requestOf } from './support.js';

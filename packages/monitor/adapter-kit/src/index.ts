@@ -2,8 +2,8 @@
 export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
 export { AdapterError } from './errors.js';
 export { defineAdapter } from './define-adapter.js';
-export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
-export { isToken, MAX_PAYLOAD_DEPTH, toJsonValue } from './hook-call.js';
+export { isExpendable, mayBeSilent } from './hook-record.js';
+export { isToken, toJsonValue } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
 export { secretsKey } from './session-secrets.js';
 export {

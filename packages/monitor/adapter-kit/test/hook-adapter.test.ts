@@ -7,10 +7,10 @@ import {
   defineAdapter,
   isExpendable,
   MAX_IDENTIFIER_LENGTH,
-  MAX_PAYLOAD_DEPTH,
   mayBeSilent,
   parsePayload,
 } from '../src/index.js';
+import { MAX_PAYLOAD_DEPTH } from '../src/hook-call.js';
 import { definition, hooksOf, stars, stored, testAdapter, types } from './support.js';
 
 const KEY = '01ARZ3NDEKTSV4RRFFQ69G5FAV';

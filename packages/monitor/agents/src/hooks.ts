@@ -14,7 +14,7 @@ export {
   hideFolders,
 } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
-export { readSettings, replaceSettings, textDiff } from './settings-file.js';
+export { readSettings, textDiff } from './settings-file.js';
 export { type Removal, uninstallAll } from './uninstall-all.js';
 
 export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';

@@ -7,14 +7,12 @@ export {
   type RouteName,
   type RouteSpec,
   type RouteTable,
-  routeTable,
 } from './contract.js';
 export {
   type Data,
   type Prefiltered,
   prefiltered,
   METADATA,
-  nullable,
   record,
   withDefault,
 } from './schema.js';

@@ -21,7 +21,6 @@ export {
 } from './protocol/pause-point.js';
 export { EXPECTS_JSON_HEADER } from './protocol/output.js';
 export {
-  createProofNonce,
   folderHookKeyFile,
   hookKeyFile,
   type HookProof,

@@ -1,12 +1,7 @@
 export { type DecodedTraces, decodeTraces } from './decode-traces.js';
 export { encodeLogs, encodeTraces } from './encode.js';
 export { OtlpError } from './errors.js';
-export {
-  fromSeverityNumber,
-  type LogRecord,
-  type LogRecordOptions,
-  toLogRecord,
-} from './log-record.js';
+export { type LogRecord, type LogRecordOptions, toLogRecord } from './log-record.js';
 export { CONTENT_TYPES, type Encoding, findEncoding } from './messages.js';
 export {
   decodeResponse,

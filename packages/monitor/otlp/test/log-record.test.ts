@@ -1,7 +1,8 @@
 import { buildEvent } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { encodeLogs, fromSeverityNumber, toLogRecord } from '../src/index.js';
+import { encodeLogs, toLogRecord } from '../src/index.js';
+import { fromSeverityNumber } from '../src/log-record.js';
 import { TRACE_ID } from './support.js';
 
 const SPAN_ID = 'b7ad6b7169203331';

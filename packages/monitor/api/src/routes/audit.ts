@@ -4,8 +4,7 @@ import * as Type from 'typebox';
 import { defineRoute, routeTable } from '../contract.js';
 import { type Data, NUMBER } from '../schema.js';
 
-/** Schema of {@link AuditEntry}. */
-export const AUDIT_ENTRY = Type.Object({
+const AUDIT_ENTRY = Type.Object({
   at: NUMBER,
   outcome: Type.Enum(['done', 'rejected']),
   by: Type.String(),

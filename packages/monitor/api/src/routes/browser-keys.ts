@@ -5,8 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, EMPTY, METADATA, nullable, NUMBER, prefiltered } from '../schema.js';
 import { string } from './parameters.js';
 
-/** Schema of {@link BrowserKeyInfo}. */
-export const BROWSER_KEY_INFO = Type.Object({
+const BROWSER_KEY_INFO = Type.Object({
   id: METADATA,
   name: Type.String(),
   origin: Type.String(),

@@ -34,8 +34,7 @@ function item<Kind extends string, Properties extends Type.TProperties>(
   return Type.Object({ kind: Type.Literal(kind), ...common, ...properties });
 }
 
-/** Schema of {@link ConversationItem}. */
-export const CONVERSATION_ITEM = Type.Union(
+const CONVERSATION_ITEM = Type.Union(
   [
     item('prompt', { ...TEXT, startsTurn: Type.Boolean() }),
     item('notice', { ...TEXT, startsTurn: Type.Boolean() }),
@@ -84,8 +83,7 @@ export const CONVERSATION_ITEM = Type.Union(
  */
 export type ConversationItem = Data<typeof CONVERSATION_ITEM>;
 
-/** Schema of {@link Conversation}. */
-export const CONVERSATION = Type.Object({
+const CONVERSATION = Type.Object({
   total: NUMBER,
   from: NUMBER,
   target: Type.Optional(NUMBER),

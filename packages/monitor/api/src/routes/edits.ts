@@ -24,8 +24,7 @@ export const CHANGED_FILE = Type.Object({ ...FILE, edits: NUMBER }, { title: 'Ch
  */
 export type ChangedFile = Data<typeof CHANGED_FILE>;
 
-/** Schema of {@link ChangedFiles}. */
-export const CHANGED_FILES = Type.Object({
+const CHANGED_FILES = Type.Object({
   total: NUMBER,
   linesAdded: NUMBER,
   linesRemoved: NUMBER,
@@ -40,8 +39,7 @@ export const CHANGED_FILES = Type.Object({
  */
 export type ChangedFiles = Data<typeof CHANGED_FILES>;
 
-/** Schema of {@link Edit}. */
-export const EDIT = Type.Object(
+const EDIT = Type.Object(
   {
     number: NUMBER,
     ...ORIGIN,

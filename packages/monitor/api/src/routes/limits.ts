@@ -4,8 +4,7 @@ import * as Type from 'typebox';
 import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
 
-/** Schema of {@link AgentLimits}. */
-export const AGENT_LIMITS = Type.Object({
+const AGENT_LIMITS = Type.Object({
   agent: METADATA,
   title: METADATA,
   updatedAt: NUMBER,
@@ -17,8 +16,7 @@ export const AGENT_LIMITS = Type.Object({
  */
 export type AgentLimits = Data<typeof AGENT_LIMITS>;
 
-/** Schema of {@link SessionGauges}. */
-export const SESSION_GAUGES = Type.Object({
+const SESSION_GAUGES = Type.Object({
   agent: METADATA,
   session: METADATA,
   contextPercent: NUMBER_OR_NULL,

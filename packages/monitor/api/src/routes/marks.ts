@@ -7,8 +7,7 @@ import { PERSON, SESSION_ID } from './parameters.js';
 
 const MAX_NAME_CHARS = 100;
 
-/** Schema of {@link Seen}. */
-export const SEEN = Type.Object({
+const SEEN = Type.Object({
   seenAt: NUMBER,
   finished: NUMBER,
   failed: NUMBER,

@@ -17,8 +17,7 @@ import { integer, limit, PERSON, SESSION_ID, string } from './parameters.js';
 import { REQUEST } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
-/** Schema of {@link Question}. */
-export const QUESTION = Type.Object({
+const QUESTION = Type.Object({
   ...REQUEST.properties,
   agent: Type.Optional(METADATA),
   session: Type.Optional(METADATA),

@@ -136,7 +136,7 @@ export const USAGE = Type.Object(
 export type Usage = Data<typeof USAGE>;
 
 /** Schema of {@link CallDetails}. Input, error and output are parts of Events. */
-export const CALL_DETAILS = Type.Object({
+const CALL_DETAILS = Type.Object({
   call: CALL,
   capture: METADATA,
   input: prefiltered(Type.Unknown()),

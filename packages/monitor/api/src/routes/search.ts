@@ -7,8 +7,7 @@ import { FILTER, folders, integer, limit, list, PERSON, string } from './paramet
 import { CALL, TURN } from './rows.js';
 import { SESSION, SESSION_NAME } from './sessions.js';
 
-/** Schema of {@link Hit}. */
-export const HIT = Type.Object({
+const HIT = Type.Object({
   time: NUMBER,
   type: METADATA,
   event: METADATA,
@@ -24,8 +23,7 @@ export const HIT = Type.Object({
 /** An Event that a search has found. `matches` has start and end of each word in `text`. */
 export type Hit = Data<typeof HIT>;
 
-/** Schema of {@link Hits}. */
-export const HITS = Type.Object({
+const HITS = Type.Object({
   now: NUMBER,
   hits: Type.Array(HIT),
   looked: NUMBER,
@@ -38,8 +36,7 @@ export type Hits = Data<typeof HITS>;
 const BY_METADATA = record(METADATA, NUMBER);
 const BY_CONTENT = record(Type.String(), NUMBER);
 
-/** Schema of {@link HitCounts}. */
-export const HIT_COUNTS = Type.Object({
+const HIT_COUNTS = Type.Object({
   hits: NUMBER,
   from: Type.Optional(NUMBER),
   next: Type.Optional(NUMBER),

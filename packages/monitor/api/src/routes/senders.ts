@@ -4,8 +4,7 @@ import * as Type from 'typebox';
 import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
 
-/** Schema of {@link SenderInfo}. */
-export const SENDER_INFO = Type.Object(
+const SENDER_INFO = Type.Object(
   {
     sender: METADATA,
     person: nullable(METADATA),

@@ -79,8 +79,7 @@ export type Session = Data<typeof SESSION>;
 
 const SNAPSHOT = { now: NUMBER, revision: NUMBER, sessions: Type.Array(SESSION) };
 
-/** Schema of {@link SessionList}. */
-export const SESSION_LIST = Type.Object({ ...SNAPSHOT, next: Type.Optional(METADATA) });
+const SESSION_LIST = Type.Object({ ...SNAPSHOT, next: Type.Optional(METADATA) });
 /** A page of sessions, with the time of the collector and the number of its latest change. */
 export type SessionList = Data<typeof SESSION_LIST>;
 
@@ -89,8 +88,7 @@ export const CHANGES = Type.Object({ ...SNAPSHOT, deleted: Type.Array(NUMBER) })
 /** The sessions that have changed, and the session ids of those that were deleted. */
 export type Changes = Data<typeof CHANGES>;
 
-/** Schema of {@link SessionDetails}. */
-export const SESSION_DETAILS = Type.Object({
+const SESSION_DETAILS = Type.Object({
   now: NUMBER,
   session: SESSION,
   turns: Type.Array(TURN),
@@ -98,8 +96,7 @@ export const SESSION_DETAILS = Type.Object({
 /** One session with its turns, the latest first. */
 export type SessionDetails = Data<typeof SESSION_DETAILS>;
 
-/** Schema of {@link StoredEvent}. */
-export const STORED_EVENT = prefiltered(
+const STORED_EVENT = prefiltered(
   Type.Object({ data: Type.Optional(ANY_OBJECT) }, { additionalProperties: true }),
 );
 /** An Event. Only its payload is described here: `@aepkit/envelope` has the rest. */

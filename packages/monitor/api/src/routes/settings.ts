@@ -12,8 +12,7 @@ const VALUE = Type.Union([
   Type.Null(),
 ]);
 
-/** Schema of {@link SettingState}. */
-export const SETTING_STATE = Type.Object({
+const SETTING_STATE = Type.Object({
   value: VALUE,
   origin: Type.Enum(['flag', 'environment', 'file', 'default']),
   isSecret: Type.Boolean(),

@@ -5,8 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, NUMBER, NUMBER_OR_NULL } from '../schema.js';
 import { integer, string } from './parameters.js';
 
-/** Schema of {@link HookState}. */
-export const HOOK_STATE = Type.Object({
+const HOOK_STATE = Type.Object({
   lastCallAt: NUMBER_OR_NULL,
   lastProbe: Type.Optional(METADATA),
   refused: NUMBER,
@@ -27,8 +26,7 @@ export const HOOK_STATE = Type.Object({
  */
 export type HookState = Data<typeof HOOK_STATE>;
 
-/** Schema of {@link KnownAgent}. */
-export const KNOWN_AGENT = Type.Object({
+const KNOWN_AGENT = Type.Object({
   agent: METADATA,
   title: METADATA,
   limits: Type.Array(METADATA),
@@ -53,8 +51,7 @@ const ADD_ON_NAME = Type.Enum(['status-line', 'mcp', 'notes'], {
   description: 'name of the add-on',
 });
 
-/** Schema of {@link AgentSetup}. */
-export const AGENT_SETUP = Type.Object({
+const AGENT_SETUP = Type.Object({
   agent: METADATA,
   title: METADATA,
   file: Type.String(),
@@ -83,13 +80,11 @@ export const AGENT_SETUP = Type.Object({
  */
 export type AgentSetup = Data<typeof AGENT_SETUP>;
 
-/** Schema of {@link SetupState}. */
-export const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP) });
+const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP) });
 /** The agents that can be connected. */
 export type SetupState = Data<typeof SETUP_STATE>;
 
-/** Schema of {@link CommandSetup}. */
-export const COMMAND_SETUP = Type.Object({
+const COMMAND_SETUP = Type.Object({
   state: Type.Enum(['ready', 'added', 'missing', 'taken']),
   file: Type.String(),
   profile: Type.Optional(Type.Object({ file: Type.String(), line: Type.String() })),

@@ -5,8 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, NUMBER, prefiltered, withDefault } from '../schema.js';
 import { FILTER, integer, SESSION_ID } from './parameters.js';
 
-/** Schema of {@link Deleted}. */
-export const DELETED = Type.Object({ sessions: NUMBER, events: NUMBER });
+const DELETED = Type.Object({ sessions: NUMBER, events: NUMBER });
 /** Numbers of deleted sessions and Events. */
 export type Deleted = Data<typeof DELETED>;
 

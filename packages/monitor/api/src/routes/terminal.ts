@@ -5,8 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, type Data, nullable } from '../schema.js';
 import { SESSION_ID } from './parameters.js';
 
-/** Schema of {@link Terminal}. */
-export const TERMINAL = Type.Object({
+const TERMINAL = Type.Object({
   name: Type.String(),
   socket: Type.String(),
   pane: Type.String(),

@@ -7,8 +7,7 @@ import { type Data, NUMBER, NUMBER_OR_NULL, withDefault } from '../schema.js';
 import { integer, list, SESSION_ID, string } from './parameters.js';
 import { CALL, REQUEST } from './rows.js';
 
-/** Schema of {@link Timeline}. */
-export const TIMELINE = Type.Object({
+const TIMELINE = Type.Object({
   axis: Type.Array(Type.Tuple([NUMBER, NUMBER])),
   bars: NUMBER,
   calls: Type.Array(Type.Tuple([NUMBER, NUMBER, NUMBER])),
@@ -25,8 +24,7 @@ export const TIMELINE = Type.Object({
  */
 export type Timeline = Data<typeof TIMELINE>;
 
-/** Schema of {@link TurnRow}. */
-export const TURN_ROW = Type.Union([
+const TURN_ROW = Type.Union([
   Type.Object({
     kind: Type.Literal('call'),
     at: NUMBER,
@@ -57,8 +55,7 @@ export const TURN_ROW = Type.Union([
  */
 export type TurnRow = Data<typeof TURN_ROW>;
 
-/** Schema of {@link TurnRows}. */
-export const TURN_ROWS = Type.Object({
+const TURN_ROWS = Type.Object({
   total: NUMBER,
   from: NUMBER,
   rows: Type.Array(TURN_ROW),

@@ -13,8 +13,7 @@ import {
 } from '../schema.js';
 import { integer, list } from './parameters.js';
 
-/** Schema of {@link FoundTranscripts}. */
-export const FOUND_TRANSCRIPTS = Type.Object({
+const FOUND_TRANSCRIPTS = Type.Object({
   agent: METADATA,
   files: NUMBER,
   bytes: NUMBER,
@@ -54,8 +53,7 @@ const LEFT_OUT_REASON = Type.Enum(['link', 'unreadable', 'cut', 'long-line', 'em
  */
 export type LeftOutReason = Data<typeof LEFT_OUT_REASON>;
 
-/** Schema of {@link ImportProgress}. */
-export const IMPORT_PROGRESS = Type.Object({
+const IMPORT_PROGRESS = Type.Object({
   state: Type.Enum(['running', 'done', 'stopped', 'failed']),
   startedAt: NUMBER,
   endedAt: NUMBER_OR_NULL,

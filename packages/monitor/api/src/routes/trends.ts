@@ -43,8 +43,7 @@ const USAGE_SUMS = Type.Object({
 /** Tokens of several turns, and their cost. */
 export type UsageSums = Data<typeof USAGE_SUMS>;
 
-/** Schema of {@link UsageRow}. */
-export const USAGE_ROW = Type.Object({
+const USAGE_ROW = Type.Object({
   ...USAGE_SUMS.properties,
   // This can be a folder, but only a caller with the right to content may group by folder.
   key: prefiltered(Type.Union([Type.String(), NUMBER, Type.Null()])),
@@ -69,8 +68,7 @@ const USAGE_GROUP = Type.Enum(['day', 'model', 'agent', 'folder', 'session', 'tu
   description: 'group that has a row',
 });
 
-/** Schema of {@link UsageReport}. */
-export const USAGE_REPORT = Type.Object({
+const USAGE_REPORT = Type.Object({
   ...PERIOD,
   zone: METADATA,
   by: USAGE_GROUP,
@@ -104,8 +102,7 @@ export const WAITS = Type.Object({
 export type Waits = Data<typeof WAITS>;
 
 const TOOL_SUMS = { calls: NUMBER, failed: NUMBER, toolMs: NUMBER };
-/** Schema of {@link Tools}. */
-export const TOOLS = Type.Object({
+const TOOLS = Type.Object({
   ...PERIOD,
   total: Type.Object(TOOL_SUMS),
   groups: NUMBER,

@@ -6,7 +6,7 @@ import { type Data, METADATA, nullable, NUMBER } from '../schema.js';
 import { string } from './parameters.js';
 
 /** Schema of {@link UplinkState}. Its `error` is about the connection, never about an Event. */
-export const UPLINK_STATE = Type.Object({
+const UPLINK_STATE = Type.Object({
   url: METADATA,
   capture: METADATA,
   waiting: NUMBER,
