@@ -1,10 +1,9 @@
-import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { afterAll, onTestFinished } from 'vitest';
 
-import { aepIn, DATA, startCollector } from '../support.js';
+import { aepIn, startCollector } from '../support.js';
 
 /** Returns the Events with which an agent reacts to a command. */
 export type React = (command: AepEvent) => readonly EventOverrides[];
@@ -27,9 +26,10 @@ const ACCEPTS = ['control.cancel', 'control.pause', 'control.resume', 'control.a
 export async function startWorld() {
   const home = await tempDir();
   const aep = aepIn(home.path);
+  const { stdout } = await aep.run('access create-token laptop --scope emit'.split(' '));
+  const token = stdout.trim();
   const collector = await startCollector(aep);
   afterAll(() => collector.close().then(home.remove));
-  const owner = await proveOwner(ownerTokenFile(home.file(DATA)));
 
   async function connectAgent(
     react: React = (command) => [accept(command)],
@@ -39,7 +39,7 @@ export async function startWorld() {
     const source = `aep://test/agent/${agent}/session/${session}`;
     let seq = 0;
     const client = connect(collector.url, {
-      token: owner?.token ?? '',
+      token,
       role: 'emitter',
       identity: { agent },
       capabilities: { control: { accepts: ACCEPTS } },

@@ -16,12 +16,13 @@ async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<v
 }
 
 it('deletes sessions that are older than the settings allow, but no pinned ones', async () => {
-  await using collector = await startRetention({ 'keep-days': 30 });
+  await using collector = await startRetention({});
   const send = async (route: string, body?: object) => (await collector.call(route, { body })).body;
   const start = (session: string) => buildWire({ session, time: '2999-01-01T00:00:00Z' });
   await postLongAgo(collector.url, [start('pinned'), start('old')]);
   await post(collector.url, ndjson([start('new')]));
   await send('PUT /api/sessions/1/marks', { pinned: true });
+  await collector.configure({ 'keep-days': 30 });
   expect(await send('POST /api/prune', {})).toEqual({ sessions: 1, events: 1 });
   await expect
     .poll(() => send('GET /api/sessions'))

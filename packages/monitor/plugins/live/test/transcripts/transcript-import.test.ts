@@ -295,21 +295,21 @@ it('an import of a file that has grown compares only its new calls, also after a
   });
 });
 
-it('the reader does not search the results of stored calls for secrets again', async () => {
-  await withMachine(async ({ past }) => {
-    writeOnly(past, { 'blog/s.jsonl': claudeCalls('1') });
-    const [file] = await findTranscripts('claude-code');
-    const levels = { ceiling: 'metadata', ceilings: {} } as const;
-    const request = { file: file!, isQuiet: true, levels };
-    const redactor = createRedactor();
-    const value = vi.spyOn(redactor, 'value');
-    const batches = await Array.fromAsync(readBatches(request, redactor));
-    expect(JSON.stringify(value.mock.calls)).toContain('README.md');
+it('a resumed import still removes a secret that was found in the part stored earlier', async () => {
+  await withMachine(async ({ runImport, deps, events, past, data }) => {
+    const secret = 'Zq8xT3vLm29pWk';
+    const call = (id: string, output: string) =>
+      claudeCallLines(id).join('').replaceAll('README.md', output);
+    writeOnly(past, { 'blog/s.jsonl': call('1', `DB_PASSWORD=${secret}`) });
+    await runImport(true);
 
-    value.mockClear();
-    const stored = batches.at(-1)?.end?.checkpoint;
-    await Array.fromAsync(readBatches({ ...request, stored }, redactor));
-    expect(JSON.stringify(value.mock.calls)).not.toContain('README.md');
+    appendFileSync(join(past, 'blog/s.jsonl'), call('2', `signed in with ${secret}`));
+    const restarted = new Imports(createStateStore(data), deps);
+    restarted.start(ALL);
+    await untilEnd(restarted);
+    const stored = JSON.stringify(await events());
+    expect(stored).toContain('signed in with');
+    expect(stored).not.toContain(secret);
   });
 });
 
