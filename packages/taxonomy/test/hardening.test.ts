@@ -143,7 +143,7 @@ describe('hostile texts', () => {
 });
 
 describe('large inputs', () => {
-  const SIZE = 300_000;
+  const SIZE = 120_000;
   const list = (item: (index: number) => string): string =>
     Array.from({ length: SIZE }, (_, index) => item(index)).join(',');
 

@@ -1,5 +1,5 @@
 // A real agent in a tmux server of its own. Its screen is the truth.
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { promisify } from 'node:util';
 
 import { findProcesses, signal } from './processes.mjs';
@@ -14,7 +14,7 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
   async function tmux(...commands) {
     const words = commands.flatMap((each) => [';', ...each]).slice(1);
     const flags = ['-u', '-f', '/dev/null', '-S', socket];
-    const { stdout } = await promisify(execFile)('tmux', [...flags, ...words], { env });
+    const { stdout } = await promisify(execFile)(findTmux(), [...flags, ...words], { env });
     return stdout;
   }
 
@@ -103,4 +103,12 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
       }),
   };
   return terminal;
+}
+
+let tmuxFile;
+
+/** Looks on our own PATH, since a scenario may plant a false tmux on the agent's. */
+function findTmux() {
+  tmuxFile ??= execFileSync('sh', ['-c', 'command -v tmux'], { encoding: 'utf8' }).trim();
+  return tmuxFile;
 }

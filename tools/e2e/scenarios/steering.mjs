@@ -219,7 +219,7 @@ export const scenarios = [
       await t.agree('after the costly answer', { phase: 'pausing' });
       t.finish('build.sh');
       await t.shows('the cost', '.card:not(.settled)', [
-        /This turn has cost \$[^]*Continue, up to \$/,
+        /This turn has cost ~?\$[^]*Continue, up to \$/,
       ]);
       await takePictures(page, 'guardrail-cost');
       await click('Stop');

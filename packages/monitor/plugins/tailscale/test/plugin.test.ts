@@ -6,7 +6,7 @@ import { apiPlugin } from '@aepkit/plugin-core';
 import { historyStore } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { fakeTailscale, TAILNET_HOST } from '@aepkit/testkit/phone';
-import { needs } from '@aepkit/testkit/system';
+import { needs, stubHome } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import tailscalePlugin from '../src/index.js';
@@ -21,6 +21,7 @@ async function start() {
   const config = home.file('config.toml');
   await writeFile(config, '', { mode: 0o600 });
   const tailscale = fakeTailscale(home.file('bin'));
+  stubHome(home.path);
   vi.stubEnv('PATH', home.file('bin'));
   onTestFinished(() => void vi.unstubAllEnvs());
 
