@@ -187,7 +187,7 @@ export const scenarios = [
     name: 'guardrails',
     agents: ['claude'],
     isTrusted: true,
-    settings: { 'guardrail-failures': 2, 'guardrail-turn-usd': 5, 'notify-delay-ms': 0 },
+    settings: { 'guardrail-failures': 2, 'guardrail-turn-usd': 2, 'notify-delay-ms': 0 },
     async prepare(t) {
       await t.aep.stop();
       await t.aep.start('--capture', 'default');
@@ -202,7 +202,7 @@ export const scenarios = [
         calls: [{ name: 'Bash', input: { command: 'ls orders', description } }],
       });
       const loop = [attempt('List the orders'), attempt('Try again')];
-      const costly = run(t, 'sh build.sh', { hold: latch(), usage: { output: 400_000 } });
+      const costly = run(t, 'sh build.sh', { hold: latch(), usage: { output: 200_000 } });
       await t.say('Find the orders', [...loop, costly, run(t, 'touch released.txt')]);
       await steps.reached(costly.hold);
       await t.agree('after two failures', { phase: 'pausing' });
