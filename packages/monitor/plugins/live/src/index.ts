@@ -1,6 +1,6 @@
 import { rulesPlugin } from './approvals/rules.js';
 import { guardrailsPlugin } from './guardrails/index.js';
-import { hooksPlugin } from './hooks/index.js';
+import { hooksPlugin } from './hooks/plugin.js';
 import { limitsPlugin } from './limits/index.js';
 import { repliesPlugin } from './replies/index.js';
 import { localAgentsPlugin } from './setup/local-agents.js';
@@ -9,8 +9,8 @@ import { steeringPlugin } from './steering/index.js';
 import { terminalPlugin } from './terminal/index.js';
 
 /**
- * The plugins of this package, each after those whose services it needs. Plugins stop in reverse
- * order, so paused agents are released while `hooks` can still store that.
+ * The plugins of this package, each after those whose services it needs. The parts that they add to
+ * a live session recover in the same order.
  */
 export const LIVE_PLUGINS = [
   hooksPlugin,
@@ -24,26 +24,18 @@ export const LIVE_PLUGINS = [
   rulesPlugin,
 ] as const;
 
-export {
-  HOOK_SOCKET,
-  hookFolders,
-  hooksPlugin,
-  LIVE_SESSIONS,
-  PROGRAM,
-  TRACE_STEPS,
-} from './hooks/index.js';
+export { hooksPlugin, PROGRAM } from './hooks/plugin.js';
+export { hookFolders } from './hooks/socket.js';
+export { HOOK_SOCKET, LIVE_SESSIONS } from './session/services.js';
+export { TRACE_STEPS } from './session/trace-steps.js';
 export { PAUSES } from './steering/index.js';
 export { FIND_TERMINAL } from './terminal/index.js';
 
-export type {
-  AgentPlugins,
-  HookControl,
-  LiveSessionInfo,
-  LiveSessions,
-  Program,
-  SessionName,
-  SessionSteps,
-  TraceSteps,
-} from './hooks/index.js';
+export type { Program } from './hooks/plugin.js';
+export type { LiveSessionInfo, LiveSessions } from './session/services.js';
+export type { SessionName } from './session/session-name.js';
+// Only so that a list of plugins has a type that can be named. The service itself is private.
+export type { Sessions } from './session/sessions.js';
+export type { SessionSteps, TraceSteps } from './session/trace-steps.js';
 export type { PauseQuestion, Pauses } from './steering/index.js';
 export type { FindTerminal, SessionPane, TmuxPane } from './terminal/index.js';

@@ -3,18 +3,16 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
+import { SILENT_LOG } from '@aepkit/endpoint';
 import type { History, SessionQuery, SessionSummary } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { onTestFinished, vi } from 'vitest';
 
-import {
-  type AgentPlugins,
-  type LiveSessionInfo,
-  type LiveSessions,
-  type SessionName,
-  toSessionKey,
-} from '../src/hooks/index.js';
+import type { LiveSessionInfo } from '../src/session/services.js';
+import type { SessionName } from '../src/session/session-name.js';
+import { Sessions, type SessionsDeps } from '../src/session/sessions.js';
+import type { Tracker } from '../src/session/tracker.js';
 import type { SessionPane } from '../src/terminal/index.js';
 
 type DeepPartial<T> = T extends object ? { readonly [K in keyof T]?: DeepPartial<T[K]> } : T;
@@ -35,44 +33,55 @@ export function fakeSessions(list: () => readonly FakeSummary[]): History['sessi
   };
 }
 
-/** Live sessions that a test starts, changes and ends. */
-export function fakeLiveSessions() {
-  const sessions = new Map<string, { name: SessionName; info: LiveSessionInfo }>();
-  const service: LiveSessions = {
-    find: (name) => sessions.get(toSessionKey(name))?.info,
-    list: () => Array.from(sessions.values(), ({ name }) => name),
-    onGauges: () => undefined,
+/** Returns a table of sessions. By default, it stores nothing and claims nothing. */
+export function createSessions(deps: Partial<SessionsDeps> = {}): Sessions {
+  return new Sessions({
+    hub: { connect: () => ({ close: () => undefined }) as never },
+    hookIngest: { add: () => Promise.resolve([]) },
+    history: { events: () => [] as never },
+    instance: 'collector',
+    markArmed: () => undefined,
+    log: SILENT_LOG,
+    ...deps,
+  });
+}
+
+/**
+ * Real live sessions with fake agents, which a test starts, changes and ends. `plugins` stands in
+ * for the plugins inside them: `sent` has every message, with the id of its session.
+ */
+export function fakeLiveSessions(deps?: Partial<SessionsDeps>) {
+  const sessions = createSessions(deps);
+  const plugins = {
+    listening: new Set<string>(),
+    sent: [] as { readonly type: string }[],
+    send({ session }: SessionName, message: { readonly type: string }): Promise<boolean> {
+      const delivered = { ...message, session };
+      plugins.sent.push(delivered);
+      return Promise.resolve(plugins.listening.has(session));
+    },
   };
-  return {
-    ...service,
-    set(name: SessionName, changes: Partial<LiveSessionInfo> = {}): void {
-      const info: LiveSessionInfo = {
+  return Object.assign(sessions, {
+    plugins,
+    set(name: SessionName, changes: Partial<LiveSessionInfo> = {}) {
+      const session = sessions.open(name, { isOwn: true });
+      const tracker = {
         process: undefined,
         allowsNumbers: true,
         findCommandDigest: () => undefined,
         observe: () => ({ state: 'unknown', since: 0 }),
         lowerPrompt: (text) => text,
         ...changes,
-      };
-      sessions.set(toSessionKey(name), { name, info });
+        hasEnded: false,
+        end: () => void Object.assign(tracker, { hasEnded: true }),
+      } satisfies Partial<Tracker> as Tracker;
+      session.tracker = tracker;
+      session.plugin.isListening = () => plugins.listening.has(name.session);
+      session.plugin.send = (message) => plugins.send(name, message);
+      return session;
     },
-    end: (name: SessionName) => sessions.delete(toSessionKey(name)),
-  };
-}
-
-/** The plugins inside agents. `sent` has every message, with the id of its session. */
-export function fakeAgentPlugins() {
-  const listening = new Set<string>();
-  const sent: { readonly type: string }[] = [];
-  const service: AgentPlugins = {
-    isListening: ({ session }) => listening.has(session),
-    send({ session }, message) {
-      const delivered = { ...message, session };
-      sent.push(delivered);
-      return Promise.resolve(listening.has(session));
-    },
-  };
-  return { ...service, listening, sent };
+    end: (name: SessionName) => sessions.get(name)?.tracker?.end(),
+  });
 }
 
 /** A tmux pane that passes its commands to `tmux`. */

@@ -13,48 +13,24 @@ import {
 import { acceptsRespond } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { BoundedMap } from '@aepkit/utils';
 
+import type { SessionName } from '../session/session-name.js';
 import { askAfterLostAnswer } from './approval-events.js';
 
 /** After a start, only this many of the latest open requests are checked. */
 const MAX_OPEN_REQUESTS = 1000;
-/** Requests whose input is remembered. */
-const MAX_HELD_INPUTS = 10_000;
 
 /** The queries that find requests. */
 export type RequestHistory = Pick<History, 'caughtUp' | 'event' | 'rows' | 'sessions'>;
 
-/** Identifies a request. The id is not enough: any sender can use it in a session of its own. */
-export function requestKey({
-  session = '',
-  id,
-}: {
-  readonly session?: string | undefined;
-  readonly id: string;
-}): string {
-  return JSON.stringify([session, id]);
-}
-
-/**
- * Ties each request to the input of the first call that waits for it. Every reader knows the
- * idempotency key of a call. So while a hook command reconnects, an agent could send a harmless
- * input with that key, and the answer to it would reach the real call.
- */
-export class HeldInputs {
-  readonly #hashes = new BoundedMap<string>(MAX_HELD_INPUTS);
-
-  /** Returns whether a call may wait for a request. If so, no other input may from now on. */
-  admit(request: AepEvent, { events, preview }: HookRecord): boolean {
-    const asked = events.find(({ type }) => type === 'attention.requested');
-    if (asked === undefined || asked.data?.prompt !== request.data?.prompt) return false;
-
-    const key = requestKey(request);
-    const input = hash('sha256', JSON.stringify(preview ?? null));
-    if ((this.#hashes.get(key) ?? input) !== input) return false;
-    this.#hashes.set(key, input);
-    return true;
-  }
+/** Returns the digest of a call's input. Undefined if the call doesn't match the request. */
+export function digestInput(
+  { events, preview }: HookRecord,
+  request: AepEvent,
+): string | undefined {
+  const asked = events.find(({ type }) => type === 'attention.requested');
+  if (asked === undefined || asked.data?.prompt !== request.data?.prompt) return undefined;
+  return hash('sha256', JSON.stringify(preview ?? null));
 }
 
 /**
@@ -98,33 +74,47 @@ export async function reopenIfAnswerIsLost(
   if (state !== 'waiting' || request?.sent === undefined || others.length > 0) return [];
   if (since > request.sent.time || Date.now() - request.sent.time < CONFIRM_WITHIN_MS) return [];
 
-  const summaries = await history.sessions({ session });
-  const summary = summaries.find(({ agent }) => agent === adapter.agent);
-  const stored = summary && (await history.event(summary.source, request.id));
+  const stored = await readRequest(history, { agent: adapter.agent, session }, request.id);
   return stored === undefined ? [] : askAfterLostAnswer(adapter, stored.event);
 }
 
-/**
- * Yields the open requests that have waited at this collector.
- *
- * @param latest time of the latest wanted request, in milliseconds since 1970
- */
-export async function* readHeldRequests(
+/** Yields the requests of a session that a command could still answer. */
+export async function* readOpenRequests(
+  history: RequestHistory,
+  adapter: HookAdapter,
+  session: string,
+): AsyncGenerator<AepEvent> {
+  for (const { id, sent } of adapter.requests(session)) {
+    if (sent !== undefined) continue;
+    const stored = await readRequest(history, { agent: adapter.agent, session }, id);
+    if (stored !== undefined && acceptsRespond(stored)) yield stored.event;
+  }
+}
+
+/** Yields the session of each open request that has waited at this collector. */
+export async function* findHoldingSessions(
   history: RequestHistory,
   instance: string,
-  latest: number,
-): AsyncGenerator<AepEvent> {
+): AsyncGenerator<SessionName> {
   await history.caughtUp('rows');
-  const rows = await history.rows('requests', {
-    outcomes: ['open'],
-    until: latest + 1,
-    order: 'descending',
-    limit: MAX_OPEN_REQUESTS,
-  });
-  for (const { sessionId, event, respondVia } of rows) {
+  const query = { outcomes: ['open'], order: 'descending', limit: MAX_OPEN_REQUESTS } as const;
+  for (const { sessionId, event, respondVia } of await history.rows('requests', query)) {
     if (respondVia !== 'control') continue;
     const [summary] = await history.sessions({ sessionId });
-    const stored = summary && (await history.event(summary.source, event));
-    if (stored?.event.data?.held_by === instance) yield stored.event;
+    if (summary === undefined) continue;
+    const stored = await history.event(summary.source, event);
+    if (stored?.event.data?.held_by === instance) yield summary;
   }
+}
+
+async function readRequest(
+  history: Pick<History, 'event' | 'sessions'>,
+  { agent, session }: SessionName,
+  id: string,
+): Promise<WireEvent | undefined> {
+  for (const summary of await history.sessions({ session })) {
+    const stored = summary.agent === agent ? await history.event(summary.source, id) : undefined;
+    if (stored !== undefined) return stored;
+  }
+  return undefined;
 }

@@ -20,22 +20,21 @@ import { isAllowing, type Preview } from '@aepkit/preview';
 import { ignoreErrors, isObject, own } from '@aepkit/utils';
 
 import { checkAllow } from './allow-rights.js';
-import { requestKey } from './held-requests.js';
-import type { Previews } from './previews.js';
+import type { PreviewSource } from './previews.js';
 
 const MAX_HELD_QUESTIONS = 64;
 
 interface Held {
   readonly request: AepEvent;
+  readonly preview: Preview;
   readonly release: () => void;
 }
 
-/** Takes the previews of local programs. Returns a function that drops them all. */
+/** Takes the previews of local programs. `close` drops them all. */
 export function takeProgramPreviews(
   host: Pick<Host, 'route' | 'hub'>,
   history: Pick<History, 'event' | 'findSender'>,
-  previews: Previews,
-): () => void {
+): PreviewSource & { close(): void } {
   const bodies = bodyReader({ maxBodyBytes: MAX_PREVIEW_BYTES });
   /** By {@link requestKey}. */
   const held = new Map<string, Held>();
@@ -47,10 +46,9 @@ export function takeProgramPreviews(
       throw new RouteError(503, 'overloaded', 'too many questions are waiting. Answer some first');
     }
     const { promise: result, resolve: release } = Promise.withResolvers<void>();
-    const entry = { request, release };
+    const entry = { request, preview, release };
     held.get(key)?.release();
     held.set(key, entry);
-    previews.add({ request, result }, { preview, sender: LOCAL_PROGRAMS });
     addAbortListener(signal, () => release());
     void result.then(() => held.get(key) === entry && held.delete(key));
 
@@ -102,7 +100,18 @@ export function takeProgramPreviews(
     check: (events, from) => events.forEach((wire) => checkCommand(wire, from)),
   });
 
-  return () => {
-    for (const { release } of held.values()) release();
+  return {
+    findPreview(session, id) {
+      const preview = held.get(requestKey({ session, id }))?.preview;
+      return preview && { preview, sender: LOCAL_PROGRAMS };
+    },
+    close() {
+      for (const { release } of held.values()) release();
+    },
   };
+}
+
+/** The id is not enough: any sender can use it in a session of its own. */
+function requestKey({ session = '', id }: Pick<AepEvent, 'session' | 'id'>): string {
+  return JSON.stringify([session, id]);
 }

@@ -2,23 +2,31 @@ import { OWNER } from '@aepkit/access';
 import { describeGuardrailReason, GUARDRAIL_SUBJECT, type GuardrailReason } from '@aepkit/activity';
 import type { HistoryReader } from '@aepkit/history';
 import type { Prices } from '@aepkit/plugin-core';
-import { BoundedMap } from '@aepkit/utils';
+import { coalesced } from '@aepkit/utils';
+import type { Log } from '@aepkit/plugin';
+import type { AepEvent } from '@aepkit/envelope';
 
-import type { LiveSessions, SessionName } from '../hooks/index.js';
+import type { LiveSession } from '../session/live-session.js';
+import type { SessionPart } from '../session/part.js';
 import type { Pauses } from '../steering/index.js';
 import type { BlindSpots } from './blind-spots.js';
 import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
-import type { GuardrailValues } from './settings.js';
+import { type GuardrailValues, isOn } from './settings.js';
 
 /** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
 const ANSWER_MS = 600_000;
-/** Turns for which an answer "Continue" is remembered. */
-const MAX_TURNS = 1000;
 /** A turn with this many calls and no tokens isn't just late in reporting them. */
 const CALLS_WITHOUT_TOKENS = 10;
+/**
+ * Types of the Events after which a rule can apply. Vendor types come from transcripts. A status
+ * can end a pause, during which nothing was checked.
+ */
+const TRIGGERS =
+  /^(?:run\.started|progress\.status|tool\.(?:failed|completed)|x\.[^.]+\.(?:tool\.status|run\.usage))$/;
 
 /** Failures and cost that a person has accepted for a turn. */
 interface Allowance {
+  readonly run: string;
   /** Failures up to the call with this number are known to them. */
   afterCall: number;
   usd: number;
@@ -30,49 +38,68 @@ interface Violation {
   readonly onContinue: () => void;
 }
 
-/** What {@link Guardrails} depends on. */
-export interface GuardrailsDeps {
+/** What the guardrails of all sessions share. */
+export interface GuardrailsContext {
+  /** The settings in force. */
+  values: GuardrailValues;
+  /** Cost that a person has accepted for the day that began at `since`. */
+  day: { readonly since: number; usd: number };
   readonly history: Pick<HistoryReader, 'sessions' | 'rows' | 'usage'>;
-  readonly live: Pick<LiveSessions, 'find'>;
   readonly pauses: Pauses;
   readonly prices: Prices;
   readonly blindSpots: BlindSpots;
+  readonly log: Log;
 }
 
-/** Checks the rules for a session, and asks if one applies. A restart forgets the answers. */
-export class Guardrails {
-  /** The settings in force. */
-  values: GuardrailValues;
-  readonly #deps: GuardrailsDeps;
-  readonly #allowances = new BoundedMap<Allowance>(MAX_TURNS);
-  /** Cost that a person has accepted for the day that began at `since`. */
-  #day = { since: 0, usd: 0 };
+/** Checks the rules for one session, and asks if one applies. A restart forgets the answers. */
+export class Guardrails implements SessionPart {
+  readonly #session: LiveSession;
+  readonly #context: GuardrailsContext;
+  #allowance: Allowance | undefined;
+  #checking: Promise<void> | undefined;
+  readonly #checkSoon = coalesced(() =>
+    this.#check().catch((err: unknown) => {
+      const { agent } = this.#session.name;
+      this.#context.log.warn({ err, agent }, 'cannot check the guardrails');
+    }),
+  );
 
-  constructor(deps: GuardrailsDeps, values: GuardrailValues) {
-    this.#deps = deps;
-    this.values = values;
+  constructor(session: LiveSession, context: GuardrailsContext) {
+    this.#session = session;
+    this.#context = context;
   }
 
-  /** Rejects with errors of the history. */
-  async check(name: SessionName): Promise<void> {
-    const { history, live, pauses, prices, blindSpots } = this.#deps;
-    const session = live.find(name);
-    const hasCostLimit = this.values['guardrail-turn-usd'] + this.values['guardrail-day-usd'] > 0;
-    if (hasCostLimit && session?.allowsNumbers === false) {
+  onEvent({ type }: AepEvent): void {
+    if (!isOn(this.#context.values) || this.#session.isClosed || !TRIGGERS.test(type)) return;
+    this.#checking = this.#checkSoon();
+  }
+
+  async close(): Promise<void> {
+    await this.#checking;
+  }
+
+  async #check(): Promise<void> {
+    const { values, history, pauses, prices, blindSpots } = this.#context;
+    const { name, running } = this.#session;
+    const hasCostLimit = values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0;
+    if (hasCostLimit && running?.allowsNumbers === false) {
       blindSpots.addAgentWithoutNumbers(name.agent);
     }
     // Without numbers, a question would have no payload, and nobody could answer it.
-    if (session?.allowsNumbers !== true || !pauses.canAsk(name)) return;
+    if (running?.allowsNumbers !== true || !pauses.canAsk(name)) return;
     const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
     const summary = summaries.find(({ agent }) => agent === name.agent);
     const turn = summary?.activity?.recentTurns.findLast(({ outcome }) => outcome === 'working');
     if (summary === undefined || turn === undefined || turn.run === null) return;
 
     const { sessionId } = summary;
-    const open = { sessionId, turn, findCommandDigest: session.findCommandDigest };
-    const key = `${sessionId} ${turn.run}`;
-    const allowance = this.#allowances.get(key) ?? { afterCall: 0, usd: 0 };
-    this.#allowances.set(key, allowance);
+    const open = {
+      sessionId,
+      turn,
+      findCommandDigest: (id: string) => running.findCommandDigest(id),
+    };
+    if (this.#allowance?.run !== turn.run) this.#allowance = { run: turn.run, afterCall: 0, usd: 0 };
+    const allowance = this.#allowance;
     const spending = hasCostLimit ? await sumTurn(history, open, await prices()) : undefined;
     if (spending?.isReported === false && turn.calls >= CALLS_WITHOUT_TOKENS) {
       blindSpots.addAgentWithoutTokens(name.agent);
@@ -97,9 +124,9 @@ export class Guardrails {
   }
 
   async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
-    const limit = this.values['guardrail-failures'];
+    const limit = this.#context.values['guardrail-failures'];
     if (limit === 0 || open.turn.failedCalls < limit) return undefined;
-    const loop = await findLoop(this.#deps.history, open, allowance.afterCall);
+    const loop = await findLoop(this.#context.history, open, allowance.afterCall);
     if (loop === undefined || loop.newTimes < limit) return undefined;
     const { tool, times, lastCall } = loop;
     return {
@@ -111,7 +138,7 @@ export class Guardrails {
   }
 
   #checkTurnCost(spending: Spending, allowance: Allowance): Violation | undefined {
-    const limit = this.values['guardrail-turn-usd'];
+    const limit = this.#context.values['guardrail-turn-usd'];
     if (limit === 0) return undefined;
     this.#reportUnpriced(spending);
     const reason = checkCost('turn-cost', spending, { limit, allowed: allowance.usd });
@@ -125,12 +152,12 @@ export class Guardrails {
   }
 
   async #checkDayCost(): Promise<Violation | undefined> {
-    const limit = this.values['guardrail-day-usd'];
+    const limit = this.#context.values['guardrail-day-usd'];
     if (limit === 0) return undefined;
     const since = new Date().setHours(0, 0, 0, 0);
-    if (this.#day.since !== since) this.#day = { since, usd: 0 };
-    const day = this.#day;
-    const spending = await sumSince(this.#deps.history, since, await this.#deps.prices());
+    if (this.#context.day.since !== since) this.#context.day = { since, usd: 0 };
+    const day = this.#context.day;
+    const spending = await sumSince(this.#context.history, since, await this.#context.prices());
     this.#reportUnpriced(spending);
     const reason = checkCost('day-cost', spending, { limit, allowed: day.usd });
     if (reason === undefined) return undefined;
@@ -144,6 +171,6 @@ export class Guardrails {
   }
 
   #reportUnpriced({ unpricedModels }: Spending): void {
-    for (const model of unpricedModels) this.#deps.blindSpots.addModel(model);
+    for (const model of unpricedModels) this.#context.blindSpots.addModel(model);
   }
 }

@@ -24,26 +24,22 @@ import {
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
-import { defined } from '@aepkit/utils';
+import { backgroundTimers, defined, within } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
 
-import { type Approvals, createApprovals } from '../approvals/approvals.js';
-import { Previews } from '../approvals/previews.js';
-import { PluginListeners } from '../session/agent-plugins.js';
-import { claimWorkingSessions } from '../session/claims.js';
-import { ControlTargets } from '../session/control-targets.js';
+import { Approvals } from '../approvals/approvals.js';
 import { Reconciler } from '../session/reconciler.js';
-import type { HookControl, LiveSessions } from '../session/services.js';
+import { Sessions } from '../session/sessions.js';
 import { lowerCommand } from '../session/stored-commands.js';
 import { TraceWriter } from '../session/trace-steps.js';
-import { markArmed, NEVER_PAUSE } from '../steering/pause-points.js';
+import { markArmed } from '../steering/pause-points.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { Imports } from '../transcripts/import-job.js';
 import type { ReadTasks } from '../transcripts/read-tasks.js';
 import { HOOKS } from './hook-principal.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
-import { createHookIngest, type HookIngest } from './ingest.js';
+import { createHookIngest } from './ingest.js';
 import { LargeCalls, strangerOf } from './large-calls.js';
 import { LastCalls } from './last-calls.js';
 import { hookRoute } from './route.js';
@@ -58,6 +54,8 @@ import { HookSpools, spoolFolders } from './spools.js';
  * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
  */
 const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
+/** The start waits this long for sessions to recover, in milliseconds. They continue afterwards. */
+const RECOVERY_MS = 5000;
 
 /** What a {@link HookServer} needs. */
 export interface HookServerDeps {
@@ -78,10 +76,9 @@ export class HookServer {
   /** The options of redaction in force. A reload replaces the object. */
   redaction: RedactorOptions;
   readonly imports: Imports;
-  readonly previews = new Previews();
   readonly traces: TraceWriter;
-  readonly listeners = new PluginListeners();
-  readonly control: HookControl;
+  readonly sessions: Sessions;
+  readonly approvals: Approvals;
   /** Handles `POST /hooks/{agent}`. */
   readonly take: RouteHandler;
   /** The POST routes of the sockets, by path. */
@@ -95,14 +92,10 @@ export class HookServer {
   readonly #lastProbes = new Map<string, string>();
   readonly #rejectedCalls = new Map<string, number>();
   readonly #spools: HookSpools;
-  readonly #hookIngest: HookIngest;
-  readonly #targets: ControlTargets;
-  readonly #approvals: Approvals;
   readonly #reconciler: Reconciler;
   readonly #largeCalls: LargeCalls;
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
-  #pauseController = NEVER_PAUSE;
   #folders: readonly string[] = [];
   #socketClosers: readonly (() => Promise<void>)[] = [];
 
@@ -142,35 +135,30 @@ export class HookServer {
           remedy: 'To fill gaps from the files of your agents, run: aep history import --from all',
         });
       },
-      consultSources: (record, { principal }) => {
-        if (principal.isHook !== true) return {};
-        this.#reconciler.noteCommands(record);
-        return this.#reconciler.consultSources(record);
-      },
+      consultSources: (record, { principal }) =>
+        principal.isHook === true ? this.#reconciler.consultSources(record) : {},
       // Only the agents of the owner can be steered. Others claim a session when it asks.
       findClaimant: (agent, { principal }) =>
-        principal.isHook === true ? this.#targets.find(agent) : undefined,
+        principal.isHook === true ? this.sessions.targets.find(agent) : undefined,
       onStored: (record, { principal }) => {
         this.#lastCalls.add(record.agent);
         // Files and processes are read with the rights of the owner, so nobody else may name them.
-        if (principal.isHook !== true) return;
-        this.#reconciler.hookCalled(record);
-        if (this.#reconciler.find(record) === undefined) this.listeners.release(record);
+        if (principal.isHook === true) this.#reconciler.hookCalled(record);
       },
+      onEvents: (name, events) => this.sessions.get(name)?.onEvents(events),
       onProbe: ({ agent, session }) => {
         this.#lastProbes.set(agent, session);
       },
     });
-    this.#hookIngest = hookIngest;
-    this.#targets = new ControlTargets({ hub, hookIngest, instance: id, log });
-    this.control = {
-      addCommandHandler: (handler) => this.#targets.addHandler(handler),
-      setPauseController: (pauseController) => {
-        this.#pauseController = pauseController;
-      },
+    const sessions = new Sessions({
+      hub,
+      hookIngest,
+      history,
+      instance: id,
       markArmed: (isAnyArmed) => markArmed(this.#folders, isAnyArmed),
-      addEvents: (name, create) => hookIngest.add(name, create),
-    };
+      log,
+    });
+    this.sessions = sessions;
     this.#spools = new HookSpools({
       hookIngest,
       log,
@@ -214,6 +202,7 @@ export class HookServer {
       hookIngest,
       history,
       flushSpools,
+      sessions,
       agents,
       adapters,
       state,
@@ -221,18 +210,8 @@ export class HookServer {
     });
 
     this.#approvalTimes = approvalTimes(values.hold, [...adapters.keys()]);
-    this.#approvals = createApprovals({
-      hub,
-      hookIngest,
-      history,
-      targets: this.#targets,
-      times: this.#approvalTimes,
-      instance: id,
-      mayStillWait: (request) => this.#reconciler.mayStillWait(request),
-      showsDialog: (request) => this.#reconciler.showsDialog(request),
-      mayBeExiting: (request) => this.#reconciler.mayBeExiting(request),
-      log,
-    });
+    const times = this.#approvalTimes;
+    this.approvals = new Approvals({ sessions, hookIngest, history, times, instance: id, log });
     this.#proofs = createHookProofs(
       () => access.tokenHashes(),
       () => this.values['public-url'],
@@ -245,21 +224,15 @@ export class HookServer {
       expectingJson: new Set(expectingJson.map(({ adapter }) => adapter.agent)),
       hookIngest,
       spools: this.#spools,
-      approvals: this.#approvals,
-      previews: this.previews,
+      approvals: this.approvals,
+      sessions,
       largeCalls: this.#largeCalls,
       reconciler: this.#reconciler,
-      pauseController: () => this.#pauseController,
-      listeners: this.listeners,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
     // The owner's calls come by socket, port and spool in turn, and must have one sender.
     this.take = (c, caller) => take(c, this.#proofs.isHook(findConnection(c)) ? HOOKS : caller);
     this.socketRoutes.set('/hooks/:agent', this.take);
-  }
-
-  get liveSessions(): LiveSessions {
-    return this.#reconciler;
   }
 
   /**
@@ -298,7 +271,7 @@ export class HookServer {
     });
   }
 
-  /** Takes over the live sessions of the previous collector. Call it before the first hook call. */
+  /** Reads what the previous collector saved. Call it before the first hook call. */
   async load(): Promise<void> {
     await Promise.all([this.#reconciler.load(), this.imports.loaded]);
   }
@@ -344,16 +317,8 @@ export class HookServer {
         'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool',
       );
     });
-    void this.#approvals.recover();
     void this.imports.watch(() => this.values['keep-importing']);
-    const { history } = this.#deps;
-    const claiming = { history, hookIngest: this.#hookIngest, targets: this.#targets };
-    await claimWorkingSessions(this.#reconciler.list(), claiming).catch((error: unknown) => {
-      log.warn(
-        { err: error },
-        'cannot claim the sessions: they take commands after their next hook call',
-      );
-    });
+    await within(backgroundTimers, RECOVERY_MS, this.sessions.recover());
   }
 
   /**
@@ -375,11 +340,7 @@ export class HookServer {
   async stop(): Promise<void> {
     // Close the sockets first, so that new hook calls go to the spool.
     const closed = Promise.all(this.#socketClosers.map((close) => close()));
-    // The hook command of a pending approval then waits for the next collector.
-    this.#approvals.close();
-    this.#targets.close();
-    this.listeners.close();
-    await Promise.all([this.imports.close(), this.#reconciler.close()]);
+    await Promise.all([this.sessions.close(), this.imports.close(), this.#reconciler.close()]);
     await closed;
     await this.#proofs.removeHookKey();
     await Promise.all([this.#spools.close(), this.#largeCalls.close()]);

@@ -19,9 +19,10 @@ import {
 import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
+import type { SessionName } from '../session/session-name.js';
 import { DuplicateCalls } from './duplicate-calls.js';
-import { strangerOf } from './large-calls.js';
 import { HOOKS } from './hook-principal.js';
+import { strangerOf } from './large-calls.js';
 
 /**
  * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
@@ -78,13 +79,18 @@ export interface HookIngestDeps {
   readonly parseLarge?: (agent: string, json: string, caller: Principal) => Promise<HookRecord>;
   /** Called for each call that was stored. */
   readonly onStored?: (record: HookRecord, from: Ingress) => void;
+  /** Called with the new Events of each commit, after `onStored` for its calls. */
+  readonly onEvents?: (name: SessionName, events: readonly WireEvent[]) => void;
   /** Called for each probe of `aep doctor`. It is not stored. */
   readonly onProbe?: (record: HookRecord) => void;
   /** Called for each record that `takeAll` rejects. The agent can be any string. */
   readonly onRejected?: (agent: string, code: string, caller: Principal) => void;
 }
 
-type CreateEvents = (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
+/** Makes Events at the next positions of a session. */
+export type CreateEvents = (
+  adapter: HookAdapter,
+) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
 
 /** A record, and its place in the batch. */
 interface IndexedRecord {
@@ -101,6 +107,7 @@ export function createHookIngest({
   findClaimant,
   parseLarge,
   onStored,
+  onEvents,
   onProbe,
   onRejected,
 }: HookIngestDeps) {
@@ -262,6 +269,7 @@ export function createHookIngest({
         markKnown(record);
         onStored?.(record, from);
       }
+      onEvents?.(first.record, events);
       for (const event of events) taken.events.push(event);
     } catch (error) {
       if (!isFinal(error)) throw error;
@@ -371,14 +379,16 @@ export function createHookIngest({
      * which the session belongs.
      */
     add(
-      { agent, session }: Pick<HookRecord, 'agent' | 'session'>,
+      { agent, session }: SessionName,
       create: CreateEvents,
       from?: Ingress,
     ): Promise<readonly WireEvent[]> {
       const adapter = findAdapter(agent);
-      return inOrder(session, () =>
-        store(adapter, create, { session, from: from ?? onBehalfOf(session) }),
-      );
+      return inOrder(session, async () => {
+        const events = await store(adapter, create, { session, from: from ?? onBehalfOf(session) });
+        onEvents?.({ agent, session }, events);
+        return events;
+      });
     },
   };
 }

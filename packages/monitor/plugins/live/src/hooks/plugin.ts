@@ -9,8 +9,8 @@ import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { previewRoute } from '../approvals/previews.js';
 import { takeProgramPreviews } from '../approvals/program-previews.js';
-import { PluginListeners } from '../session/agent-plugins.js';
-import { AGENT_PLUGINS, HOOK_CONTROL, HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
+import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
+import { SESSIONS, Sessions } from '../session/sessions.js';
 import { TRACE_STEPS } from '../session/trace-steps.js';
 import { agentsRoute } from '../setup/agents-route.js';
 import { commandRoutes } from '../setup/command-routes.js';
@@ -48,7 +48,7 @@ export const hooksPlugin = definePlugin({
     redaction: REDACTION,
     program: optional(PROGRAM),
   },
-  provides: [TRACE_STEPS, LIVE_SESSIONS, HOOK_SOCKET, HOOK_CONTROL, AGENT_PLUGINS],
+  provides: [TRACE_STEPS, LIVE_SESSIONS, SESSIONS, HOOK_SOCKET],
   check(values) {
     checkSharedStore(hookSettings, values);
     parseCeilings(values);
@@ -63,17 +63,20 @@ export const hooksPlugin = definePlugin({
     host.mapErrors(mapHookError);
     // Collectors that share a database take no hook calls, so they have no live sessions.
     if (values.store !== undefined) {
-      agentsRoute(api);
-      previewRoute(api);
-      host.provide(TRACE_STEPS, undefined);
-      host.provide(LIVE_SESSIONS, {
-        find: () => undefined,
-        list: () => [],
-        onGauges: () => undefined,
+      const none = new Sessions({
+        hub: host.hub,
+        log: host.log,
+        history,
+        instance: host.id,
+        hookIngest: { add: () => Promise.resolve([]) },
+        markArmed: () => undefined,
       });
+      agentsRoute(api);
+      previewRoute(api, []);
+      host.provide(TRACE_STEPS, undefined);
+      host.provide(LIVE_SESSIONS, none);
+      host.provide(SESSIONS, none);
       host.provide(HOOK_SOCKET, undefined);
-      host.provide(HOOK_CONTROL, undefined);
-      host.provide(AGENT_PLUGINS, new PluginListeners());
       return undefined;
     }
 
@@ -92,21 +95,20 @@ export const hooksPlugin = definePlugin({
     commandRoutes(api, program?.installation);
     importRoutes(api, server.imports, settings);
     agentsRoute(api, server);
-    previewRoute(api, server.previews);
-    const dropPreviews = takeProgramPreviews(host, history, server.previews);
+    const programs = takeProgramPreviews(host, history);
+    previewRoute(api, [server.approvals, programs]);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.provide(TRACE_STEPS, server.traces);
-    host.provide(LIVE_SESSIONS, server.liveSessions);
-    host.provide(HOOK_CONTROL, server.control);
-    host.provide(AGENT_PLUGINS, server.listeners);
+    host.provide(LIVE_SESSIONS, server.sessions);
+    host.provide(SESSIONS, server.sessions);
     host.provide(HOOK_SOCKET, (path, handle) => void server.socketRoutes.set(path, handle));
 
     return {
       start: (url) => server.start(url),
       reload: (changed) => server.reload({ ...changed, ...redaction.values() }),
       stop() {
-        dropPreviews();
+        programs.close();
         return server.stop();
       },
     };

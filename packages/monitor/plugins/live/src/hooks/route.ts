@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 
-import { emitsAs, FairQueue, type Principal } from '@aepkit/access';
+import { FairQueue, type Principal } from '@aepkit/access';
 import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
@@ -18,20 +18,16 @@ import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/p
 import { countJsonValues, defined, ignoreErrors, MAX_JSON_VALUES, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
-import type {
-  ApprovalResult,
-  Approvals,
-  PendingApproval,
-  StoredCall,
-} from '../approvals/approvals.js';
-import type { Previews } from '../approvals/previews.js';
+import type { Approvals, StoredCall } from '../approvals/approvals.js';
+import type { ApprovalResult, PendingApproval } from '../approvals/holds.js';
 import type { Reconciler } from '../session/reconciler.js';
+import type { Sessions } from '../session/sessions.js';
 import type { PausePointId } from '../steering/pause-points.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls, strangerOf } from './large-calls.js';
 import { readPayload } from './read-payload.js';
 import { type HookSpools, parseLine } from './spools.js';
-import { respondAfterWait, WAIT_HEADER, type WaitDeps, writeProcessing } from './waits.js';
+import { respondAfterWait, WAIT_HEADER, writeProcessing } from './waits.js';
 
 /**
  * Media type of records, one per line: calls that a hook command has reduced to their capture
@@ -44,7 +40,7 @@ const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
 const PARENT_HEADER = 'aep-parent';
 
 /** Dependencies of {@link hookRoute}. */
-export interface HookRouteDeps extends WaitDeps {
+export interface HookRouteDeps {
   readonly limits: BatchLimits;
   /** Returns the settings in force. */
   readonly settings: () => CaptureSettings;
@@ -54,7 +50,7 @@ export interface HookRouteDeps extends WaitDeps {
   readonly hookIngest: HookIngest;
   readonly spools: HookSpools;
   readonly approvals: Approvals;
-  readonly previews: Previews;
+  readonly sessions: Sessions;
   readonly largeCalls: LargeCalls;
   readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setPaths'>;
   /** Called for a call that is lost, because it cannot be read. */
@@ -79,11 +75,9 @@ export function hookRoute({
   hookIngest,
   spools,
   approvals,
-  previews,
+  sessions,
   largeCalls,
   reconciler,
-  pauseController,
-  listeners,
   onUnreadable,
 }: HookRouteDeps): RouteHandler {
   const { maxBodyBytes, maxLines: maxRecords } = limits;
@@ -93,15 +87,6 @@ export function hookRoute({
   /** Any user of this machine can send without a key, and must not get what a person types. */
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
     caller.authenticated ? approvals.deadline(agent, waitMs, caller) : undefined;
-
-  const takeWaiting = async (record: HookRecord, deadline: number, principal: Principal) => {
-    const taken = await approvals.take(record, deadline, principal);
-    const { preview } = record;
-    if (taken.pending !== undefined && preview !== undefined) {
-      previews.add(taken.pending, { preview, sender: emitsAs(principal) });
-    }
-    return taken;
-  };
 
   /** Adds the process of the agent. It is found from the hook, which ends with the response. */
   const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
@@ -115,7 +100,10 @@ export function hookRoute({
   const accept = (body: object, place: PausePointId, principal: Principal): Response => {
     const response = json(body, 202);
     if (expectingJson.has(place.agent)) response.headers.set(EXPECTS_JSON_HEADER, '1');
-    if (principal.isHook === true && pauseController().isArmed(place)) {
+    if (
+      principal.isHook === true &&
+      sessions.get(place)?.pausePoints?.isArmed(place.hook) === true
+    ) {
       response.headers.set(TICKET_HEADER, formatTicket(place));
     }
     return response;
@@ -159,7 +147,7 @@ export function hookRoute({
     const taken: StoredCall =
       deadline === undefined
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
-        : await takeWaiting(record, deadline, principal);
+        : await approvals.take(record, deadline, principal);
     // The paths are read with the rights of the owner, so no other sender may choose them.
     if (principal.isHook === true) reconciler.setPaths(record, read);
     if (taken.pending !== undefined) return taken;
@@ -192,7 +180,7 @@ export function hookRoute({
           `this call cannot wait here; send it without ${WAIT_HEADER}`,
         );
       }
-      return takeWaiting(await hookIngest.parse(records[0], principal), deadline, principal);
+      return approvals.take(await hookIngest.parse(records[0], principal), deadline, principal);
     }
 
     const { events, known, rejected } = await hookIngest.takeAll(records, {
@@ -234,7 +222,7 @@ export function hookRoute({
     const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
     if (type === TICKET_TYPE || type === LISTEN_TYPE) {
       const request = { c, principal, agent: adapter.agent, type };
-      return respondAfterWait(request, { pauseController, listeners });
+      return respondAfterWait(request, sessions);
     }
     // Browsers let any page send text and forms, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {

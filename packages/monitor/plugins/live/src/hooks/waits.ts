@@ -7,19 +7,13 @@ import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 
-import type { PluginListeners } from '../session/agent-plugins.js';
-import { parseTicket, type PauseController } from '../steering/pause-points.js';
+import type { Sessions } from '../session/sessions.js';
+import { parseTicket } from '../steering/pause-points.js';
 
 /** Header of a request whose hook command can wait: for how long, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';
 /** Maximum size of a ticket or the id of a session, in bytes. */
 const MAX_BODY_BYTES = 4096;
-
-/** Dependencies of {@link respondAfterWait}. */
-export interface WaitDeps {
-  readonly pauseController: () => PauseController;
-  readonly listeners: PluginListeners;
-}
 
 /** A request of the type `TICKET_TYPE` or `LISTEN_TYPE`. */
 export interface WaitRequest {
@@ -39,7 +33,7 @@ export function writeProcessing(c: Context): void {
  */
 export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
-  { pauseController, listeners }: WaitDeps,
+  sessions: Pick<Sessions, 'get' | 'open'>,
 ): Promise<Response> {
   // A message can be a prompt, and a wait can end a pause.
   if (principal.isHook !== true) {
@@ -53,12 +47,14 @@ export async function respondAfterWait(
 
   if (type !== TICKET_TYPE) {
     writeProcessing(c);
-    return json({ message: await listeners.poll({ agent, session: body }, signal) }, 200);
+    const { plugin } = sessions.open({ agent, session: body }, { isOwn: true });
+    return json({ message: await plugin.poll(signal) }, 200);
   }
   const place = parseTicket(body);
   if (place === undefined) throw invalid;
   writeProcessing(c);
   const wantedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
   const waitMs = Math.min(wantedMs, 1000 * MAX_PAUSE_S);
-  return json(await pauseController().arrive({ ...place, waitMs, signal }), 200);
+  const response = await sessions.get(place)?.pausePoints?.arrive({ ...place, waitMs, signal });
+  return json(response ?? { verdict: 'go' }, 200);
 }

@@ -5,7 +5,8 @@ import { definePlugin, optional } from '@aepkit/plugin';
 import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
-import { HOOK_SOCKET, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
+import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
+import type { SessionName } from '../session/session-name.js';
 import { GaugeStore } from './gauge-store.js';
 import { SAVED_GAUGES } from './saved-gauges.js';
 import { statusLineRoute } from './status-line.js';

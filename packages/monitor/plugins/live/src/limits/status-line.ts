@@ -9,7 +9,7 @@ import type { HistoryReader } from '@aepkit/history';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 
-import type { SessionName } from '../hooks/index.js';
+import type { SessionName } from '../session/session-name.js';
 
 const MAX_INPUT_BYTES = 65_536;
 /** Only the sessions of this many of the latest open questions are counted. */

@@ -4,7 +4,8 @@ import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
-import type { AgentPlugins, LiveSessions, SessionName } from '../hooks/index.js';
+import type { LiveSession } from '../session/live-session.js';
+import type { SessionName } from '../session/session-name.js';
 import type { FindTerminal, SessionPane } from '../terminal/index.js';
 import type { ObstacleCode } from './obstacles.js';
 import { readInput, type SeenInput, typePrompt } from './typing.js';
@@ -36,8 +37,7 @@ export interface Recipient {
 
 /** Dependencies of {@link findChannel}. */
 export interface ChannelDeps {
-  readonly live: Pick<LiveSessions, 'find'>;
-  readonly plugins: AgentPlugins;
+  readonly session: Pick<LiveSession, 'running' | 'plugin'>;
   readonly findTerminal: FindTerminal;
   readonly log: Log;
 }
@@ -52,13 +52,13 @@ export async function findChannel(
   recipient: Recipient,
   kind?: Channel['kind'],
 ): Promise<Channel | ObstacleCode> {
-  const { name, replies } = recipient;
-  if (deps.live.find(name) === undefined && !deps.plugins.isListening(name)) return 'elsewhere';
+  const { replies } = recipient;
+  if (deps.session.running === undefined && !deps.session.plugin.isListening()) return 'elsewhere';
 
   const prompt = kind === 'note' ? 'no-way' : await findPromptChannel(deps, recipient);
   if (typeof prompt !== 'string' || kind === 'prompt') return prompt;
-  if (replies.note === undefined || !deps.plugins.isListening(name)) return prompt;
-  return { kind: 'note', send: (text) => deps.plugins.send(name, { type: 'note', text }) };
+  if (replies.note === undefined || !deps.session.plugin.isListening()) return prompt;
+  return { kind: 'note', send: (text) => deps.session.plugin.send({ type: 'note', text }) };
 }
 
 async function findPromptChannel(
@@ -67,8 +67,8 @@ async function findPromptChannel(
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
-  if (plugin === true && deps.plugins.isListening(name)) {
-    return { kind: 'prompt', send: (text) => deps.plugins.send(name, { type: 'prompt', text }) };
+  if (plugin === true && deps.session.plugin.isListening()) {
+    return { kind: 'prompt', send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
   }
   if (command !== undefined && PLAIN_ID.test(name.session)) {
     if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';

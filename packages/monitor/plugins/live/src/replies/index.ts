@@ -1,16 +1,17 @@
 import { type Access, type CallerId, OWNER } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { boolean } from '@aepkit/config';
-import { definePlugin } from '@aepkit/plugin';
+import { definePlugin, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
-import { defined } from '@aepkit/utils';
+import { coalesced, defined } from '@aepkit/utils';
 
-import { AGENT_PLUGINS, LIVE_SESSIONS } from '../hooks/index.js';
+import type { LiveSession } from '../session/live-session.js';
+import { SESSIONS } from '../session/sessions.js';
 import { checkSharedStore } from '../shared-store.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findChannel } from './channels.js';
-import { type Entry, ReplyQueue } from './queue.js';
+import { ReplyQueue } from './queue.js';
 import { fromSaved, SAVED_REPLIES, toSaved } from './saved-replies.js';
 import { readSession } from './sessions.js';
 
@@ -31,49 +32,60 @@ const settings = {
 export const repliesPlugin = definePlugin({
   name: 'replies',
   settings,
-  needs: {
-    api: API,
-    history: HISTORY,
-    live: LIVE_SESSIONS,
-    plugins: AGENT_PLUGINS,
-    findTerminal: FIND_TERMINAL,
-  },
+  needs: { api: API, history: HISTORY, sessions: SESSIONS, findTerminal: FIND_TERMINAL },
   check: (values) => checkSharedStore(settings, values),
-  async setup({ access, log, state }, values, { api, history, ...services }) {
-    const { live } = services;
+  async setup({ access, log, state }, values, { api, history, sessions, findTerminal }) {
     let isOn = values.replies;
-    const saved = await state.open(SAVED_REPLIES);
-    const isLive = ({ name }: Entry): boolean => live.find(name) !== undefined;
-    const queue = new ReplyQueue(
-      {
+    const file = await state.open(SAVED_REPLIES);
+    const save = coalesced((): Promise<void> => {
+      const running = sessions.all().filter((session) => session.running !== undefined);
+      return file.save(toSaved(running.flatMap((session) => session.part(queues).saved ?? [])));
+    });
+    const createQueue = (session?: LiveSession): ReplyQueue =>
+      new ReplyQueue({
         isOn: () => isOn,
         mayReply: (author) => mayReply(access, author),
         readSession: (sessionId) => readSession(history, sessionId),
-        findChannel: (session, kind) => findChannel({ ...services, log }, session, kind),
-        lowerPrompt: (name, text) => live.find(name)?.lowerPrompt(text),
-        save: (entries) => saved.save(toSaved(entries.filter(isLive))),
+        findChannel: async (recipient, kind) =>
+          session === undefined
+            ? 'elsewhere'
+            : await findChannel({ session, findTerminal, log }, recipient, kind),
+        lowerPrompt: (text) => session?.running?.lowerPrompt(text),
+        save,
         log,
-      },
-      fromSaved(saved.value),
-    );
-    saved.onForget((name) => queue.forget(name));
+      });
+    const queues = sessions.addPart({ create: createQueue });
+    for (const entry of fromSaved(file.value)) sessions.open(entry.name).part(queues).load(entry);
+    file.onForget((name) => sessions.forget(name));
 
-    api(ROUTES['GET /api/sessions/{sessionId}/replies'], ({ sessionId }) => queue.read(sessionId));
+    /** A session that isn't live gets an empty queue, which can only say why it takes no reply. */
+    const find = async (sessionId: number) => {
+      const session = await readSession(history, sessionId);
+      if (session === undefined) {
+        throw new RouteError(404, 'unknown-session', 'there is no such session');
+      }
+      return { session, queue: sessions.get(session.name)?.part(queues) ?? createQueue() };
+    };
+    api(ROUTES['GET /api/sessions/{sessionId}/replies'], async ({ sessionId }) => {
+      const { session, queue } = await find(sessionId);
+      return queue.read(session);
+    });
     api(
       ROUTES['POST /api/sessions/{sessionId}/replies'],
-      ({ sessionId, body }, { name, tokenId }) =>
-        queue.add(sessionId, { ...body, author: defined({ name, tokenId }) }),
+      async ({ sessionId, body }, { name, tokenId }) => {
+        const { session, queue } = await find(sessionId);
+        return queue.add(session, { ...body, author: defined({ name, tokenId }) });
+      },
     );
-    api(ROUTES['DELETE /api/sessions/{sessionId}/replies/{id}'], async ({ sessionId, id }) => ({
-      text: await queue.takeBack(sessionId, id),
-    }));
+    api(ROUTES['DELETE /api/sessions/{sessionId}/replies/{id}'], async ({ sessionId, id }) => {
+      const { queue } = await find(sessionId);
+      return { text: await queue.takeBack(id) };
+    });
 
     return {
-      ready: () => queue.start(),
       reload({ replies }) {
         isOn = replies;
       },
-      stop: () => queue.close(),
     };
   },
 });

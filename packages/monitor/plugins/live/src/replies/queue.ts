@@ -1,4 +1,4 @@
-// The latest reply of each session, from the click to the turn that it starts.
+// The latest reply of a session, from the click to the turn that it starts.
 //
 // An entry never changes: `#replace` puts a new one in its place, and only if the old one is still
 // there. So of two things that happen together, such as sending and taking back, one wins.
@@ -8,15 +8,15 @@ import type { CallerId } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Reply, ReplyState } from '@aepkit/api';
 import { type Log, RouteError } from '@aepkit/plugin';
-import { backgroundTimers, BoundedMap, coalesced, delay } from '@aepkit/utils';
+import { backgroundTimers, delay } from '@aepkit/utils';
 
-import type { SessionName } from '../hooks/index.js';
+import type { SessionPart } from '../session/part.js';
+import type { SessionName } from '../session/session-name.js';
 import type { Channel } from './channels.js';
 import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';
 import { checkText, isSamePrompt } from './text.js';
 
-const MAX_SESSIONS = 1000;
 /** Poll interval for a session whose reply has not arrived, in milliseconds. */
 const POLL_INTERVAL_MS = 250;
 /**
@@ -60,43 +60,50 @@ export interface QueueDeps {
     kind?: Channel['kind'],
   ) => Promise<Channel | ObstacleCode>;
   /** Returns a prompt as the history would store it. Undefined if it would store no text. */
-  readonly lowerPrompt: (name: SessionName, text: string) => string | undefined;
-  readonly save: (entries: readonly Entry[]) => Promise<void>;
+  readonly lowerPrompt: (text: string) => string | undefined;
+  /** Writes the `saved` entry of every queue to the file. */
+  readonly save: () => Promise<void>;
   readonly log: Log;
 }
 
-/** Keeps replies until their agents wait for a prompt, and sends each at most once. */
-export class ReplyQueue {
+/** Keeps a session's reply until its agent waits for a prompt, and sends it at most once. */
+export class ReplyQueue implements SessionPart {
   readonly #deps: QueueDeps;
-  readonly #entries = new BoundedMap<Entry>(MAX_SESSIONS);
-  /** By session id: the task that follows its reply. */
-  readonly #followers = new Map<number, Promise<void>>();
   readonly #closing = new AbortController();
-  readonly #save = coalesced(() =>
-    this.#deps.save([...this.#entries.values()].map((entry) => this.#toSaved(entry))),
-  );
+  #entry: Entry | undefined;
+  /** Polls the session while the reply is on its way. */
+  #follower: Promise<void> | undefined;
 
-  /** @param saved the entries of the previous collector */
-  constructor(deps: QueueDeps, saved: readonly Entry[]) {
+  constructor(deps: QueueDeps) {
     this.#deps = deps;
-    for (const entry of saved) {
-      const isLost = entry.state === 'queued' && entry.text === null;
-      const changes = isLost ? notSent('restarted') : { blockedAt: undefined };
-      this.#entries.set(String(entry.sessionId), { ...entry, ...changes });
-    }
   }
 
-  /** Continues with the replies of the previous collector. */
-  start(): void {
-    for (const { sessionId } of this.#entries.values()) this.#follow(sessionId);
+  get isBusy(): boolean {
+    return this.#entry?.state === 'queued' || this.#entry?.state === 'sending';
   }
 
-  /** Returns how a reply would arrive now. Rejects with RouteError `unknown-session`. */
-  async read(sessionId: number): Promise<ReplyState> {
-    const session = await this.#findSession(sessionId);
-    this.#confirm(sessionId, session);
-    const channel = await this.#findChannel(sessionId, session);
-    const entry = this.#find(sessionId, session);
+  /** The file has a text only while it is needed, and only if the history could have all of it. */
+  get saved(): Entry | undefined {
+    const entry = this.#entry;
+    if (entry === undefined) return undefined;
+    return this.isBusy && this.#lower(entry) === entry.text ? entry : { ...entry, text: null };
+  }
+
+  /** Takes the entry of the previous collector. Nothing is sent before `recover`. */
+  load(entry: Entry): void {
+    const isLost = entry.state === 'queued' && entry.text === null;
+    this.#entry = { ...entry, ...(isLost ? notSent('restarted') : { blockedAt: undefined }) };
+  }
+
+  recover(): void {
+    if (this.isBusy) this.#follow();
+  }
+
+  /** Returns how a reply would arrive now. */
+  async read(session: SessionState): Promise<ReplyState> {
+    this.#confirm(session);
+    const channel = await this.#findChannel(session);
+    const entry = this.#entry;
     const known = { turn: session.turn, latest: entry === undefined ? null : view(entry, session) };
     if (typeof channel === 'string') {
       return { ...known, channel: null, obstacle: describeObstacle(channel, session.title) };
@@ -107,13 +114,12 @@ export class ReplyQueue {
   }
 
   /**
-   * Queues a reply, or adds it to the queued one. Rejects with RouteError `unknown-session`,
-   * `invalid-reply`, `changed`, or the code of an obstacle.
+   * Queues a reply, or adds it to the queued one. Rejects with RouteError `invalid-reply`,
+   * `changed`, or the code of an obstacle.
    */
-  async add(sessionId: number, reply: NewReply): Promise<Reply> {
-    const session = await this.#findSession(sessionId);
-    const channel = await this.#findChannel(sessionId, session);
-    const latest = this.#find(sessionId, session);
+  async add(session: SessionState, reply: NewReply): Promise<Reply> {
+    const channel = await this.#findChannel(session);
+    const latest = this.#entry;
     if (latest?.id === reply.id) return view(latest, session);
 
     if ((latest?.id ?? null) !== reply.after) throw changed('another reply came first');
@@ -127,7 +133,7 @@ export class ReplyQueue {
 
     const queued = latest?.state === 'queued' ? latest : undefined;
     const entry: Entry = {
-      sessionId,
+      sessionId: session.sessionId,
       name: session.name,
       authors: addAuthor(queued, reply.author),
       id: reply.id,
@@ -138,63 +144,38 @@ export class ReplyQueue {
       state: 'queued',
       since: Date.now(),
     };
-    this.#entries.set(String(sessionId), entry);
-    this.#follow(sessionId);
+    this.#entry = entry;
+    this.#follow();
     await this.#trySave();
     return view(entry, session);
   }
 
   /** Returns the text of a reply that will not be sent now. Rejects with RouteError `changed`. */
-  async takeBack(sessionId: number, id: string): Promise<string | null> {
-    const entry = this.#entries.get(String(sessionId));
+  async takeBack(id: string): Promise<string | null> {
+    const entry = this.#entry;
     if (entry?.id !== id) throw changed('another reply has come since');
     if (!['queued', 'not-sent', 'taken-back'].includes(entry.state)) {
       throw new RouteError(409, 'changed', 'too late: this reply is sent already');
     }
     this.#replace(entry, { state: 'taken-back', text: null });
-    await this.#save();
+    await this.#deps.save();
     return entry.text;
-  }
-
-  /** Drops the reply to a session that was deleted. */
-  forget({ agent, session }: SessionName): void {
-    for (const { name, sessionId } of [...this.#entries.values()]) {
-      if (name.agent === agent && name.session === session) this.#entries.delete(String(sessionId));
-    }
   }
 
   /** Settles when no reply is half sent. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await Promise.all(this.#followers.values());
-    if (this.#entries.size > 0) await this.#trySave();
+    await this.#follower;
+    if (this.#entry !== undefined) await this.#trySave();
   }
 
-  async #findSession(sessionId: number): Promise<SessionState> {
-    const session = await this.#deps.readSession(sessionId);
-    if (session !== undefined) return session;
-    throw new RouteError(404, 'unknown-session', 'there is no such session');
-  }
-
-  /** After a restore of the history, a session id can belong to another session. */
-  #find(sessionId: number, session: SessionState | undefined): Entry | undefined {
-    const entry = this.#entries.get(String(sessionId));
-    const isSame = entry?.name.session === session?.name.session;
-    if (isSame && entry?.name.agent === session?.name.agent) return entry;
-    if (this.#entries.delete(String(sessionId))) void this.#trySave();
-    return undefined;
-  }
-
-  async #findChannel(sessionId: number, session: SessionState): Promise<Channel | ObstacleCode> {
+  async #findChannel(session: SessionState): Promise<Channel | ObstacleCode> {
     const obstacle = this.#findObstacle(session);
     if (obstacle !== undefined) return obstacle;
-    const entry = this.#find(sessionId, session);
-    const channel = await this.#deps.findChannel(
-      session,
-      entry?.state === 'queued' ? entry.kind : undefined,
-    );
+    const promised = this.#entry?.state === 'queued' ? this.#entry.kind : undefined;
+    const channel = await this.#deps.findChannel(session, promised);
     // Only now, since the sending may have started meanwhile.
-    return this.#find(sessionId, session)?.state === 'sending' ? 'sending' : channel;
+    return this.#entry?.state === 'sending' ? 'sending' : channel;
   }
 
   #findObstacle({ obstacle }: SessionState): ObstacleCode | undefined {
@@ -202,38 +183,31 @@ export class ReplyQueue {
     return lasts || this.#deps.isOn() ? obstacle : 'replies-off';
   }
 
-  #follow(sessionId: number): void {
-    if (this.#followers.has(sessionId)) return;
+  #follow(): void {
     const { signal } = this.#closing;
     const follow = async (): Promise<void> => {
       do {
-        await this.#poll(sessionId).catch((error: unknown) => {
+        await this.#poll().catch((error: unknown) => {
           this.#deps.log.debug({ err: error }, 'cannot look at the session of a reply');
         });
-      } while (
-        (await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) &&
-        this.#isPending(sessionId)
-      );
-      this.#followers.delete(sessionId);
+      } while ((await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) && this.isBusy);
+      this.#follower = undefined;
     };
-    this.#followers.set(sessionId, follow());
+    this.#follower ??= follow();
   }
 
-  #isPending(sessionId: number): boolean {
-    const state = this.#entries.get(String(sessionId))?.state;
-    return state === 'queued' || state === 'sending';
-  }
-
-  async #poll(sessionId: number): Promise<void> {
-    const before = this.#entries.get(String(sessionId));
-    const session = await this.#deps.readSession(sessionId);
-    const entry = this.#find(sessionId, session);
+  async #poll(): Promise<void> {
+    const entry = this.#entry;
+    const session = entry && (await this.#deps.readSession(entry.sessionId));
     // A reply that has come meanwhile is newer than this state of the session.
-    if (session === undefined || entry === undefined || entry !== before) return;
+    if (entry === undefined || entry !== this.#entry || this.#closing.signal.aborted) return;
 
-    if (entry.state === 'queued') await this.#sendIfDue(entry, session);
-    else this.#confirm(sessionId, session);
-    if (this.#entries.get(String(sessionId)) !== entry) await this.#trySave();
+    // After a restore of the history, a session id can belong to another session.
+    if (session === undefined || !isDeepStrictEqual(session.name, entry.name))
+      this.#entry = undefined;
+    else if (entry.state === 'queued') await this.#sendIfDue(entry, session);
+    else this.#confirm(session);
+    if (this.#entry !== entry) await this.#trySave();
   }
 
   async #sendIfDue(entry: Entry, session: SessionState): Promise<void> {
@@ -265,8 +239,8 @@ export class ReplyQueue {
   }
 
   /** Only a turn that starts with the reply shows that the agent has it. */
-  #confirm(sessionId: number, session: SessionState): void {
-    const entry = this.#find(sessionId, session);
+  #confirm(session: SessionState): void {
+    const entry = this.#entry;
     if (entry?.state !== 'sending' && entry?.state !== 'unconfirmed') return;
     const newTurns = session.recentTurns.filter(({ number }) => number > entry.turn);
     if (newTurns.some(({ prompt }) => isSamePrompt(prompt, this.#lower(entry)))) {
@@ -279,27 +253,19 @@ export class ReplyQueue {
 
   /** Returns the new entry, or undefined if the old one has been replaced already. */
   #replace(entry: Entry, changes: Partial<Entry>): Entry | undefined {
-    const key = String(entry.sessionId);
-    if (this.#entries.get(key) !== entry) return undefined;
-    const next = { ...entry, ...changes, since: Date.now() };
-    this.#entries.set(key, next);
-    return next;
+    if (this.#entry !== entry) return undefined;
+    this.#entry = { ...entry, ...changes, since: Date.now() };
+    return this.#entry;
   }
 
-  #lower({ name, text }: Entry): string | undefined {
-    return text === null ? undefined : this.#deps.lowerPrompt(name, text);
-  }
-
-  /** The file has a text only while it is needed, and only if the history could have all of it. */
-  #toSaved(entry: Entry): Entry {
-    const keepsText = this.#isPending(entry.sessionId) && this.#lower(entry) === entry.text;
-    return keepsText ? entry : { ...entry, text: null };
+  #lower({ text }: Entry): string | undefined {
+    return text === null ? undefined : this.#deps.lowerPrompt(text);
   }
 
   /** Returns whether the file has all changes so far. */
   async #trySave(): Promise<boolean> {
     try {
-      await this.#save();
+      await this.#deps.save();
       return true;
     } catch (error) {
       this.#deps.log.error({ err: error }, 'cannot save the replies, so none is sent');

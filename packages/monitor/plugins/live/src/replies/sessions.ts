@@ -4,12 +4,13 @@ import { computeStatus, type Turn } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { HistoryReader } from '@aepkit/history';
 
-import type { SessionName } from '../hooks/index.js';
+import type { SessionName } from '../session/session-name.js';
 import type { Recipient } from './channels.js';
 import type { ObstacleCode } from './obstacles.js';
 
 /** A session at one moment. */
 export interface SessionState extends Recipient {
+  readonly sessionId: number;
   /** Name of its agent for people. */
   readonly title: string;
   /** Number of its latest turn. */
@@ -42,6 +43,7 @@ export async function readSession(
     return state === 'asks-you' ? 'asks-you' : undefined;
   };
   return {
+    sessionId,
     name,
     title: agent?.hookSettings.title ?? 'This agent',
     replies: agent?.replies ?? {},

@@ -1,190 +1,173 @@
-import { QUIET_AFTER_MS } from '@aepkit/activity';
-import type { HookRecord, Observation, Signal, TranscriptFormat } from '@aepkit/adapter-kit';
-import type { Observer } from '@aepkit/agents/observe';
-import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
-import { BoundedMap } from '@aepkit/utils';
+import { type Observation, UNKNOWN } from '@aepkit/adapter-kit';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { Ingress } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
 
-import { LiveBranch } from './live-branch.js';
-import { LiveTranscript } from './live-transcript.js';
-import type { SavedSession } from './saved-sessions.js';
+import type { CreateEvents, HookIngest } from '../hooks/ingest.js';
+import type { PausePoints } from '../steering/pause-points.js';
+import { AgentPlugin } from './agent-plugin.js';
+import {
+  type CloseReason,
+  type CommandVerdict,
+  type PartCommands,
+  type ReceivedCommand,
+  rejectCommand,
+  type SessionPart,
+} from './part.js';
+import type { LiveSessionInfo } from './services.js';
+import type { SessionName } from './session-name.js';
+import type { Tracker } from './tracker.js';
 
-/** Agents write some lines after their hook call, within this many milliseconds. */
-const LATE_LINES_MS = 3000;
-/** A transcript that is missing this many milliseconds after the first prompt may never come. */
-const FIRST_LINES_MS = 5000;
-/** An agent that rewinds a session has its new file this long after the end, in milliseconds. */
-const REWIND_MS = 1000;
-/** No program that runs the hook for the start of a session lives this long, in milliseconds. */
-const MAX_HOOK_MS = 10_000;
-
-/** Calls of a session whose command is remembered. */
-const MAX_COMMAND_DIGESTS = 500;
-
-/** How the sessions of one agent are observed. */
-export interface AgentSources {
-  readonly observer: Observer;
-  readonly format: TranscriptFormat | undefined;
+/** A kind of part. Each session gets its own instance: see {@link LiveSession.part}. */
+export interface PartDefinition<Part extends SessionPart = SessionPart> {
+  create(session: LiveSession): Part;
+  readonly commands?: PartCommands<Part>;
+  /** Yields further sessions to recover, which the previous collector may not have saved. */
+  findUnfinished?(): AsyncIterable<SessionName>;
 }
 
-/** Returns whether a hook call starts a session or a run. Only then can its agent be a new one. */
-export function isStart({ events }: HookRecord): boolean {
-  return events.some(({ type }) => type === 'session.started' || type === 'run.started');
+/** What all sessions of a collector share. */
+export interface SessionContext {
+  /** In the order in which they recover. */
+  readonly parts: readonly PartDefinition[];
+  readonly hookIngest: Pick<HookIngest, 'add'>;
+  /** Makes the hub route the commands for a session here. */
+  readonly claim: (session: LiveSession) => Promise<void>;
+  readonly onArmedChange: () => void;
+  readonly log: Log;
 }
 
-/** A session that has not ended, and the sources that show its state. */
+/**
+ * Everything that the collector keeps in memory about one session. Approvals, steering, replies and
+ * guardrails are its parts: they recover, see Events, decide commands and close through it.
+ */
 export class LiveSession {
-  readonly saved: SavedSession;
-  readonly transcript: LiveTranscript | undefined;
-  readonly branch = new LiveBranch();
-  /** The signals that have worked in this session. */
-  readonly signals = new Set<Signal>();
-  /** By the id of a call. No Event has them. */
-  readonly commandDigests = new BoundedMap<string>(MAX_COMMAND_DIGESTS);
-  /** Name of the session, when it was last stored. */
-  name: string | undefined;
-  /** Whether the last poll has failed. The error is logged once, not twice a second. */
-  isFailing = false;
-  readonly #observer: Observer;
-  /** This and the other times are in milliseconds since 1970. */
-  #calledAt = Date.now();
-  #firstRunAt: number | undefined;
-  #seenAliveAt = 0;
-  #seenBusyAt = 0;
-  #unknownSince: number | undefined;
-  /** When the process counts as the agent, if it still runs then. */
-  #trustedAt = Infinity;
-  #endedAt: number | undefined;
-  #isReplaced = false;
-  /** The end after which a rewind was last looked for. That search is costly. */
-  #checkedEnd: number | undefined;
+  readonly name: SessionName;
+  readonly plugin: AgentPlugin;
+  /** Follows the agent on this machine. The sessions of other senders have none. */
+  tracker: Tracker | undefined;
+  readonly #context: SessionContext;
+  readonly #parts = new Map<PartDefinition, SessionPart>();
+  #pausePoints: PausePoints | undefined;
+  #recovery: Promise<void> | undefined;
+  #isClosed = false;
+  #isDeleted = false;
 
-  /** @param readUntil see {@link LiveTranscript} */
-  constructor(saved: SavedSession, { observer, format }: AgentSources, readUntil: number) {
-    this.saved = saved;
-    this.#observer = observer;
-    this.transcript =
-      format === undefined ? undefined : new LiveTranscript(saved.agent, format, readUntil);
+  constructor({ agent, session }: SessionName, context: SessionContext) {
+    this.name = { agent, session };
+    this.plugin = new AgentPlugin(session);
+    this.#context = context;
   }
 
-  /** Whether the session has ended. It is followed a little longer, for its last lines. */
-  get hasEnded(): boolean {
-    return this.#endedAt !== undefined;
+  /** The agent, if it runs on this machine and the session hasn't ended. */
+  get running(): LiveSessionInfo | undefined {
+    return this.tracker?.hasEnded === false ? this.tracker : undefined;
   }
 
-  /** Whether a later collector could observe the session. */
-  get hasSource(): boolean {
-    return this.saved.process !== undefined || this.transcript?.isOpen === true;
+  /** Whether an agent or a person is waiting on one of the parts. */
+  get isBusy(): boolean {
+    return [...this.#parts.values()].some(({ isBusy }) => isBusy === true);
   }
 
-  /** Whether the agent may still write lines for its latest hook call, or for other work. */
-  get expectsLines(): boolean {
-    return Date.now() - Math.max(this.#calledAt, this.#seenBusyAt) < LATE_LINES_MS;
+  /** Whether nothing more will happen here before the next hook call. */
+  get isDormant(): boolean {
+    return this.tracker === undefined && !this.plugin.isListening() && !this.isBusy;
   }
 
-  /** Whether there is nothing more to learn before the next hook call. */
-  get isOver(): boolean {
-    if (this.#endedAt !== undefined) return Date.now() - this.#endedAt > LATE_LINES_MS;
-    return !this.saved.isAgentProcess && Date.now() - this.#calledAt > QUIET_AFTER_MS;
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
-  /** Takes note of a hook call that was stored. */
-  hookCalled(record: HookRecord): void {
-    const { saved } = this;
-    const { ceiling, ceilings, events } = record;
-    this.#calledAt = Date.now();
-    this.branch.hookCalled();
-    saved.levels = { ceiling, ceilings };
-    saved.run = record.run ?? saved.run;
-    if (isStart(record)) {
-      this.#endedAt = undefined;
-      this.#isReplaced = false;
-    }
-    if (events.some(({ type }) => type === 'run.started')) this.#firstRunAt ??= Date.now();
-    if (events.some(({ type }) => type === 'session.ended')) this.end();
-    if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
+  /** Set while the agent has to check in at its pause points. */
+  get pausePoints(): PausePoints | undefined {
+    return this.#pausePoints;
   }
 
-  /** Returns whether the transcript will say which turn takes a prompt that is queued now. */
-  readsQueue(): boolean {
-    if (this.transcript?.showsQueue !== true) return false;
-    if (this.transcript.isOpen) return true;
-    // If we can read the state of an agent, we will also find the transcript that it starts.
-    const isStarting = Date.now() - (this.#firstRunAt ?? 0) < FIRST_LINES_MS;
-    return isStarting && this.observe().state !== 'unknown';
+  set pausePoints(pausePoints: PausePoints | undefined) {
+    this.#pausePoints = pausePoints;
+    this.#context.onArmedChange();
   }
 
-  /** Notes that the end of the session is stored. */
-  end(): void {
-    this.#endedAt ??= Date.now();
+  /** Returns this session's instance of a part. */
+  part<Part extends SessionPart>(definition: PartDefinition<Part>): Part {
+    if (!this.#parts.has(definition)) this.#parts.set(definition, definition.create(this));
+    return this.#parts.get(definition) as Part;
   }
 
-  /** Follows an ended session again if its agent has only rewound it. Returns whether it has. */
-  async resumeIfRewound(): Promise<boolean> {
-    const { saved } = this;
-    const endedAt = this.#endedAt;
-    if (endedAt === undefined || endedAt === this.#checkedEnd) return false;
-    if (Date.now() - endedAt < REWIND_MS) return false;
-    this.#checkedEnd = endedAt;
-    if (this.#isReplaced || saved.process === undefined || isRunning(saved.process) !== true) {
-      return false;
-    }
-
-    const path = await this.transcript?.findRewound(saved.session, endedAt - REWIND_MS);
-    // A hook call may have resumed the session in the meantime.
-    if (path === undefined || this.#endedAt !== endedAt) return false;
-    saved.transcript = path;
-    this.#endedAt = undefined;
-    this.#calledAt = Date.now();
-    return true;
-  }
-
-  /** Notes that the process has left this session for a new one. */
-  replace(): void {
-    this.#isReplaced = true;
-    this.#seenAliveAt = Date.now();
-  }
-
-  /** Looks at the sources now. Never throws. */
-  observe(isAsking = false): Observation {
-    const { session, process, isAgentProcess } = this.saved;
-    const isAlive = process === undefined ? undefined : isRunning(process);
-    const isRebooted = process !== undefined && isFromEarlierBoot(process);
-    if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
-      return { state: 'gone', since: this.#seenAliveAt };
-    }
-    if (isAlive === true) this.#noteAlive();
-
-    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
-    const { turn, account } = this.transcript ?? {};
-    const observation = this.#observer({ session, pid, turn, isAsking, account });
-    if (observation.state === 'busy') this.#seenBusyAt = Date.now();
-    if (observation.state !== 'unknown') {
-      this.#unknownSince = undefined;
-      this.signals.add('status');
-      return observation;
-    }
-    // A file that is half written is unknown only for a moment.
-    this.#unknownSince = Math.min(this.#unknownSince ?? Infinity, Date.now());
-    return { ...observation, since: this.#unknownSince };
-  }
-
-  #noteAlive(): void {
-    this.#seenAliveAt = Date.now();
-    this.signals.add('process');
-    if (this.#seenAliveAt > this.#trustedAt) this.saved.isAgentProcess = true;
+  /** Reads the agent's state. Call it once per decision, since two readings can disagree. */
+  observe(): Observation {
+    return this.tracker?.observe() ?? UNKNOWN;
   }
 
   /**
-   * A program between the agent and its hook ends after each call, and its end must not end the
-   * session. So a process counts if two calls name it, or if it outlives the first call.
+   * Stores Events at the next positions, all or none. `create` runs between the session's hook
+   * calls. Rejects with errors of the hub.
    */
-  #adoptProcess(record: HookRecord): void {
-    const { saved } = this;
-    const isLocal = parseProcess(record.process ?? '').scope === processScope();
-    const process = isLocal ? record.process : undefined;
-    saved.isAgentProcess = process !== undefined && process === saved.process;
-    saved.process = process;
-    const isFirst = record.events.some(({ type }) => type === 'session.started');
-    this.#trustedAt = isFirst ? Date.now() + MAX_HOOK_MS : Infinity;
+  async store(create: CreateEvents, from?: Ingress): Promise<readonly WireEvent[]> {
+    return this.#isDeleted ? [] : await this.#context.hookIngest.add(this.name, create, from);
+  }
+
+  onEvents(events: readonly WireEvent[]): void {
+    for (const definition of this.#context.parts) {
+      for (const { event } of events) this.part(definition).onEvent?.(event);
+    }
+  }
+
+  /** Resolves when a command can be decided. Never rejects. */
+  async prepare(command: AepEvent): Promise<void> {
+    await this.#recovery;
+    for (const definition of this.#findTakers(command)) {
+      await definition.commands?.prepare?.(this.part(definition), command);
+    }
+  }
+
+  /** Call it inside {@link store}, so that no hook call comes between the verdict and its ack. */
+  decide(received: ReceivedCommand): CommandVerdict | Promise<CommandVerdict> {
+    for (const definition of this.#findTakers(received.command)) {
+      const verdict = definition.commands?.decide(this.part(definition), received);
+      if (verdict !== undefined) return verdict;
+    }
+    const detail = 'the agent does not wait for this answer. Answer in its terminal';
+    return rejectCommand(received, 'invalid', detail);
+  }
+
+  /** Takes over from the previous collector, once. Never rejects. */
+  recover(): Promise<void> {
+    this.#recovery ??= this.#recover();
+    return this.#recovery;
+  }
+
+  /** Never rejects. */
+  async close(reason: CloseReason): Promise<void> {
+    this.#isClosed = true;
+    if (reason === 'dropped') this.tracker?.end();
+    await Promise.all(Array.from(this.#parts.values(), async (part) => part.close?.(reason)));
+    // Last, because a part may be in the middle of sending to it.
+    this.plugin.close();
+  }
+
+  /** Closes a session that was deleted from the history. Any further Event would bring it back. */
+  delete(): Promise<void> {
+    this.#isDeleted = true;
+    return this.close('dropped');
+  }
+
+  /** The claim comes last, so that the first command finds every part ready. */
+  async #recover(): Promise<void> {
+    const { parts, claim, log } = this.#context;
+    const steps = [...parts.map((each) => () => this.part(each).recover?.()), () => claim(this)];
+    for (const step of steps) {
+      if (this.#isClosed) return;
+      try {
+        await step();
+      } catch (error) {
+        log.warn({ err: error, agent: this.name.agent }, 'cannot fully recover a session');
+      }
+    }
+  }
+
+  #findTakers({ type }: AepEvent): readonly PartDefinition[] {
+    const { agent } = this.name;
+    return this.#context.parts.filter(({ commands }) => commands?.accepts(agent).includes(type));
   }
 }

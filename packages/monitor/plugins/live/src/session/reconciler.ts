@@ -5,28 +5,26 @@ import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
 import {
-  findRequestEnd,
   type HookAdapter,
   type HookRecord,
+  type Observation,
   type PlaceOptions,
-  promptEvent,
   type Signal,
 } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import { createObserver } from '@aepkit/agents/observe';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
-import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
 import type { Log, State, StateStore } from '@aepkit/plugin';
-import { backgroundTimers, BoundedMap, coalesced, delay, ownString } from '@aepkit/utils';
+import { backgroundTimers, coalesced, delay, ownString } from '@aepkit/utils';
 
 import { reopenIfAnswerIsLost } from '../approvals/held-requests.js';
 import type { ReadCall } from '../hooks/read-payload.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
-import { type AgentSources, isStart, LiveSession } from './live-session.js';
+import type { LiveSession } from './live-session.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
-import type { GaugeListener, LiveSessionInfo, LiveSessions } from './services.js';
-import { type SessionName, toSessionKey } from './session-name.js';
+import type { Sessions } from './sessions.js';
 import {
   storeBranch,
   storeMissedCalls,
@@ -34,17 +32,17 @@ import {
   storeUnreported,
   type TranscriptDeps,
 } from './store-steps.js';
+import { type AgentSources, isStart, Tracker } from './tracker.js';
 
 /** Poll interval for each session, in milliseconds. */
 const POLL_INTERVAL_MS = 500;
-/** Maximum number of sessions that are followed. The one with the oldest hook call gives way. */
-const MAX_SESSIONS = 256;
 const MAX_PATH_LENGTH = 4096;
 /** A hook call that is younger than this, in milliseconds, is about the present. */
 const FRESH_CALL_MS = 2000;
 
 /** Dependencies of a {@link Reconciler}. */
 export interface ReconcilerDeps extends TranscriptDeps {
+  readonly sessions: Sessions;
   readonly agents: readonly Agent[];
   /** The adapters that take hook calls, by name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
@@ -53,14 +51,11 @@ export interface ReconcilerDeps extends TranscriptDeps {
 }
 
 /** Makes the stored state of live sessions follow their agents. It does nothing before `load`. */
-export class Reconciler implements LiveSessions {
+export class Reconciler {
   readonly #deps: ReconcilerDeps;
   readonly #sources = new Map<string, AgentSources>();
-  readonly #sessions = new BoundedMap<LiveSession>(MAX_SESSIONS);
-  /** By agent: the session with the latest turn. */
-  readonly #latest = new Map<string, LiveSession>();
-  readonly #polls = new Map<LiveSession, Promise<void>>();
-  readonly #gaugeListeners: GaugeListener[] = [];
+  /** By agent: the signals that have worked in the session with its latest turn. */
+  readonly #signals = new Map<string, ReadonlySet<Signal>>();
   readonly #closing = new AbortController();
   readonly #save = coalesced(() => this.#writeSessions());
   #state: State<SavedSessions> | undefined;
@@ -71,16 +66,20 @@ export class Reconciler implements LiveSessions {
     this.#deps = deps;
   }
 
-  /** Takes over the sessions of the previous collector. Call it before the first hook call. */
+  /** Opens the sessions that the previous collector saved. Call it before the first hook call. */
   async load(): Promise<void> {
     for (const agent of this.#deps.agents) {
       const name = agent.adapter.agent;
       const format = await TRANSCRIPT_FORMATS.get(name)?.();
       const followed = format?.lacksIds === true ? undefined : format;
-      this.#sources.set(name, { observer: createObserver(agent), format: followed });
+      const findAdapter = (): HookAdapter | undefined => this.#deps.adapters.get(name);
+      this.#sources.set(name, { observer: createObserver(agent), format: followed, findAdapter });
     }
     this.#state = await this.#deps.state.open(SAVED_SESSIONS);
-    this.#state.onForget((name) => this.#forget(name));
+    this.#state.onForget((name) => {
+      this.#deps.sessions.forget(name);
+      this.#savedText = '';
+    });
     const { host, savedAt, sessions } = this.#state.value ?? { sessions: [] };
     if (host !== hostname()) return;
     this.#savedText = JSON.stringify(sessions);
@@ -99,44 +98,42 @@ export class Reconciler implements LiveSessions {
 
   /** Polls each session once, unless a poll of it is still in flight. Never rejects. */
   async pollAll(): Promise<void> {
-    const sessions = [...this.#sessions.values()].filter((live) => !this.#polls.has(live));
-    if (sessions.length === 0) return;
-    // Hook calls that wait on disk are older than what is seen now.
-    const flushed = this.#deps.flushSpools();
-    const polls = sessions.map((live) => {
-      const poll = flushed.then(() => this.#poll(live)).finally(() => this.#polls.delete(live));
-      this.#polls.set(live, poll);
-      return poll;
+    let flushed: Promise<void> | undefined;
+    const polls = this.#deps.sessions.all().flatMap((session) => {
+      const { tracker } = session;
+      if (tracker === undefined || tracker.polling !== undefined) return [];
+      // Hook calls that wait on disk are older than what is seen now.
+      flushed ??= this.#deps.flushSpools();
+      tracker.polling = flushed
+        .then(() => this.#poll(session, tracker))
+        .finally(() => (tracker.polling = undefined));
+      return [tracker.polling];
     });
+    if (polls.length === 0) return;
     await Promise.all(polls);
     if (!this.#closing.signal.aborted) await this.#save();
-  }
-
-  /** Notes the commands of a hook call that is about to be stored, for readers of its Events. */
-  noteCommands(record: HookRecord): void {
-    const digests = this.#sessions.get(toSessionKey(record))?.commandDigests;
-    for (const { tool: { call, command } = {} } of record.events) {
-      if (call !== undefined && command !== undefined) digests?.set(call, command);
-    }
   }
 
   /** Follows the session of a hook call that was stored. */
   hookCalled(record: HookRecord): void {
     const { agent, session, ceiling, ceilings, events } = record;
-    const live =
-      this.#sessions.touch(toSessionKey(record)) ??
+    const { tracker: known, plugin } = this.#deps.sessions.open(record, { isOwn: true });
+    const tracker =
+      known ??
       this.#follow({ agent, session, levels: { ceiling, ceilings }, isAgentProcess: false });
-    if (live === undefined) return;
+    if (tracker === undefined) return;
 
-    live.hookCalled(record);
-    if (events.some(({ type }) => type === 'run.started')) this.#latest.set(agent, live);
+    tracker.hookCalled(record);
+    if (tracker.hasEnded) plugin.release();
+    if (events.some(({ type }) => type === 'run.started'))
+      this.#signals.set(agent, tracker.signals);
     const start = events.find(({ type }) => type === 'session.started');
-    if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(live);
+    if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 
   /** Notes the paths of a hook call that was stored. */
   setPaths(record: HookRecord, paths: Pick<ReadCall, 'transcript' | 'folder'>): void {
-    const saved = this.#sessions.get(toSessionKey(record))?.saved;
+    const saved = this.#deps.sessions.get(record)?.tracker?.saved;
     if (saved === undefined) return;
     // A call of the agent can move it, as into a worktree. A subagent has paths of its own.
     const isOwn = isStart(record) || (endsOwnCall(record) && namesSession(paths, record));
@@ -149,76 +146,28 @@ export class Reconciler implements LiveSessions {
   /** Returns whether a hook call should say which process has made it. That has a cost. */
   needsProcess(record: HookRecord): boolean {
     return (
-      isStart(record) || this.#sessions.get(toSessionKey(record))?.saved.isAgentProcess !== true
+      isStart(record) || this.#deps.sessions.get(record)?.tracker?.saved.isAgentProcess !== true
     );
   }
 
   /** Returns what the sources of a session add to a hook call that is about to be stored. */
   consultSources(record: HookRecord): PlaceOptions {
-    const live = this.#sessions.get(toSessionKey(record));
-    if (live === undefined || live.hasEnded) return {};
+    const tracker = this.#deps.sessions.get(record)?.tracker;
+    if (tracker === undefined || tracker.hasEnded) return {};
     const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
     const endsRun = ['run.finished', 'run.failed', 'run.cancelled'].some(has);
     // The commands of now say nothing about a call that has waited in a spool.
     const isFresh = Date.now() - record.time < FRESH_CALL_MS;
-    const isNewProcess = record.process !== undefined && record.process !== live.saved.process;
+    const wantsCommands = has('run.cancelled') && isFresh;
+    let observation: Observation | undefined;
+    const observe = (): Observation => (observation ??= tracker.observe(wantsCommands));
+    const isNewProcess = record.process !== undefined && record.process !== tracker.process;
     return {
-      isRestarted: has('session.started') && isNewProcess && live.observe().state === 'gone',
-      isObserved: endsRun && live.observe().state !== 'unknown',
-      readsQueue: has('run.started') && live.readsQueue(),
-      commands: has('run.cancelled') && isFresh ? live.observe(true).commands : undefined,
+      isRestarted: has('session.started') && isNewProcess && observe().state === 'gone',
+      isObserved: endsRun && observe().state !== 'unknown',
+      readsQueue: has('run.started') && tracker.readsQueue(observe),
+      commands: wantsCommands ? observe().commands : undefined,
     };
-  }
-
-  /** Looks at the agent now. Returns false only if it certainly takes no answer to a request. */
-  mayStillWait({ agent, session = '', time, data }: AepEvent): boolean {
-    const live = this.#sessions.get(toSessionKey({ agent, session }));
-    if (live === undefined) return true;
-    const isHeldBack = data === undefined || data.expires_at !== undefined;
-    return findRequestEnd(live.observe(), { askedAt: timeMs(time), isHeldBack }) === undefined;
-  }
-
-  /** Looks at the agent now. Returns true only if its terminal certainly shows a dialog. */
-  showsDialog({ agent, session = '' }: AepEvent): boolean {
-    return this.#sessions.get(toSessionKey({ agent, session }))?.observe().state === 'waiting';
-  }
-
-  /** Looks at the agent now. Returns true if it has gone, or no longer has its usual status. */
-  mayBeExiting({ agent, session = '' }: AepEvent): boolean {
-    const live = this.#sessions.get(toSessionKey({ agent, session }));
-    if (live === undefined) return false;
-    const { state } = live.observe();
-    return state === 'gone' || (state === 'unknown' && live.signals.has('status'));
-  }
-
-  find(name: SessionName): LiveSessionInfo | undefined {
-    const live = this.#sessions.get(toSessionKey(name));
-    if (live === undefined || live.hasEnded) return undefined;
-    const { process, levels } = live.saved;
-    const lowerPrompt = (prompt: string): string | undefined => {
-      const payload = { session_id: name.session, hook_event_name: 'Prompt' };
-      const events = [promptEvent(prompt)];
-      const record = this.#deps.adapters.get(name.agent)?.read(payload, { ...levels, events });
-      return ownString(record?.events[0]?.data, 'prompt');
-    };
-    const allowsNumbers = levels.ceiling !== 'none';
-    return {
-      process,
-      allowsNumbers,
-      lowerPrompt,
-      observe: () => live.observe(),
-      findCommandDigest: (callId) => live.commandDigests.get(callId),
-    };
-  }
-
-  list(): readonly SessionName[] {
-    return [...this.#sessions.values()]
-      .filter(({ hasEnded }) => !hasEnded)
-      .map(({ saved: { agent, session } }) => ({ agent, session }));
-  }
-
-  onGauges(listener: GaugeListener): void {
-    this.#gaugeListeners.push(listener);
   }
 
   /** Returns which signals of an agent have worked in its latest session. */
@@ -228,97 +177,93 @@ export class Reconciler implements LiveSessions {
     // Commands are looked at only during a request, and need no more than the process.
     const others = (['status', 'transcript'] as const).filter((signal) => signal in declared);
     const signals: readonly Signal[] = ['process', ...others];
-    const working = this.#latest.get(name)?.signals;
+    const working = this.#signals.get(name);
     return signals.map((signal) => ({ signal, works: working?.has(signal) ?? null }));
   }
 
   /** Settles when nothing is read or stored any more. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await Promise.all(this.#polls.values());
+    await Promise.all(this.#trackers().flatMap(({ polling }) => polling ?? []));
     await this.#save();
   }
 
-  #follow(saved: SavedSession, readUntil = 0): LiveSession | undefined {
-    const sources = this.#sources.get(saved.agent);
-    if (sources === undefined) return undefined;
-    const live = new LiveSession(saved, sources, readUntil);
-    this.#sessions.set(toSessionKey(saved), live);
-    return live;
+  #trackers(): readonly Tracker[] {
+    return this.#deps.sessions.all().flatMap(({ tracker }) => tracker ?? []);
   }
 
-  /** Stops following a deleted session until its next hook call. */
-  #forget(name: SessionName): void {
-    this.#sessions.get(toSessionKey(name))?.end();
-    this.#sessions.delete(toSessionKey(name));
-    this.#savedText = '';
+  #follow(saved: SavedSession, readUntil = 0): Tracker | undefined {
+    const sources = this.#sources.get(saved.agent);
+    if (sources === undefined) return undefined;
+    const session = this.#deps.sessions.open(saved, { isOwn: true });
+    session.tracker = new Tracker(saved, sources, readUntil);
+    return session.tracker;
   }
 
   /**
    * An agent can start a session in place of another one without ending that. If its process has
    * several, as a shared server does, nothing says which one it was.
    */
-  #replaceCleared(successor: LiveSession): void {
+  #replaceCleared(successor: Tracker): void {
     const { process } = successor.saved;
     if (process === undefined) return;
-    const [only, ...more] = [...this.#sessions.values()].filter(
-      (live) => live !== successor && !live.hasEnded && live.saved.process === process,
+    const [only, ...more] = this.#trackers().filter(
+      (tracker) => tracker !== successor && !tracker.hasEnded && tracker.saved.process === process,
     );
     if (only !== undefined && more.length === 0 && !this.#isWorking(only)) only.replace();
   }
 
-  #isWorking({ saved: { agent, session } }: LiveSession): boolean {
+  #isWorking({ saved: { agent, session } }: Tracker): boolean {
     return this.#deps.adapters.get(agent)?.runStartedAt(session) !== undefined;
   }
 
-  async #poll(live: LiveSession): Promise<void> {
+  async #poll(session: LiveSession, tracker: Tracker): Promise<void> {
     if (this.#closing.signal.aborted) return;
     // The transcript comes first: it may say how the turn of an agent that is gone has ended.
     const errors: unknown[] = [];
-    await this.#readTranscript(live).catch((error: unknown) => errors.push(error));
-    this.#reportGauges(live);
-    await this.#readBranch(live).catch((error: unknown) => errors.push(error));
-    await this.#deps.hookIngest
-      .add(live.saved, (adapter) => this.#reconcile(live, adapter), FROM_TRANSCRIPTS)
+    await this.#readTranscript(tracker).catch((error: unknown) => errors.push(error));
+    this.#reportGauges(tracker);
+    await this.#readBranch(tracker).catch((error: unknown) => errors.push(error));
+    await session
+      .store((adapter) => this.#reconcile(tracker, adapter), FROM_TRANSCRIPTS)
       .then((stored) => {
-        if (stored.some(({ event }) => event.type.endsWith('session.ended'))) live.end();
+        if (stored.some(({ event }) => event.type.endsWith('session.ended'))) tracker.end();
       })
       .catch((error: unknown) => errors.push(error));
 
     const [err] = errors;
-    if (errors.length > 0 && !live.isFailing) {
-      this.#deps.log.warn({ err, agent: live.saved.agent }, 'cannot follow a session');
+    if (errors.length > 0 && !tracker.isFailing) {
+      this.#deps.log.warn({ err, agent: tracker.saved.agent }, 'cannot follow a session');
     }
-    live.isFailing = errors.length > 0;
-    if (live.isOver) this.#sessions.delete(toSessionKey(live.saved));
+    tracker.isFailing = errors.length > 0;
+    if (tracker.isOver) session.tracker = undefined;
   }
 
-  async #readTranscript(live: LiveSession): Promise<void> {
-    const { saved, transcript } = live;
+  async #readTranscript(tracker: Tracker): Promise<void> {
+    const { saved, transcript } = tracker;
     if (transcript === undefined) return;
-    if ((await live.resumeIfRewound()) && (await this.#isStored(live))) {
+    if ((await tracker.resumeIfRewound()) && (await this.#isStored(tracker))) {
       await storeResume(this.#deps, saved);
     }
-    const isWorking = this.#isWorking(live);
-    if (isWorking || live.expectsLines) await transcript.open(saved.session, saved.transcript);
+    const isWorking = this.#isWorking(tracker);
+    if (isWorking || tracker.expectsLines) await transcript.open(saved.session, saved.transcript);
 
-    const showsDialog = (): boolean => live.observe().state === 'waiting';
+    const showsDialog = (): boolean => tracker.observe().state === 'waiting';
     for await (const { steps, missedCalls } of transcript.readOn(isWorking, showsDialog)) {
       await storeMissedCalls(this.#deps, saved, missedCalls);
       await storeUnreported(this.#deps, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
-    if (transcript.isUnderstood) live.signals.add('transcript');
-    else live.signals.delete('transcript');
+    if (transcript.isUnderstood) tracker.signals.add('transcript');
+    else tracker.signals.delete('transcript');
   }
 
-  #reportGauges({ saved, transcript }: LiveSession): void {
+  #reportGauges({ saved, transcript, allowsNumbers }: Tracker): void {
     const gauges = transcript?.takeGauges();
-    if (gauges === undefined || saved.levels.ceiling === 'none') return;
-    for (const listener of this.#gaugeListeners) listener(saved, gauges);
+    if (gauges !== undefined && allowsNumbers) this.#deps.sessions.reportGauges(saved, gauges);
   }
 
-  async #readBranch({ saved, branch, hasEnded }: LiveSession): Promise<void> {
+  async #readBranch({ saved, branch, hasEnded }: Tracker): Promise<void> {
     const changed = hasEnded ? undefined : await branch.findChange(saved.folder);
     if (changed !== undefined) await storeBranch(this.#deps, saved, changed);
   }
@@ -326,34 +271,34 @@ export class Reconciler implements LiveSessions {
   /**
    * Runs between the hook calls of the session, so that none comes between the poll and its Events.
    */
-  async #reconcile(live: LiveSession, adapter: HookAdapter): Promise<readonly WireEvent[]> {
-    if (live.hasEnded) return [];
-    const { session, levels } = live.saved;
-    const { name, ...observation } = live.observe(adapter.requests(session).length > 0);
-    const newName = name === live.name ? undefined : name;
+  async #reconcile(tracker: Tracker, adapter: HookAdapter): Promise<readonly WireEvent[]> {
+    if (tracker.hasEnded) return [];
+    const { session, levels } = tracker.saved;
+    const { name, ...observation } = tracker.observe(adapter.requests(session).length > 0);
+    const newName = name === tracker.name ? undefined : name;
     const isGone = observation.state === 'gone';
 
     // These two Events would bring back a session that a person has deleted.
-    if ((isGone || newName !== undefined) && !(await this.#isStored(live))) {
-      live.end();
+    if ((isGone || newName !== undefined) && !(await this.#isStored(tracker))) {
+      tracker.end();
       return [];
     }
-    live.name = name;
+    tracker.name = name;
     const events = adapter.reconcile(session, { ...observation, name: newName }, levels);
-    if (isGone && events.length === 0) live.end();
+    if (isGone && events.length === 0) tracker.end();
     if (events.length > 0) return events;
     return reopenIfAnswerIsLost(this.#deps.history, adapter, { ...observation, session });
   }
 
-  async #isStored({ saved: { agent, session } }: LiveSession): Promise<boolean> {
+  async #isStored({ saved: { agent, session } }: Tracker): Promise<boolean> {
     const summaries = await this.#deps.history.sessions({ session });
     return summaries.some((summary) => summary.agent === agent);
   }
 
   /** Saves the sessions if they have changed, and at the end for the time. Never rejects. */
   async #writeSessions(): Promise<void> {
-    const sessions = [...this.#sessions.values()]
-      .filter((live) => !live.hasEnded && live.hasSource)
+    const sessions = this.#trackers()
+      .filter((tracker) => !tracker.hasEnded && tracker.hasSource)
       .map(({ saved }) => saved);
     const text = JSON.stringify(sessions);
     const isLast = this.#closing.signal.aborted && sessions.length > 0;

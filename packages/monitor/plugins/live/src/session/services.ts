@@ -1,10 +1,7 @@
 // Services that tell other plugins about the agents on this machine.
-import type { Gauges, HookAdapter, Observation } from '@aepkit/adapter-kit';
-import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import type { Gauges, Observation } from '@aepkit/adapter-kit';
 import { defineService, type RouteHandler } from '@aepkit/plugin';
 
-import type { PauseController } from '../steering/pause-points.js';
-import type { CommandHandler } from './control-targets.js';
 import type { SessionName } from './session-name.js';
 
 /** A session of the owner that the collector follows. */
@@ -43,40 +40,3 @@ export const LIVE_SESSIONS = defineService<LiveSessions>('@aepkit/plugin-live/li
 export const HOOK_SOCKET = defineService<
   ((path: string, handle: RouteHandler) => void) | undefined
 >('@aepkit/plugin-live/socket');
-
-/** The plugins that run inside the agents of the owner. */
-export interface AgentPlugins {
-  /** Returns whether the plugin of a session takes messages now, also between turns. */
-  isListening(name: SessionName): boolean;
-  /**
-   * Sends a message to `onMessage` of the plugin, at most once. Returns whether it was written.
-   * Only later hook calls show its effect. Never rejects.
-   */
-  send(name: SessionName, message: JsonObject & { readonly type: string }): Promise<boolean>;
-}
-
-/** See {@link AgentPlugins}. */
-export const AGENT_PLUGINS = defineService<AgentPlugins>('@aepkit/plugin-live/agent-plugins');
-
-/** Lets a plugin take commands for the sessions of hooks (AEP-0004), and hold their agents. */
-export interface HookControl {
-  /** Call it in `setup`. */
-  addCommandHandler(handler: CommandHandler): void;
-  /** Call it in `setup`. There is only one controller. */
-  setPauseController(pauseController: PauseController): void;
-  /**
-   * Tells hook commands whether any pause point is armed, for when the collector responds too late.
-   */
-  markArmed(isAnyArmed: boolean): void;
-  /**
-   * Stores Events at the next positions of a session, all or none. `create` runs between its hook
-   * calls. Rejects with errors of the hub.
-   */
-  addEvents(
-    name: SessionName,
-    create: (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>,
-  ): Promise<unknown>;
-}
-
-/** See {@link HookControl}. Undefined if collectors share a database. */
-export const HOOK_CONTROL = defineService<HookControl | undefined>('@aepkit/plugin-live/control');

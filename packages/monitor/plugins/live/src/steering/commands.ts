@@ -3,13 +3,11 @@ import { type Agent, findAbilities } from '@aepkit/agents';
 import { checkAnswer, RESPOND } from '@aepkit/client/control';
 
 import {
-  type CommandHandler,
   type CommandVerdict,
+  type PartCommands,
   type ReceivedCommand,
   rejectCommand,
-  type SessionName,
-} from '../hooks/index.js';
-import type { Channels } from './channels.js';
+} from '../session/part.js';
 import type { Cause } from './steered-turn.js';
 import type { Steerer } from './steerer.js';
 
@@ -20,58 +18,14 @@ export const COMMAND_TYPES = {
   resume: 'control.resume',
 } as const;
 
-/** Dependencies of {@link createCommandHandler}. */
-export interface CommandDeps {
-  readonly agents: ReadonlyMap<string, Agent>;
-  readonly steerer: Steerer;
-  readonly channels: Channels;
-}
-
 /** A command for a session with an open turn. */
 interface TurnCommand extends ReceivedCommand {
-  readonly name: SessionName;
   readonly run: string;
   readonly cause: Cause;
 }
 
-/** Creates the handler of cancel, pause and resume, and of the answer to a pause that asks. */
-export function createCommandHandler({ agents, steerer, channels }: CommandDeps): CommandHandler {
-  const cancel = async (received: TurnCommand) => {
-    const { name, run, cause } = received;
-    const channel = await channels.findStop(name);
-    if (channel === undefined) {
-      return rejectCommand(received, 'unsupported', 'only its own terminal can stop this session');
-    }
-    return accept(received, () => steerer.stop(name, run, channel, cause));
-  };
-
-  const pause = (received: TurnCommand): CommandVerdict => {
-    const { name, run, cause } = received;
-    if (!channels.canPause(name)) {
-      return rejectCommand(received, 'unsupported', 'this session cannot wait for a person');
-    }
-    return accept(received, () => steerer.pause(name, run, cause));
-  };
-
-  const answer = async (received: TurnCommand) => {
-    const { command, name, run, cause } = received;
-    // Look at the turn after the wait: its time may run out meanwhile.
-    const channel = await channels.findStop(name);
-    if (steerer.find(name)?.phase !== 'paused') {
-      return rejectCommand(received, 'invalid', 'the agent no longer asks this');
-    }
-    const options = ['go-on', 'stop', 'deny-call'].map((id) => ({ id, label: id }));
-    const checked = checkAnswer({ data: { kind: 'other', options } }, command.data?.answer);
-    const option = checked.type === 'invalid' ? undefined : checked.answer.option;
-    if (option === undefined) {
-      return rejectCommand(received, 'invalid', 'choose one of the options of the question');
-    }
-    if (option === 'go-on') return accept(received, () => steerer.resume(name, run, cause));
-    // If the stop channel has gone away since the question, denying the call is all that is left.
-    const chosen = option === 'stop' ? channel : undefined;
-    return accept(received, () => steerer.stop(name, run, chosen, cause));
-  };
-
+/** Takes cancel, pause and resume, and the answer to a pause that asks. */
+export function steeringCommands(agents: ReadonlyMap<string, Agent>): PartCommands<Steerer> {
   return {
     accepts(name) {
       const agent = agents.get(name);
@@ -81,28 +35,62 @@ export function createCommandHandler({ agents, steerer, channels }: CommandDeps)
         ...(pauses ? [COMMAND_TYPES.pause, COMMAND_TYPES.resume, RESPOND] : []),
       ];
     },
-
-    decide(received) {
-      const { command, adapter } = received;
-      const name = { agent: adapter.agent, session: command.session ?? '' };
-      const request = steerer.find(name)?.request;
-      if (command.type === RESPOND && (request === undefined || command.subject !== request)) {
-        return undefined;
-      }
-
-      const run = adapter.openRun(name.session);
-      if (run === undefined) return rejectCommand(received, 'refused', 'the agent is not working');
-      if (!isForRun(received, run)) {
-        return rejectCommand(received, 'invalid', 'the command does not name the open turn');
-      }
-      const cause = { id: command.id, by: command.agent };
-      const forTurn = { ...received, name, run, cause };
-      if (command.type === RESPOND) return answer(forTurn);
-      if (command.type === COMMAND_TYPES.stop) return cancel(forTurn);
-      if (command.type === COMMAND_TYPES.pause) return pause(forTurn);
-      return accept(received, () => steerer.resume(name, run, cause));
-    },
+    decide,
   };
+}
+
+function decide(steerer: Steerer, received: ReceivedCommand) {
+  const { command, adapter } = received;
+  const request = steerer.turn?.request;
+  if (command.type === RESPOND && (request === undefined || command.subject !== request)) {
+    return undefined;
+  }
+
+  const run = adapter.openRun(command.session ?? '');
+  if (run === undefined) return rejectCommand(received, 'refused', 'the agent is not working');
+  if (!isForRun(received, run)) {
+    return rejectCommand(received, 'invalid', 'the command does not name the open turn');
+  }
+  const cause = { id: command.id, by: command.agent };
+  const forTurn = { ...received, run, cause };
+  if (command.type === RESPOND) return answer(steerer, forTurn);
+  if (command.type === COMMAND_TYPES.stop) return cancel(steerer, forTurn);
+  if (command.type === COMMAND_TYPES.pause) return pause(steerer, forTurn);
+  return accept(received, () => steerer.resume(run, cause));
+}
+
+async function cancel(steerer: Steerer, received: TurnCommand): Promise<CommandVerdict> {
+  const channel = await steerer.channels.findStop();
+  if (channel === undefined) {
+    return rejectCommand(received, 'unsupported', 'only its own terminal can stop this session');
+  }
+  return accept(received, () => steerer.stop(received.run, channel, received.cause));
+}
+
+function pause(steerer: Steerer, received: TurnCommand): CommandVerdict {
+  if (!steerer.channels.canPause()) {
+    return rejectCommand(received, 'unsupported', 'this session cannot wait for a person');
+  }
+  return accept(received, () => steerer.pause(received.run, received.cause));
+}
+
+async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandVerdict> {
+  const { command, run, cause } = received;
+  // Look at the turn after the wait: its time may run out meanwhile.
+  const channel = await steerer.channels.findStop();
+  if (steerer.turn?.phase !== 'paused') {
+    return rejectCommand(received, 'invalid', 'the agent no longer asks this');
+  }
+  const options = ['go-on', 'stop', 'deny-call'].map((id) => ({ id, label: id }));
+  const checked = checkAnswer({ data: { kind: 'other', options } }, command.data?.answer);
+  const option = checked.type === 'invalid' ? undefined : checked.answer.option;
+  if (option === undefined) {
+    return rejectCommand(received, 'invalid', 'choose one of the options of the question');
+  }
+  if (option === 'go-on') return accept(received, () => steerer.resume(run, cause));
+  // If the stop channel has gone away since the question, denying the call is all that is left.
+  const chosen = option === 'stop' ? channel : undefined;
+  return accept(received, () => steerer.stop(run, chosen, cause));
 }
 
 /** A late command must not hit the next turn. No hook can end a session, so that means its turn. */

@@ -1,16 +1,14 @@
 // To follow a stop, start in `commands.ts`.
-import type { Principal } from '@aepkit/access';
 import { AGENTS } from '@aepkit/agents';
-import { callbackSink } from '@aepkit/hub';
 import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
-import { AGENT_PLUGINS, HOOK_CONTROL, LIVE_SESSIONS, type SessionName } from '../hooks/index.js';
+import type { SessionName } from '../session/session-name.js';
+import { SESSIONS } from '../session/sessions.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { Channels } from './channels.js';
-import { createCommandHandler } from './commands.js';
-import { reportRelease } from './recover.js';
+import { steeringCommands } from './commands.js';
 import { commandRoutes } from './routes.js';
 import type { PauseQuestion } from './steered-turn.js';
 import { Steerer } from './steerer.js';
@@ -28,14 +26,8 @@ export interface Pauses {
   ask(name: SessionName, run: string, question: PauseQuestion): void;
 }
 
-/** See {@link Pauses}. Undefined if collectors share a database. */
-export const PAUSES = defineService<Pauses | undefined>('@aepkit/plugin-live/pauses');
-
-const PRINCIPAL: Principal = {
-  name: 'steering',
-  scopes: new Set(['observe']),
-  authenticated: true,
-};
+/** See {@link Pauses}. Collectors that share a database can't ask. */
+export const PAUSES = defineService<Pauses>('@aepkit/plugin-live/pauses');
 
 /**
  * Takes `control.cancel`, `control.pause` and `control.resume` for the agents of the owner, and
@@ -43,54 +35,32 @@ const PRINCIPAL: Principal = {
  */
 export const steeringPlugin = definePlugin({
   name: 'steering',
-  needs: {
-    api: API,
-    history: HISTORY,
-    control: HOOK_CONTROL,
-    live: LIVE_SESSIONS,
-    plugins: AGENT_PLUGINS,
-    findTerminal: FIND_TERMINAL,
-  },
+  needs: { api: API, history: HISTORY, sessions: SESSIONS, findTerminal: FIND_TERMINAL },
   provides: [PAUSES],
-  async setup(host, _values, { api, history, control, live, plugins, findTerminal }) {
+  async setup(host, _values, { api, history, sessions, findTerminal }) {
     const { id: instance, hub, log } = host;
     const loaded = await Promise.all([...AGENTS.values()].map((load) => load()));
     const agents = new Map(loaded.map((agent) => [agent.adapter.agent, agent]));
-    const channels = new Channels({ agents, live, plugins, findTerminal });
-    commandRoutes(api, { history, hub, instance, channels });
-    if (control === undefined) {
-      host.provide(PAUSES, undefined);
-      return undefined;
-    }
+    const steering = sessions.addPart({
+      create(session) {
+        const agent = agents.get(session.name.agent);
+        const channels = new Channels({ agent, session, findTerminal });
+        return new Steerer(session, { channels, history, log });
+      },
+      commands: steeringCommands(agents),
+    });
+    const find = (name: SessionName): Steerer | undefined => sessions.get(name)?.part(steering);
+    commandRoutes(api, { history, hub, instance, findChannels: (name) => find(name)?.channels });
 
-    const steerer = new Steerer({ control, live, channels, log });
-    control.setPauseController(steerer);
-    control.addCommandHandler(createCommandHandler({ agents, steerer, channels }));
-    const canAsk = (name: SessionName): boolean =>
-      steerer.find(name) === undefined && channels.canPause(name);
+    const canAsk = (name: SessionName): boolean => {
+      const steerer = find(name);
+      return steerer?.isBusy === false && steerer.channels.canPause();
+    };
     host.provide(PAUSES, {
       canAsk,
       ask(name, run, question) {
-        if (canAsk(name)) steerer.pause(name, run, undefined, question);
+        if (canAsk(name)) find(name)?.pause(run, undefined, question);
       },
     });
-
-    const sink = callbackSink((event) => steerer.noteEnd(event));
-    const connection = hub.connect({ sink, principal: PRINCIPAL, positions: false });
-    const type = ['run.finished', 'run.failed', 'run.cancelled'];
-    connection.subscribe({ id: 'ends', filter: { value: { type } } });
-
-    return {
-      async start() {
-        const left = live.list().filter((name) => steerer.find(name) === undefined);
-        await Promise.all(left.map((name) => reportRelease(name, history, control))).catch(
-          (error: unknown) => log.warn({ err: error }, 'cannot store that paused agents continue'),
-        );
-      },
-      async stop() {
-        connection.close();
-        await steerer.close();
-      },
-    };
   },
 });

@@ -14,26 +14,19 @@ export interface PausePointId extends SessionName {
 }
 
 /** An agent that has come to an armed pause point. */
-export interface PausePointArrival extends PausePointId {
+export interface PausePointArrival extends Pick<PausePointId, 'hook'> {
   /** How long it may wait, in milliseconds. 0 if no person attends it. */
   readonly waitMs: number;
   /** Aborts when it no longer waits. */
   readonly signal: AbortSignal;
 }
 
-/** Decides whether agents pass their pause points. */
-export interface PauseController {
-  /** Called for each hook call of the owner, so it has to be quick. */
-  isArmed(place: PausePointId): boolean;
+/** Decides whether the agent of a session passes its pause points. */
+export interface PausePoints {
+  isArmed(hook: string): boolean;
   /** Returns the verdict, within `waitMs`. Never rejects. */
   arrive(arrival: PausePointArrival): Promise<PauseResponse>;
 }
-
-/** The {@link PauseController} of a collector that steers no agent. */
-export const NEVER_PAUSE: PauseController = {
-  isArmed: () => false,
-  arrive: () => Promise.resolve({ verdict: 'go' }),
-};
 
 /** Creates or removes the file that says that a pause point is armed. Never throws. */
 export function markArmed(folders: readonly string[], isAnyArmed: boolean): void {

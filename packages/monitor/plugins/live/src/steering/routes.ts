@@ -10,6 +10,7 @@ import { callbackSink, type Hub } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';
 import { sendCommand } from '@aepkit/plugin-core';
 
+import type { SessionName } from '../session/session-name.js';
 import type { Channels } from './channels.js';
 import { COMMAND_TYPES } from './commands.js';
 
@@ -19,7 +20,7 @@ export interface RouteDeps {
   readonly hub: Hub;
   /** Identity of this collector. */
   readonly instance: string;
-  readonly channels: Channels;
+  readonly findChannels: (name: SessionName) => Channels | undefined;
 }
 
 /** Adds the routes at `/api/sessions/{sessionId}/commands`. */
@@ -63,7 +64,7 @@ async function findSession(history: HistoryReader, sessionId: number, caller: Pr
 async function findAbilities(
   { agent, session, sender }: SessionSummary,
   principal: Principal,
-  { hub, instance, channels }: RouteDeps,
+  { hub, instance, findChannels }: RouteDeps,
 ): Promise<Abilities> {
   // Only a caller who can send commands makes the collector look at terminals and servers.
   if (!principal.scopes.has('control')) return { stop: null, pause: false };
@@ -73,8 +74,9 @@ async function findAbilities(
 
   // For hooks, the roster has what the agent allows. Less may be possible in this session.
   if (entry?.instance === instance && sender === OWNER) {
-    const name = { agent, session };
-    return { stop: (await channels.findStop(name))?.when ?? null, pause: channels.canPause(name) };
+    const channels = findChannels({ agent, session });
+    const stop = await channels?.findStop();
+    return { stop: stop?.when ?? null, pause: channels?.canPause() ?? false };
   }
   const accepts = entry?.instance === instance ? undefined : parseAccepts(entry);
   return {

@@ -4,7 +4,7 @@ import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-k
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import type { SessionName } from '../hooks/index.js';
+import type { SessionName } from '../session/session-name.js';
 
 /** Stored Events keep their original wording. The page and notifications label options by id. */
 const STORED_LABELS = { 'go-on': 'Go on', stop: 'Stop', 'deny-call': 'Deny this call' };

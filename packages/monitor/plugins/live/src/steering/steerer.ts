@@ -1,4 +1,4 @@
-// Moves turns through their phases:
+// Moves a turn through its phases:
 //
 //     working → pausing → paused → working
 //     any of these → cancelling → the end of the turn
@@ -6,22 +6,20 @@
 // The phases live in memory. So if the collector ends, every agent continues.
 import { addAbortListener } from 'node:events';
 
-import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
+import { OWNER } from '@aepkit/access';
+import { CONFIRM_WITHIN_MS, GUARDRAIL_SUBJECT, toOverview } from '@aepkit/activity';
 import type { HookAdapter, PausePoint, PauseVerdict } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
+import type { HistoryReader } from '@aepkit/history';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
-import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
+import { after, backgroundTimers } from '@aepkit/utils';
 
-import {
-  type HookControl,
-  type LiveSessions,
-  type PausePointArrival,
-  type PausePointId,
-  type SessionName,
-  toSessionKey,
-} from '../hooks/index.js';
+import type { CreateEvents } from '../hooks/ingest.js';
+import type { LiveSession } from '../session/live-session.js';
+import type { SessionPart } from '../session/part.js';
 import type { Channels, StopChannel } from './channels.js';
+import type { PausePointArrival, PausePoints } from './pause-points.js';
 import {
   type Cause,
   closeRequest,
@@ -33,8 +31,6 @@ import {
   type Waiter,
 } from './steered-turn.js';
 
-/** Maximum number of turns that are steered at a time. The oldest one continues. */
-const MAX_TURNS = 256;
 /** Maximum number of calls of one turn that wait. Further ones are denied. */
 const MAX_WAITERS = 64;
 /** A pause ends this long before its hook would, in milliseconds. That leaves time to stop. */
@@ -42,44 +38,49 @@ const STOP_MARGIN_MS = 15_000;
 /** Time in which an agent that has taken a stop can report the end itself, in milliseconds. */
 const OWN_END_MS = 1500;
 
-/** Dependencies of a {@link Steerer}. */
+const TURN_ENDS = new Set(['run.finished', 'run.failed', 'run.cancelled']);
+
 export interface SteererDeps {
-  readonly control: Pick<HookControl, 'addEvents' | 'markArmed'>;
-  readonly live: Pick<LiveSessions, 'find'>;
   readonly channels: Channels;
+  readonly history: Pick<HistoryReader, 'sessions'>;
   readonly log: Log;
 }
 
-/** Stops, pauses and resumes turns, and controls the pause points. No method throws or rejects. */
-export class Steerer {
+/** Stops, pauses and resumes the turns of one session. Only `recover` can fail. */
+export class Steerer implements SessionPart, PausePoints {
+  readonly channels: Channels;
+  readonly #session: LiveSession;
   readonly #deps: SteererDeps;
-  readonly #turns = new BoundedMap<SteeredTurn>(MAX_TURNS, {
-    onEvict: (turn) => void this.#finish(turn, 'go'),
-  });
-  #isArmed = false;
+  #turn: SteeredTurn | undefined;
 
-  constructor(deps: SteererDeps) {
+  constructor(session: LiveSession, deps: SteererDeps) {
+    this.channels = deps.channels;
+    this.#session = session;
     this.#deps = deps;
   }
 
-  /** Returns the turn of a session, if it is steered. */
-  find(name: SessionName): Readonly<SteeredTurn> | undefined {
-    return this.#turns.get(toSessionKey(name));
+  /** The turn that is asked to stop or pause. */
+  get turn(): Readonly<SteeredTurn> | undefined {
+    return this.#turn;
+  }
+
+  get isBusy(): boolean {
+    return this.#turn !== undefined;
   }
 
   /** Lets the agent wait before its next call. A turn that stops stays so. */
-  pause(name: SessionName, run: string, cause?: Cause, question?: PauseQuestion): void {
-    if (this.#isArmed) return;
-    const turn = this.#findOrAdd(name, run, question);
+  pause(run: string, cause?: Cause, question?: PauseQuestion): void {
+    if (this.#session.isClosed) return;
+    const turn = this.#steer(run, question);
     if (turn.phase === 'working') turn.phase = 'pausing';
     if (turn.phase !== 'cancelling') turn.cause = cause;
-    void this.#deps.channels.armPausePoint(name);
+    void this.channels.armPausePoint();
     void this.#report(turn);
   }
 
   /** Ends a pause. A turn that stops stays so. */
-  resume(name: SessionName, run: string, cause: Cause): void {
-    const turn = this.#findOrAdd(name, run);
+  resume(run: string, cause: Cause): void {
+    const turn = this.#steer(run);
     if (turn.phase === 'cancelling') return;
     turn.cause = cause;
     turn.answer = 'go-on';
@@ -88,8 +89,8 @@ export class Steerer {
   }
 
   /** Ends a turn. Without a channel, it denies the calls that wait, and the agent continues. */
-  stop(name: SessionName, run: string, channel: StopChannel | undefined, cause?: Cause): void {
-    const turn = this.#findOrAdd(name, run);
+  stop(run: string, channel: StopChannel | undefined, cause?: Cause): void {
+    const turn = this.#steer(run);
     turn.cause = cause;
     turn.answer ??= channel === undefined ? 'deny-call' : 'stop';
     if (channel === undefined) {
@@ -103,25 +104,24 @@ export class Steerer {
     if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, channel);
   }
 
-  /** Call it for each Event that ends a turn. */
-  noteEnd({ type, agent, session = '', run }: AepEvent): void {
-    const turn = this.#turns.get(toSessionKey({ agent, session }));
-    if (turn === undefined || turn.run !== run) return;
+  onEvent({ type, run }: AepEvent): void {
+    const turn = this.#turn;
+    if (turn === undefined || turn.run !== run || !TURN_ENDS.has(type)) return;
     // A subagent can outlive a turn that has finished. After Esc, the call must not start.
     const isStopped = type === 'run.cancelled' || turn.phase === 'cancelling';
     void this.#finish(turn, isStopped ? 'stop' : 'go');
   }
 
-  isArmed(place: PausePointId): boolean {
-    const turn = this.#turns.get(toSessionKey(place));
-    const pausePoint = turn && this.#deps.channels.findPausePoint(place);
-    return pausePoint !== undefined && (turn?.phase === 'cancelling' || pausePoint.pauses === true);
+  isArmed(hook: string): boolean {
+    const pausePoint = this.#turn && this.channels.findPausePoint(hook);
+    if (pausePoint === undefined) return false;
+    return this.#turn?.phase === 'cancelling' || pausePoint.pauses === true;
   }
 
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
-    const turn = this.#turns.get(toSessionKey(arrival));
-    const pausePoint = this.#deps.channels.findPausePoint(arrival);
-    if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival)) {
+    const turn = this.#turn;
+    const pausePoint = this.channels.findPausePoint(arrival.hook);
+    if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival.hook)) {
       return { verdict: 'go' };
     }
     const verdict =
@@ -131,20 +131,37 @@ export class Steerer {
     return { verdict, output: pausePoint.stop ?? pausePoint.deny };
   }
 
-  /** Lets all agents continue. Resolves when that is stored. */
-  async close(): Promise<void> {
-    this.#isArmed = true;
-    await Promise.all([...this.#turns.values()].map((turn) => this.#finish(turn, 'go')));
+  /**
+   * Reports that the agent continues, if a collector crashed while steering it. The hook that was
+   * waiting has ended with its connection.
+   */
+  async recover(): Promise<void> {
+    const { name } = this.#session;
+    const query = { session: name.session, senders: [OWNER] };
+    const summaries = await this.#deps.history.sessions(query);
+    const activity = summaries.find(({ agent }) => agent === name.agent)?.activity;
+    if (activity === undefined || toOverview(activity, Date.now()).phase === undefined) return;
+
+    await this.#session.store((adapter) => {
+      if (this.#turn !== undefined) return [];
+      const turn = createTurn(name, adapter.openRun(name.session) ?? '');
+      const requests = adapter.requests(name.session);
+      turn.request = requests.find(({ subject }) => subject === GUARDRAIL_SUBJECT)?.id;
+      return [...closeRequest(adapter, turn), ...reportPhase(adapter, turn)];
+    });
   }
 
-  #findOrAdd(name: SessionName, run: string, question?: PauseQuestion): SteeredTurn {
-    const known = this.#turns.get(toSessionKey(name));
-    if (known?.run === run) return known;
-    if (known !== undefined) void this.#finish(known, 'go');
-    const turn = createTurn(name, run, question);
-    this.#turns.set(toSessionKey(name), turn);
-    this.#deps.control.markArmed(true);
-    return turn;
+  /** Lets the agent continue. Resolves when that is stored. */
+  async close(): Promise<void> {
+    if (this.#turn !== undefined) await this.#finish(this.#turn, 'go');
+  }
+
+  #steer(run: string, question?: PauseQuestion): SteeredTurn {
+    if (this.#turn?.run === run) return this.#turn;
+    if (this.#turn !== undefined) void this.#finish(this.#turn, 'go');
+    this.#turn = createTurn(this.#session.name, run, question);
+    this.#session.pausePoints = this;
+    return this.#turn;
   }
 
   async #hold(
@@ -155,7 +172,7 @@ export class Steerer {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
       // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
       if (turn.phase === 'paused') return 'stop';
-      this.#deps.channels.markAsUnattended(arrival);
+      this.channels.markAsUnattended();
       void this.#finish(turn, 'go');
       return 'go';
     }
@@ -184,10 +201,10 @@ export class Steerer {
 
   /** Nobody has allowed the call that waits. So stop the turn, or at least deny that call. */
   async #expire(turn: SteeredTurn): Promise<void> {
-    const channel = await this.#deps.channels.findStop(turn.name);
+    const channel = await this.channels.findStop();
     if (turn.phase !== 'paused') return;
     turn.answer = 'timeout';
-    this.stop(turn.name, turn.run, channel);
+    this.stop(turn.run, channel);
   }
 
   async #interrupt(turn: SteeredTurn, channel: StopChannel): Promise<void> {
@@ -195,7 +212,7 @@ export class Steerer {
     turn.interruptedAt = Date.now();
     // If an output ends the turn, a key would come too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
-      await channels.armPausePoint(turn.name);
+      await channels.armPausePoint();
       const isOpen = (): boolean => turn.phase === 'cancelling';
       await channel.interrupt(turn.run, isOpen).catch((error: unknown) => {
         log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
@@ -211,17 +228,19 @@ export class Steerer {
   #assumeEnd({ name, run }: SteeredTurn): void {
     const observation = { state: 'idle', since: Date.now() } as const;
     after(backgroundTimers, OWN_END_MS, () => {
-      if (this.#isArmed || this.#deps.live.find(name)?.observe().state !== 'unknown') return;
-      void this.#store(name, (adapter) =>
+      const { isClosed, running } = this.#session;
+      if (isClosed || running?.observe().state !== 'unknown') return;
+      void this.#store((adapter) =>
         adapter.openRun(name.session) === run ? adapter.reconcile(name.session, observation) : [],
       );
     });
   }
 
   #finish(turn: SteeredTurn, verdict: PauseVerdict): Promise<void> {
-    const key = toSessionKey(turn.name);
-    if (this.#turns.get(key) === turn) this.#turns.delete(key);
-    if (this.#turns.size === 0) this.#deps.control.markArmed(false);
+    if (this.#turn === turn) {
+      this.#turn = undefined;
+      this.#session.pausePoints = undefined;
+    }
     turn.phase = 'working';
     turn.cancelTimer();
     release(turn, verdict);
@@ -230,9 +249,9 @@ export class Steerer {
 
   /** Stores the state that a turn has at the time of the commit. So the last Event is right. */
   #report(turn: SteeredTurn): Promise<void> {
-    return this.#store(turn.name, async (adapter: HookAdapter) => {
+    return this.#store(async (adapter: HookAdapter) => {
       const asks = turn.phase === 'paused' && turn.question !== undefined;
-      const canStop = asks && (await this.#deps.channels.findStop(turn.name)) !== undefined;
+      const canStop = asks && (await this.channels.findStop()) !== undefined;
       return [
         ...closeRequest(adapter, turn),
         ...reportPhase(adapter, turn),
@@ -241,8 +260,9 @@ export class Steerer {
     });
   }
 
-  async #store(name: SessionName, create: Parameters<HookControl['addEvents']>[1]): Promise<void> {
-    await this.#deps.control.addEvents(name, create).catch((error: unknown) => {
+  async #store(create: CreateEvents): Promise<void> {
+    const { name } = this.#session;
+    await this.#session.store(create).catch((error: unknown) => {
       this.#deps.log.error({ err: error, agent: name.agent }, 'cannot store the phase of a turn');
     });
   }

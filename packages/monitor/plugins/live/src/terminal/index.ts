@@ -7,7 +7,8 @@ import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { quoteWord } from '@aepkit/utils';
 
-import { LIVE_SESSIONS, type LiveSessions, type SessionName } from '../hooks/index.js';
+import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
+import type { SessionName } from '../session/session-name.js';
 import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
 
 export { sendKeystroke, acceptsKeystrokes } from './keystrokes.js';

@@ -17,16 +17,13 @@ import {
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, tempDir, tick } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import {
-  type Approvals,
-  type ApprovalsDeps,
-  createApprovals,
-  type PendingApproval,
-} from '../../src/approvals/approvals.js';
+import { Approvals, type ApprovalsDeps } from '../../src/approvals/approvals.js';
+import type { PendingApproval } from '../../src/approvals/holds.js';
 import { createHookIngest } from '../../src/hooks/ingest.js';
-import { ControlTargets } from '../../src/session/control-targets.js';
+import type { Sessions } from '../../src/session/sessions.js';
+import { createSessions } from '../fakes.js';
 
 const OWNER: Principal = {
   name: 'owner',
@@ -54,6 +51,7 @@ const callKey = (): string => `01K0000000000000000${String(++calls).padStart(5, 
 interface Bench {
   readonly clock: FakeClock;
   readonly hub: Hub;
+  sessions: Sessions;
   approvals: Approvals;
   /** Ends the approvals and their claims, as the end of a collector does. */
   stop(): void;
@@ -70,8 +68,6 @@ interface Bench {
   latch: Promise<undefined> | undefined;
   /** The next batches are in the history, but are confirmed only after this. */
   afterCommit: (() => Promise<unknown>) | undefined;
-  /** Called when the collector queues Events of its own for a session. */
-  onAdd: () => void;
   /** Takes a call as the route does. */
   hold(
     payload?: object,
@@ -120,29 +116,17 @@ async function bench(
       definition.create({ host: 'box', ...(ceiling === undefined ? {} : { ceiling }) }),
     ]),
   );
-  const hookIngest = createHookIngest({ adapters, history, hub });
-  let targets: ControlTargets | undefined;
-  const start = (instance = 'c1'): Approvals => {
-    targets = new ControlTargets({ hub, hookIngest, instance, log: SILENT_LOG });
-    return createApprovals({
-      hub,
-      targets,
-      history,
-      hookIngest: {
-        take: (...all) => hookIngest.take(...all),
-        add(...all) {
-          fixture.onAdd();
-          return hookIngest.add(...all);
-        },
-      },
-      times: new Map([
-        ['claude-code', 60_000],
-        ['codex', 60_000],
-      ]),
-      instance,
-      log: SILENT_LOG,
-      ...more,
-    });
+  const hookIngest = createHookIngest({
+    adapters,
+    history,
+    hub,
+    onEvents: (name, stored) => fixture.sessions.get(name)?.onEvents(stored),
+  });
+  const times = new Map(definitions.map(({ agent }) => [agent, 60_000]));
+  const start = (instance = 'c1') => {
+    const shared = { hookIngest, history, instance, log: SILENT_LOG };
+    const sessions = createSessions({ ...shared, hub });
+    return { sessions, approvals: new Approvals({ ...shared, sessions, times, ...more }) };
   };
   const events: AepEvent[] = [];
   const texts: string[] = [];
@@ -176,15 +160,14 @@ async function bench(
   const fixture: Bench = {
     clock,
     hub,
-    approvals: start(),
+    ...start(),
     stop() {
-      fixture.approvals.close();
-      targets?.close();
+      void fixture.sessions.close();
     },
     restart(instance) {
       fixture.stop();
       for (const adapter of adapters.values()) adapter.forget('s');
-      fixture.approvals = start(instance);
+      Object.assign(fixture, start(instance));
     },
     dispatcher,
     events,
@@ -193,7 +176,6 @@ async function bench(
     failing: false,
     latch: undefined,
     afterCommit: undefined,
-    onAdd: () => undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
       const deadline = fixture.approvals.deadline(agent, waitMs, OWNER);
       const record = adapters.get(agent)?.read(payload, {
@@ -244,7 +226,7 @@ async function bench(
   try {
     await use(fixture);
   } finally {
-    fixture.approvals.close();
+    await fixture.sessions.close();
     await hub.close();
     await history.close();
   }
@@ -703,19 +685,27 @@ describe('the wait of a permission prompt', () => {
     });
   });
 
-  it('a prompt does not count as answered if its hook command ends while the agent may be exiting', async () => {
-    const deps = { mayBeExiting: () => true };
-    await bench(async ({ clock, events, hold }) => {
-      const { pending } = await hold();
-      pending!.abandon();
-      await clock.advance(1000);
-      await settle();
-      expect(events.slice(1)).toMatchObject([
-        { type: 'attention.resolved', data: { resolution: 'auto' } },
-        { type: 'attention.requested', data: { respond_via: ['oob'] } },
-      ]);
-    }, deps);
-  });
+  it.each([
+    ['the agent may be exiting', 'unknown', true],
+    ['its dialog is still there', 'waiting', false],
+  ])(
+    'a prompt does not count as answered if its hook command ends while %s',
+    async (_, state, isExiting) => {
+      await bench(async ({ clock, events, hold, sessions }) => {
+        const { pending } = await hold();
+        const observe = vi.fn(() => ({ state, since: 0 }));
+        sessions.all()[0]!.tracker = { observe, mayBeExiting: () => isExiting } as never;
+        pending!.abandon();
+        await clock.advance(1000);
+        await settle();
+        expect(events.slice(1)).toMatchObject([
+          { type: 'attention.resolved', data: { resolution: 'auto' } },
+          { type: 'attention.requested', data: { respond_via: ['oob'] } },
+        ]);
+        expect(observe).toHaveBeenCalledOnce();
+      });
+    },
+  );
 
   it('a pending approval ends immediately when the collector stops, and later commands are rejected', async () => {
     await bench(async (fixture) => {
@@ -733,10 +723,10 @@ describe('the wait of a permission prompt', () => {
 
 describe('a hook command that loses its connection', () => {
   /** Lets the time pass in which hook commands can reconnect after a start. */
-  async function recover({ approvals, clock }: Bench): Promise<void> {
-    const recovered = approvals.recover();
+  async function recover({ sessions, clock }: Bench): Promise<void> {
+    await sessions.recover();
     await clock.advance(5000);
-    await recovered;
+    await settle();
   }
 
   it.each<[string, (fixture: Bench, pending: PendingApproval) => void]>([
@@ -764,15 +754,61 @@ describe('a hook command that loses its connection', () => {
       const { key, request } = await fixture.hold();
       await fixture.clock.advance(1000);
       fixture.restart();
-      void fixture.approvals.recover();
+      await fixture.sessions.recover();
       // Another question claims the session first.
       await fixture.hold(asks({ tool_input: { command: 'pwd' } }));
       const outcome = fixture.answer(request!, { option: 'deny' });
       await settle();
       const again = await fixture.hold(asks(), { key });
-      await fixture.clock.advance(100);
       expect(await outcome).toMatchObject({ type: 'accepted' });
       expect(await again.answer()).toMatchObject({ decision: { behavior: 'deny' } });
+    });
+  });
+
+  it('an answer during a broken connection waits for the hook command to reconnect', async () => {
+    await bench(async (fixture) => {
+      const { key, request, pending } = await fixture.hold();
+      pending!.abandon();
+      const outcome = fixture.answer(request!, { option: 'deny' });
+      await settle();
+      const again = await fixture.hold(asks(), { key });
+      expect(await outcome).toMatchObject({ type: 'accepted' });
+      expect(await again.answer()).toMatchObject({ decision: { behavior: 'deny' } });
+    });
+  });
+
+  it('another input cannot take over a request while its hook command reconnects', async () => {
+    await bench(async (fixture) => {
+      const write = (content: string): object =>
+        asks({ tool_name: 'Write', tool_input: { file_path: '/a', content } });
+      const { key, pending } = await fixture.hold(write('reboot'));
+      pending!.abandon();
+      expect((await fixture.hold(write('harmless'), { key })).pending).toBeUndefined();
+    });
+  });
+
+  it('a preview lasts exactly as long as a hook command waits', async () => {
+    await bench(async ({ approvals, hold, answer }) => {
+      const { key, request, pending } = await hold();
+      const hasPreview = (session = 's') =>
+        approvals.findPreview(session, request!.id) !== undefined;
+      expect([hasPreview(), hasPreview('other')]).toEqual([true, false]);
+      pending!.abandon();
+      expect(hasPreview()).toBe(false);
+      await hold(asks(), { key });
+      expect(hasPreview()).toBe(true);
+      await answer(request!, { option: 'deny' });
+      await settle();
+      expect(hasPreview()).toBe(false);
+    });
+  });
+
+  it('deleting a session sends its prompt to the terminal, and stores nothing', async () => {
+    await bench(async ({ sessions, events, hold }) => {
+      const { answer } = await hold();
+      sessions.forget({ agent: 'claude-code', session: 's' });
+      expect(await answer()).toEqual({ outcome: 'expired' });
+      expect(types(events)).toEqual(['attention.requested']);
     });
   });
 
@@ -834,14 +870,12 @@ describe('a hook command that loses its connection', () => {
   });
 
   it('a prompt counts as answered in the terminal if its hook ends during the check after a start', async () => {
-    await bench(async ({ approvals, clock, events, hold }) => {
+    await bench(async ({ sessions, clock, events, hold }) => {
       const { pending } = await hold();
-      const recovered = approvals.recover();
+      await sessions.recover();
       await clock.advance(4500);
       pending!.abandon();
-      await clock.advance(500);
-      await recovered;
-      await clock.advance(500);
+      await clock.advance(1000);
       await settle();
       expect(events.slice(1)).toMatchObject([
         { type: 'attention.answered', data: { via: 'oob' } },
@@ -852,16 +886,15 @@ describe('a hook command that loses its connection', () => {
 
   it('a new prompt keeps waiting if it is being stored during the check after a start', async () => {
     await bench(async (fixture) => {
-      const recovered = fixture.approvals.recover();
-      await fixture.clock.advance(4999);
-      const closeIsQueued = new Promise<void>((resolve) => (fixture.onAdd = resolve));
+      let recovered: Promise<void> | undefined;
       fixture.afterCommit = async () => {
         fixture.afterCommit = undefined;
-        await fixture.clock.advance(1);
-        await Promise.race([recovered, closeIsQueued]);
+        recovered = fixture.sessions.open({ agent: 'claude-code', session: 's' }).recover();
+        await tick();
       };
       const { answer } = await fixture.hold();
       await recovered;
+      await fixture.clock.advance(5000);
       expect(await answer()).toBeUndefined();
       expect(types(fixture.events)).toEqual(['attention.requested']);
     });

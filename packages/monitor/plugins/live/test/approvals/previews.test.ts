@@ -2,12 +2,9 @@
 import type { Principal } from '@aepkit/access';
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import type { Capture } from '@aepkit/envelope';
-import { tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { checkAllow, checkRule } from '../../src/approvals/allow-rights.js';
-import type { ApprovalResult } from '../../src/approvals/approvals.js';
-import { Previews } from '../../src/approvals/previews.js';
 
 const PERSON: Principal = { name: 'person', scopes: new Set(['control']), authenticated: true };
 const WITHOUT_PREVIEW: Partial<Principal>[] = [
@@ -61,20 +58,4 @@ it('"Always allow" needs a rule in the request, and a call that could be allowed
   const hidden = ask('Bash', TOO_LARGE).request;
   const data = { ...hidden.data, options: request.data?.options ?? [] };
   expect(checkRule({ ...request, data }, PERSON)).toContain('terminal');
-});
-
-it('a preview outlasts the old wait of a hook command that has reconnected', async () => {
-  const previews = new Previews();
-  const { request, preview } = ask('Bash', { command: 'make' });
-  const waits = [1, 2].map(() => Promise.withResolvers<ApprovalResult>());
-  for (const { promise: result } of waits) {
-    previews.add({ request, result, abandon: () => undefined }, { preview, sender: 'laptop' });
-  }
-  const left = [];
-  for (const { resolve } of waits) {
-    resolve({ outcome: 'released' });
-    await tick();
-    left.push(await previews.read(PERSON, 's', request.id));
-  }
-  expect(left).toEqual([preview, undefined]);
 });

@@ -4,12 +4,12 @@ import type { History } from '@aepkit/history';
 import { definePlugin, type Notices } from '@aepkit/plugin';
 import { PRICES } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
-import { buildEvent, tick, watchLog } from '@aepkit/testkit';
+import { buildWire, tick, watchLog } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { guardrailsPlugin } from '../../src/guardrails/index.js';
-import { LIVE_SESSIONS } from '../../src/hooks/index.js';
+import { SESSIONS } from '../../src/session/sessions.js';
 import { PAUSES, type Pauses } from '../../src/steering/index.js';
 import { fakeLiveSessions, fakeSessions } from '../fakes.js';
 
@@ -79,7 +79,7 @@ async function start(settings: Record<string, number>) {
         setup: ({ notices }) => void vi.spyOn(notices, 'add').mockImplementation(added),
       }),
       fakeService(HISTORY, history as unknown as History),
-      fakeService(LIVE_SESSIONS, live),
+      fakeService(SESSIONS, live),
       fakeService(PAUSES, pauses),
       // A token of output costs one dollar, unless its model is unknown.
       fakeService(PRICES, () =>
@@ -126,7 +126,7 @@ async function start(settings: Record<string, number>) {
       /** Sends an Event of the session. Returns the question that it has caused, if any. */
       async check(type = 'tool.completed') {
         pauses.ask.mockClear();
-        await endpoint.emit([buildEvent({ ...name, type, run: 'run-1', data: {} })]);
+        live.get(name)?.onEvents([buildWire({ ...name, type, run: 'run-1', data: {} })]);
         await tick();
         const question = pauses.ask.mock.lastCall?.[2];
         return question && { ...question, reason: question.data.brake };
@@ -367,7 +367,9 @@ describe('the settings', () => {
     await endpoint.configure({ 'guardrail-turn-usd': 7 });
     expect(await session.check()).toBeUndefined();
     await endpoint.configure({ 'guardrail-turn-usd': 0 });
-    expect(endpoint.stats().subscriptions).toBe(0);
+    history.sessions.mockClear();
+    await session.check();
+    expect(history.sessions).not.toHaveBeenCalled();
   });
 });
 

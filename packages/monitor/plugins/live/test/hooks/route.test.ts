@@ -17,7 +17,8 @@ import {
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { AGENT_PLUGINS, LIVE_SESSIONS } from '../../src/hooks/index.js';
+import { LIVE_SESSIONS } from '../../src/session/services.js';
+import { SESSIONS } from '../../src/session/sessions.js';
 import { type Live, type Poster, startLive } from '../support.js';
 
 const LAPTOP: Caller = { name: 'laptop', scopes: ['emit', 'observe', 'control'] };
@@ -255,12 +256,12 @@ describe('a wait at a pause point, or for a message', () => {
 
   it('a plugin listens until its session ends', async () => {
     const session = await live.open('opencode');
-    const plugins = live.service(AGENT_PLUGINS)!;
+    const { plugin } = live.service(SESSIONS)!.get(session.name)!;
     const headers = { 'content-type': LISTEN_TYPE };
     const poll = live.post('opencode', session.name.session, { headers });
-    await expect.poll(() => plugins.isListening(session.name)).toBe(true);
+    await expect.poll(() => plugin.isListening()).toBe(true);
     await session.hook('UserPromptSubmit', { turn_id: 't1' });
-    expect(plugins.isListening(session.name)).toBe(true);
+    expect(plugin.isListening()).toBe(true);
     await session.hook('SessionEnd');
     expect((await poll).body).toEqual({ message: { type: 'released' } });
   });
@@ -292,7 +293,9 @@ it('a restart ends all waits, and a turn from before it can be stopped at once',
     headers: { 'content-type': LISTEN_TYPE },
   });
   await asking.waitFor('attention.requested');
-  await expect.poll(() => first.service(AGENT_PLUGINS)?.isListening(listening.name)).toBe(true);
+  await expect
+    .poll(() => first.service(SESSIONS)?.get(listening.name)?.plugin.isListening())
+    .toBe(true);
   await turn.hook('Stop');
   await turn.hook('UserPromptSubmit', { prompt: 'More' }, WITH_PROCESS);
   await first.close();

@@ -4,8 +4,7 @@ import { expect, it, vi } from 'vitest';
 
 import { HOOKS } from '../../src/hooks/hook-principal.js';
 import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
-import { PluginListeners } from '../../src/session/agent-plugins.js';
-import { NEVER_PAUSE } from '../../src/steering/pause-points.js';
+import { createSessions } from '../fakes.js';
 
 const TICKET = 'claude-code/PreToolUse/s1';
 
@@ -17,12 +16,11 @@ it.each([
   ['soon', 0],
 ])('a hook that offers to wait for %s ms waits %d ms at a pause point', async (offer, waitMs) => {
   const arrive = vi.fn(() => Promise.resolve({ verdict: 'go' } as const));
-  const parts = {
-    pauseController: () => ({ ...NEVER_PAUSE, arrive }),
-    listeners: new PluginListeners(),
-  };
+  const sessions = createSessions();
+  const session = sessions.open({ agent: 'claude-code', session: 's1' });
+  session.pausePoints = { isArmed: () => true, arrive };
   const app = new Hono().post('/', (c) =>
-    respondAfterWait({ c, principal: HOOKS, agent: 'claude-code', type: TICKET_TYPE }, parts),
+    respondAfterWait({ c, principal: HOOKS, agent: 'claude-code', type: TICKET_TYPE }, sessions),
   );
 
   const headers = { 'content-length': String(TICKET.length), [WAIT_HEADER]: offer };

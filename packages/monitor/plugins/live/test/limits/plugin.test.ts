@@ -4,16 +4,16 @@ import type { Limits } from '@aepkit/api';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { History } from '@aepkit/history';
 import { definePlugin } from '@aepkit/plugin';
-import { apiPlugin, NOTIFY } from '@aepkit/plugin-core';
 import { writeState } from '@aepkit/plugin/state-files';
+import { apiPlugin, NOTIFY } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { HOOK_SOCKET, LIVE_SESSIONS } from '../../src/hooks/index.js';
 import { limitsPlugin } from '../../src/limits/index.js';
 import { SAVED_GAUGES } from '../../src/limits/saved-gauges.js';
+import { HOOK_SOCKET, LIVE_SESSIONS } from '../../src/session/services.js';
 import { fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
 const NAME = { agent: 'claude-code', session: 's' };

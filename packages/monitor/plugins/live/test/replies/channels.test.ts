@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { type Channel, findChannel, type Recipient } from '../../src/replies/channels.js';
 import type { SessionPane } from '../../src/terminal/index.js';
-import { fakeAgentPlugins, fakeLiveSessions, fakePane, fakePrograms, freshHome } from '../fakes.js';
+import { fakeLiveSessions, fakePane, fakePrograms, freshHome } from '../fakes.js';
 
 const NAME = { agent: 'a', session: 's' };
 const NOTE = {} as NonNullable<Replies['note']>;
@@ -59,14 +59,14 @@ function createTerminal() {
 
 function createStage(replies: Replies, { isListening = false, name = NAME } = {}) {
   const live = fakeLiveSessions();
-  const plugins = fakeAgentPlugins();
+  const { plugins } = live;
   const { terminal, findTerminal } = createTerminal();
   const { log, messages } = watchLog();
-  live.set(name);
+  const session = live.set(name);
   if (isListening) plugins.listening.add(name.session);
   const find = (state: Partial<Recipient> = {}, kind?: Channel['kind']) => {
     const recipient = { name, replies, isWorking: false, isInterrupted: false, ...state };
-    return findChannel({ live, plugins, findTerminal, log }, recipient, kind);
+    return findChannel({ session, findTerminal, log }, recipient, kind);
   };
   const open = async (...all: Parameters<typeof find>) => (await find(...all)) as Channel;
   return { live, plugins, terminal, messages, find, open };

@@ -9,6 +9,7 @@ import { adapter as opencode } from '@aepkit/adapters/opencode';
 import type { ReplyState } from '@aepkit/api';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { definePlugin } from '@aepkit/plugin';
 import { readState } from '@aepkit/plugin/state-files';
 import { apiPlugin } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
@@ -16,12 +17,12 @@ import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { AGENT_PLUGINS, LIVE_SESSIONS } from '../../src/hooks/index.js';
 import { repliesPlugin } from '../../src/replies/index.js';
 import { SAVED_REPLIES } from '../../src/replies/saved-replies.js';
 import { readSession } from '../../src/replies/sessions.js';
+import { SESSIONS } from '../../src/session/sessions.js';
 import { FIND_TERMINAL } from '../../src/terminal/index.js';
-import { fakeAgentPlugins, fakeLiveSessions, fakeSessions } from '../fakes.js';
+import { fakeLiveSessions, fakeSessions } from '../fakes.js';
 
 const PATH = '/api/sessions/1/replies';
 const NAME = { agent: 'opencode', session: 's' };
@@ -55,29 +56,35 @@ function createSession() {
 async function start(settings: object = { replies: true }) {
   const session = createSession();
   const dir = await tempDir();
-  const live = fakeLiveSessions();
-  const plugins = fakeAgentPlugins();
-  live.set(NAME);
-  plugins.listening.add('s');
-  const startEndpoint = () =>
-    startPlugins(
+  const startCollector = async () => {
+    const live = fakeLiveSessions();
+    live.set(NAME);
+    live.plugins.listening.add('s');
+    const hooks = definePlugin({
+      name: 'hooks',
+      provides: [SESSIONS],
+      setup(host) {
+        host.provide(SESSIONS, live);
+        return { start: () => live.recover(), stop: () => live.close() };
+      },
+    });
+    const endpoint = await startPlugins(
       [
         apiPlugin,
         fakeService(HISTORY, session.history),
-        fakeService(LIVE_SESSIONS, live),
-        fakeService(AGENT_PLUGINS, plugins),
+        hooks,
         fakeService(FIND_TERMINAL, () => Promise.resolve(undefined)),
         repliesPlugin,
       ],
       { settings: { data: dir.path, ...settings } },
     );
+    return { live, plugins: live.plugins, endpoint };
+  };
 
   const stage = {
     ...session,
-    live,
-    plugins,
+    ...(await startCollector()),
     dir,
-    endpoint: await startEndpoint(),
     read: async () => (await stage.endpoint.call<ReplyState>(`GET ${PATH}`)).body,
     send: (as?: Caller) => stage.endpoint.call(`POST ${PATH}`, { as, body: REPLY }),
     /** Ends the turn, and returns the reply once it has left the queue. */
@@ -92,7 +99,7 @@ async function start(settings: object = { replies: true }) {
     async restart(meanwhile?: () => unknown) {
       await stage.endpoint.close();
       await meanwhile?.();
-      stage.endpoint = await startEndpoint();
+      Object.assign(stage, await startCollector());
     },
   };
   onTestFinished(async () => {
@@ -173,6 +180,22 @@ it('a reply whose session was deleted leaves the file, and is never sent', async
   await endpoint.close();
   expect((await readState(dir.path, SAVED_REPLIES)).value?.sessions ?? []).toEqual([]);
   expect(plugins.sent).toEqual([]);
+});
+
+it('a reply that was never sent returns to its author after the agent has exited', async () => {
+  const { live, hook, send, endTurn, read } = await start();
+  await send();
+  hook('SessionEnd');
+  live.get(NAME)!.tracker = undefined;
+  await endTurn();
+  expect((await read()).latest).toMatchObject({ state: 'not-sent', text: 'Ship it' });
+});
+
+it("a session that isn't live takes no reply, and doesn't become live by being viewed", async () => {
+  const { live, send, read } = await start();
+  live.forget(NAME);
+  expect(await read()).toMatchObject({ obstacle: { code: 'elsewhere' } });
+  expect([(await send()).status, live.all()]).toEqual([409, []]);
 });
 
 it('a session that the history does not have is unknown', async () => {

@@ -34,44 +34,42 @@ function createStage() {
     return result;
   };
   const ignore = (): void => undefined;
+  const readSession = (): SessionState => ({
+    sessionId: 1,
+    name: world.name,
+    title: 'Agent',
+    replies: {},
+    turn: world.turns.length,
+    recentTurns: [...world.turns],
+    isWorking: world.turns.at(-1)?.outcome === 'working',
+    isInterrupted: world.turns.at(-1)?.outcome === 'cancelled',
+    wasStopped: world.wasStopped,
+    obstacle: world.obstacle,
+  });
   const start = (): ReplyQueue => {
-    const started = new ReplyQueue(
-      {
-        isOn: () => world.isOn,
-        mayReply: ({ name }) => name !== world.revoked,
-        readSession: () =>
-          delayed('readSession', {
-            name: world.name,
-            title: 'Agent',
-            replies: {},
-            turn: world.turns.length,
-            recentTurns: [...world.turns],
-            isWorking: world.turns.at(-1)?.outcome === 'working',
-            isInterrupted: world.turns.at(-1)?.outcome === 'cancelled',
-            wasStopped: world.wasStopped,
-            obstacle: world.obstacle,
-          }),
-        findChannel(_session, promised) {
-          const kind = world.channel;
-          if (kind === 'draft' || (promised ?? kind) !== kind) return Promise.resolve('draft');
-          const send = (text: string) => {
-            world.sent.push(text);
-            return world.send();
-          };
-          return delayed('findChannel', { kind, commands: /^!/, isSlow: world.isSlow, send });
-        },
-        lowerPrompt: (_name, text) =>
-          world.storesText ? text.replace('hunter2', '[REDACTED]') : undefined,
-        save(entries) {
-          if (world.isDiskFull) return Promise.reject(new Error('no space'));
-          world.file = entries;
-          return Promise.resolve();
-        },
-        log: { info: ignore, warn: ignore, error: ignore, debug: ignore },
+    const started: ReplyQueue = new ReplyQueue({
+      isOn: () => world.isOn,
+      mayReply: ({ name }) => name !== world.revoked,
+      readSession: () => delayed('readSession', readSession()),
+      findChannel(_session, promised) {
+        const kind = world.channel;
+        if (kind === 'draft' || (promised ?? kind) !== kind) return Promise.resolve('draft');
+        const send = (text: string) => {
+          world.sent.push(text);
+          return world.send();
+        };
+        return delayed('findChannel', { kind, commands: /^!/, isSlow: world.isSlow, send });
       },
-      world.file,
-    );
-    started.start();
+      lowerPrompt: (text) => (world.storesText ? text.replace('hunter2', '[REDACTED]') : undefined),
+      save() {
+        if (world.isDiskFull) return Promise.reject(new Error('no space'));
+        world.file = started.saved === undefined ? [] : [started.saved];
+        return Promise.resolve();
+      },
+      log: { info: ignore, warn: ignore, error: ignore, debug: ignore },
+    });
+    for (const entry of world.file) started.load(entry);
+    started.recover();
     onTestFinished(() => started.close());
     return started;
   };
@@ -81,7 +79,7 @@ function createStage() {
     queue: start(),
     pass: (ms = 1000) => clock.advance(ms),
     add: (text: string, more: Partial<NewReply> = {}) =>
-      stage.queue.add(1, {
+      stage.queue.add(readSession(), {
         id: text,
         text,
         kind: 'prompt',
@@ -90,7 +88,8 @@ function createStage() {
         author: { name: 'owner' },
         ...more,
       }),
-    latest: async () => (await stage.queue.read(1)).latest,
+    read: () => stage.queue.read(readSession()),
+    latest: async () => (await stage.read()).latest,
     endTurn(outcome: Turn['outcome'] = 'finished') {
       world.turns = [{ number: 1, outcome, prompt: 'Start' }];
     },
@@ -145,7 +144,7 @@ it('a reply has arrived only when a turn starts with it, and is never sent again
 it('a repeated request acts once, also after its reply was taken back', async () => {
   const { world, queue, add, pass, endTurn } = createStage();
   await Promise.all([add('Go on'), add('Go on')]);
-  expect(await queue.takeBack(1, 'Go on')).toBe('Go on');
+  expect(await queue.takeBack('Go on')).toBe('Go on');
   expect(await add('Go on')).toMatchObject({ state: 'taken-back' });
   endTurn();
   await pass();
@@ -158,7 +157,7 @@ it('the queue rejects the second of two people, and does not give a sent reply b
   const results = await Promise.allSettled([add('Yes'), add('No')]);
   expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'changed' } }]);
   await pass();
-  await expect(queue.takeBack(1, 'Yes')).rejects.toMatchObject({ code: 'changed' });
+  await expect(queue.takeBack('Yes')).rejects.toMatchObject({ code: 'changed' });
   await expect(add('No', { after: 'Yes' })).rejects.toMatchObject({ code: 'sending' });
   expect(world.sent).toEqual(['Yes']);
 });
@@ -259,7 +258,7 @@ it('a reply that is taken back while its channel is being found is not sent', as
   const release = delay('findChannel');
   endTurn();
   await pass();
-  expect(await queue.takeBack(1, 'Go on')).toBe('Go on');
+  expect(await queue.takeBack('Go on')).toBe('Go on');
   release();
   await pass();
   expect(world.sent).toEqual([]);
@@ -270,7 +269,7 @@ it('a reply for the next turn is not judged by an older state of the session', a
   await add('Old');
   const release = delay('readSession');
   await pass();
-  await queue.takeBack(1, 'Old');
+  await queue.takeBack('Old');
   endTurn();
   startTurn('Typed in the terminal');
   await add('New', { after: 'Old', turn: 2 });
@@ -280,9 +279,9 @@ it('a reply for the next turn is not judged by an older state of the session', a
 });
 
 it('each reply of a conversation is sent on its own', async () => {
-  const { world, queue, add, pass, endTurn, startTurn } = createStage();
+  const { world, read, add, pass, endTurn, startTurn } = createStage();
   endTurn();
-  expect(await queue.read(1)).toMatchObject({ channel: { when: 'now' }, obstacle: null });
+  expect(await read()).toMatchObject({ channel: { when: 'now' }, obstacle: null });
   await add('One');
   await pass();
   startTurn('One');
@@ -326,17 +325,17 @@ it('a reply waits 10 seconds for its channel, counted anew after a restart', asy
 });
 
 it('a queued reply keeps its kind, and returns to its author when it was not sent', async () => {
-  const { world, queue, add, pass, endTurn } = createStage();
+  const { world, queue, read, add, pass, endTurn } = createStage();
   await add('Go on');
   world.channel = 'note';
-  expect(await queue.read(1)).toMatchObject({ channel: null, obstacle: { code: 'draft' } });
+  expect(await read()).toMatchObject({ channel: null, obstacle: { code: 'draft' } });
   endTurn();
   await pass(11_000);
   expect(world.file).toMatchObject([{ state: 'not-sent', text: null }]);
-  expect(await queue.read(1)).toMatchObject({ channel: { kind: 'note' } });
-  expect(await queue.takeBack(1, 'Go on')).toBe('Go on');
-  expect(await queue.takeBack(1, 'Go on')).toBeNull();
-  expect((await queue.read(1)).latest).toMatchObject({ state: 'taken-back', obstacle: null });
+  expect(await read()).toMatchObject({ channel: { kind: 'note' } });
+  expect(await queue.takeBack('Go on')).toBe('Go on');
+  expect(await queue.takeBack('Go on')).toBeNull();
+  expect((await read()).latest).toMatchObject({ state: 'taken-back', obstacle: null });
 });
 
 it.each([
@@ -394,9 +393,9 @@ it.each([
   ['ended', 'ended'],
   ['asks-you', 'replies-off'],
 ] as const)('while replies are off, a session with %s reports %s', async (obstacle, code) => {
-  const { world, queue } = createStage();
+  const { world, read } = createStage();
   Object.assign(world, { obstacle, isOn: false });
-  expect(await queue.read(1)).toMatchObject({ obstacle: { code } });
+  expect(await read()).toMatchObject({ obstacle: { code } });
 });
 
 it('a queued reply is not sent while the agent asks something between turns', async () => {
@@ -410,10 +409,10 @@ it('a queued reply is not sent while the agent asks something between turns', as
 });
 
 it('a slow channel promises a reply soon, and not now', async () => {
-  const { world, queue, endTurn } = createStage();
+  const { world, read, endTurn } = createStage();
   world.isSlow = true;
   endTurn();
-  expect(await queue.read(1)).toMatchObject({ channel: { when: 'soon' } });
+  expect(await read()).toMatchObject({ channel: { when: 'soon' } });
 });
 
 it('a stored prompt does not confirm a reply whose text is unknown', async () => {

@@ -6,16 +6,18 @@ import { dirname } from 'node:path';
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAgentProcess, processScope } from '@aepkit/agents/process';
 import { createStateStore } from '@aepkit/endpoint/testing';
-import type { WireEvent } from '@aepkit/envelope';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { ownString } from '@aepkit/utils';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { mayStillWait } from '../../src/approvals/holds.js';
 import { createHookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/session/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../../src/transcripts/import-file.js';
+import { createSessions } from '../fakes.js';
 import { createDeps } from '../transcripts/transcript-support.js';
 
 /** Hook calls have this time, so that a state after them has lasted long enough. */
@@ -78,14 +80,16 @@ async function follow(agent = 'claude-code') {
       consultSources: (record) => reconciler.consultSources(record),
       onStored: (record) => reconciler.hookCalled(record),
     });
+    const table = createSessions({ hookIngest });
     const reconciler: Reconciler = new Reconciler({
+      sessions: table,
       agents: [loaded],
       adapters,
       state: createStateStore(data),
       ...createDeps({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
     });
     await reconciler.load();
-    return { hookIngest, reconciler };
+    return { hookIngest, reconciler, table };
   }
   let collector = await start();
 
@@ -98,12 +102,17 @@ async function follow(agent = 'claude-code') {
     return events;
   }
 
+  const current = () => collector.table.get({ agent, session })!;
+
   return {
     session,
     transcript,
     saved: `${data}/plugin-state/live-sessions.json`,
     hook,
     reconciler: () => collector.reconciler,
+    table: () => collector.table,
+    mayStillWait: (request: AepEvent) => mayStillWait(request, current().observe()),
+    mayBeExiting: () => current().tracker?.mayBeExiting(current().observe()),
     /** Starts a turn that asks, and returns its request. */
     async ask(process: string) {
       await hook(process, 'UserPromptSubmit');
@@ -150,47 +159,36 @@ describe('the reconciler, with /proc of Linux', () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
     const request = await live.ask(process.name);
     live.setStatus(process.pid, { status: 'waiting' });
-    expect(live.reconciler().mayStillWait(request)).toBe(true);
+    expect(live.mayStillWait(request)).toBe(true);
     live.setStatus(process.pid, { status: 'busy', statusUpdatedAt: Date.now() });
-    expect(live.reconciler().mayStillWait(request)).toBe(false);
+    expect(live.mayStillWait(request)).toBe(false);
     live.setStatus(process.pid, { status: 'waiting' });
     await process.kill();
-    expect(live.reconciler().mayStillWait(request)).toBe(false);
-  });
-
-  it('sees a dialog only while the agent says that it waits', async () => {
-    const [live, process] = await Promise.all([follow(), startProcess()]);
-    const request = await live.ask(process.name);
-    expect(live.reconciler().showsDialog(request)).toBe(false);
-    live.setStatus(process.pid, { status: 'waiting' });
-    expect(live.reconciler().showsDialog(request)).toBe(true);
-    expect(live.reconciler().showsDialog({ ...request, session: 'unknown' })).toBe(false);
-    live.setStatus(process.pid, { status: 'busy' });
-    expect(live.reconciler().showsDialog(request)).toBe(false);
+    expect(live.mayStillWait(request)).toBe(false);
   });
 
   it('suspects an exit once the status file that used to work is gone', async () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
-    const request = await live.ask(process.name);
-    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    await live.ask(process.name);
+    expect(live.mayBeExiting()).toBe(false);
     live.setStatus(process.pid, { status: 'waiting' });
     await live.look();
-    expect(live.reconciler().mayBeExiting(request)).toBe(false);
+    expect(live.mayBeExiting()).toBe(false);
     rmSync(dir.file('sessions', `${process.pid}.json`));
-    expect(live.reconciler().mayBeExiting(request)).toBe(true);
+    expect(live.mayBeExiting()).toBe(true);
   });
 
   it("doesn't offer a session for steering under another agent's name, or after its end", async () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
     const name = { agent: 'claude-code', session: live.session };
     await live.ask(process.name);
-    expect(live.reconciler().list()).toEqual([name]);
-    expect(live.reconciler().find(name)).toMatchObject({ process: process.name });
-    expect(live.reconciler().find({ ...name, agent: 'codex' })).toBeUndefined();
+    expect(live.table().list()).toEqual([name]);
+    expect(live.table().find(name)).toMatchObject({ process: process.name });
+    expect(live.table().find({ ...name, agent: 'codex' })).toBeUndefined();
 
     await live.hook(process.name, 'SessionEnd');
-    expect(live.reconciler().list()).toEqual([]);
-    expect(live.reconciler().find(name)).toBeUndefined();
+    expect(live.table().list()).toEqual([]);
+    expect(live.table().find(name)).toBeUndefined();
   });
 
   it('notices Esc that came while no collector ran', async () => {
@@ -214,7 +212,7 @@ describe('the reconciler, with /proc of Linux', () => {
     const request = await live.ask(process.name);
     live.setStatus(process.pid, status);
     expect(await live.look()).toEqual([]);
-    expect(live.reconciler().mayStillWait(request)).toBe(true);
+    expect(live.mayStillWait(request)).toBe(true);
   });
 
   it('does not take a new process with the same id for the agent', async () => {

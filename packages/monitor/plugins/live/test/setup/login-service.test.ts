@@ -8,7 +8,7 @@ import { apiPlugin } from '@aepkit/plugin-core';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { PROGRAM } from '../../src/hooks/index.js';
+import { PROGRAM } from '../../src/hooks/plugin.js';
 import { loginServicePlugin } from '../../src/setup/login-service.js';
 import { fakePrograms, freshHome } from '../fakes.js';
 

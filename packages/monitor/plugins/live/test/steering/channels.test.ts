@@ -10,7 +10,7 @@ import { WebSocketServer } from 'ws';
 
 import { Channels } from '../../src/steering/channels.js';
 import type { SessionPane } from '../../src/terminal/index.js';
-import { fakeAgentPlugins, fakeLiveSessions, fakePane, fakePrograms, freshHome } from '../fakes.js';
+import { fakeLiveSessions, fakePane, fakePrograms, freshHome } from '../fakes.js';
 
 const loaded = await Promise.all([...AGENTS.values()].map((load) => load()));
 const agents = new Map(loaded.map((agent) => [agent.adapter.agent, agent]));
@@ -18,10 +18,10 @@ const agents = new Map(loaded.map((agent) => [agent.adapter.agent, agent]));
 function createChannels(agent: string, findPane: () => SessionPane | undefined) {
   const name = { agent, session: 's' };
   const live = fakeLiveSessions();
-  live.set(name);
+  const session = live.set(name);
   const findTerminal = () => Promise.resolve(findPane());
-  const channels = new Channels({ agents, live, plugins: fakeAgentPlugins(), findTerminal });
-  return { findStop: () => channels.findStop(name), end: () => live.end(name) };
+  const channels = new Channels({ agent: agents.get(agent), session, findTerminal });
+  return { findStop: () => channels.findStop(), end: () => live.end(name) };
 }
 
 describe('the terminal', () => {

@@ -163,10 +163,10 @@ it('at most 256 turns are paused, and the oldest one continues', async () => {
 });
 
 it('a collector that stops lets paused agents continue, and pauses no more', async () => {
-  const { session, endpoint, world } = await startStage();
+  const { session, live, world } = await startStage();
   await session.pause();
   const call = await session.arrive();
-  await endpoint.close();
+  await live.close();
   expect([call.response, session.phases().at(-1)]).toEqual([GO, 'working']);
   await session.pause();
   expect([session.isArmed(), world.isArmed]).toEqual([false, false]);

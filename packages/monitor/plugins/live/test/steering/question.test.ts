@@ -56,7 +56,7 @@ it('"Continue" lets the call pass, and a second answer is not taken', async () =
     { type: 'attention.answered', data: { answer: { option: 'go-on' }, by: 'desk' } },
     { type: 'attention.resolved', data: { resolution: 'answered' } },
   ]);
-  expect(await session.answer({ option: 'stop' })).toBe('passed-on');
+  expect(await session.answer({ option: 'stop' })).toBe('invalid');
   expect(session.isArmed()).toBe(false);
 });
 
@@ -89,13 +89,13 @@ it('an agent that cannot be stopped offers to deny the call instead', async () =
 
 it('an answer to another question is left to the approvals', async () => {
   const { session, open, call } = await startAsking();
-  expect(await session.answer({ option: 'go-on' }, 'a-permission-prompt')).toBe('passed-on');
+  expect(await session.answer({ option: 'go-on' }, 'a-permission-prompt')).toBe('invalid');
 
   const other = open();
   await other.pause();
   await other.arrive();
-  expect(await other.answer({ option: 'go-on' }, session.request()?.id)).toBe('passed-on');
-  expect(await other.answer({ option: 'go-on' })).toBe('passed-on');
+  expect(await other.answer({ option: 'go-on' }, session.request()?.id)).toBe('invalid');
+  expect(await other.answer({ option: 'go-on' })).toBe('invalid');
   expect([call.response, other.isArmed()]).toEqual([undefined, true]);
 });
 
@@ -169,9 +169,9 @@ it('a session that is already steered, or cannot wait, is not asked', async () =
 });
 
 it('after a crash, the next collector reports that paused agents continue', async () => {
-  const { open, start, world } = createStage();
+  const { open, start, crash, world } = createStage();
   const [paused, working, foreign] = [open(), open(), open()];
-  const crashed = await start();
+  await start();
   for (const each of [paused, foreign]) {
     await each.ask();
     await each.arrive();
@@ -186,11 +186,7 @@ it('after a crash, the next collector reports that paused agents continue', asyn
     { ...summarize(foreign), agent: 'codex' },
     ...[summarize(paused), summarize(working), summarize(foreign, 'laptop')],
   ];
-  world.isDiskFull = true;
-  await crashed.close();
-  world.isDiskFull = false;
-
-  await start();
+  await crash();
   const question = paused.events().find(({ subject }) => subject === 'brake');
   expect(paused.events().slice(-2)).toMatchObject([
     { type: 'attention.resolved', subject: question?.id },

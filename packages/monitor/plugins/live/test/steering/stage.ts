@@ -4,22 +4,15 @@ import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
 import { apiPlugin } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
-import { buildEvent, tick, watchLog } from '@aepkit/testkit';
+import { buildEvent, buildWire, tick, watchLog } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { serial } from '@aepkit/utils';
 import { onTestFinished, vi } from 'vitest';
 
-import {
-  AGENT_PLUGINS,
-  type CommandHandler,
-  HOOK_CONTROL,
-  type HookControl,
-  LIVE_SESSIONS,
-} from '../../src/hooks/index.js';
+import { SESSIONS } from '../../src/session/sessions.js';
 import { type PauseQuestion, PAUSES, steeringPlugin } from '../../src/steering/index.js';
-import { NEVER_PAUSE } from '../../src/steering/pause-points.js';
 import { FIND_TERMINAL, type FindTerminal } from '../../src/terminal/index.js';
-import { fakeAgentPlugins, fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
+import { fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
 export const HALF_HOUR_MS = 1_800_000;
 /** The part of a hook's wait that the collector keeps for stopping the turn. */
@@ -40,33 +33,32 @@ export function createStage() {
   const events: AepEvent[] = [];
   const store = (wires: readonly WireEvent[]) => events.push(...wires.map(({ event }) => event));
   const world = { isArmed: false, isDiskFull: false, summaries: [] as FakeSummary[] };
-  const live = fakeLiveSessions();
-  const plugins = fakeAgentPlugins();
   const findTerminal = vi.fn<FindTerminal>(() => Promise.resolve(undefined));
   const { log, messages } = watchLog();
 
-  let handler: CommandHandler;
-  let controller = NEVER_PAUSE;
   const inOrder = serial();
-  const control: HookControl = {
-    addCommandHandler: (added) => void (handler = added),
-    setPauseController: (given) => void (controller = given),
-    markArmed: (isArmed) => void (world.isArmed = isArmed),
-    addEvents: ({ agent }, create) =>
-      inOrder(async () => {
-        if (world.isDiskFull) throw new Error('disk full');
-        store(await create(adapterOf(agent)));
-      }),
-  };
+  const createLive = () =>
+    fakeLiveSessions({
+      log,
+      markArmed: (isArmed) => void (world.isArmed = isArmed),
+      hookIngest: {
+        add: ({ agent }, create) =>
+          inOrder(async () => {
+            if (world.isDiskFull) throw new Error('disk full');
+            const wires = await create(adapterOf(agent));
+            store(wires);
+            return wires;
+          }),
+      },
+    });
+  let live = createLive();
 
   const startEndpoint = () =>
     startPlugins(
       [
         apiPlugin,
         fakeService(HISTORY, { sessions: fakeSessions(() => world.summaries) }),
-        fakeService(HOOK_CONTROL, control),
-        fakeService(LIVE_SESSIONS, live),
-        fakeService(AGENT_PLUGINS, plugins),
+        fakeService(SESSIONS, live),
         fakeService(FIND_TERMINAL, findTerminal),
         steeringPlugin,
       ],
@@ -84,6 +76,7 @@ export function createStage() {
       store(wires);
       return wires.map(({ event }) => event);
     };
+    const current = () => live.get(name)!;
     const pausePoint = agent === 'opencode' ? '' : 'PreToolUse';
 
     const self = {
@@ -101,22 +94,21 @@ export function createStage() {
         hook('UserPromptSubmit', { prompt: 'Go', turn_id: createId() });
         self.run = adapter.openRun(session) ?? '';
       },
-      /** Ends the turn, and lets the plugin hear of it. */
+      /** Ends the turn, and lets its session hear of it. */
       async endTurn(type = 'run.finished', run?: string) {
         if (run === undefined) hook('Stop', { turn_id: self.run });
-        await endpoint.emit([buildEvent({ ...name, type, run: run ?? self.run, data: {} })]);
+        current().onEvents([buildWire({ ...name, type, run: run ?? self.run, data: {} })]);
         await tick();
       },
       decide(type: string, members: object = {}) {
         const defaults = { type, session, agent: 'desk', run: self.run, data: {} };
         const command = buildEvent({ ...defaults, ...members });
         const sender = { name: 'desk', scopes: new Set(['control'] as const), authenticated: true };
-        return { command, verdict: handler.decide({ command, sender, adapter }) };
+        return { command, verdict: current().decide({ command, sender, adapter }) };
       },
-      /** Sends a command. Returns `accepted`, the reason for rejecting it, or `passed-on`. */
+      /** Sends a command. Returns `accepted`, or the reason for rejecting it. */
       async send(type: string, members: object = {}) {
         const verdict = await self.decide(type, members).verdict;
-        if (verdict === undefined) return 'passed-on';
         store(verdict.events);
         verdict.onStored?.();
         await tick();
@@ -128,7 +120,7 @@ export function createStage() {
       resume: (members?: object) => self.send('control.resume', members),
       answer: (answer: object, subject = self.request()?.id) =>
         self.send('control.attention.respond', { subject, data: { answer } }),
-      isArmed: (at = pausePoint) => controller.isArmed({ ...name, hook: at }),
+      isArmed: (at = pausePoint) => current().pausePoints?.isArmed(at) === true,
       /** Brings a call to a pause point. Its `response` is undefined while it waits. */
       async arrive({ waitMs = HALF_HOUR_MS, at = pausePoint } = {}) {
         const hookProcess = new AbortController();
@@ -139,9 +131,10 @@ export function createStage() {
             await tick();
           },
         };
-        void controller
-          .arrive({ ...name, hook: at, waitMs, signal: hookProcess.signal })
-          .then((response) => (call.response = response));
+        const arrival = { hook: at, waitMs, signal: hookProcess.signal };
+        const response =
+          current().pausePoints?.arrive(arrival) ?? Promise.resolve({ verdict: 'go' });
+        void response.then((given) => (call.response = given));
         await tick();
         return call;
       },
@@ -165,15 +158,23 @@ export function createStage() {
     clock,
     world,
     live,
-    plugins,
+    plugins: live.plugins,
     findTerminal,
     messages,
     open,
-    accepts: (agent: string) => handler.accepts(agent),
+    accepts: (agent: string) => live.accepts(agent),
     async start() {
       const started = await startEndpoint();
       onTestFinished(() => started.close());
       return (endpoint = started);
+    },
+    /** Starts the next collector. The previous one gets no chance to store anything. */
+    async crash() {
+      const names = live.list();
+      live = createLive();
+      for (const name of names) live.set(name);
+      await using _ = await startEndpoint();
+      await live.recover();
     },
     /** Makes the next search for a terminal hang. Returns the function that lets it end. */
     delayTerminalSearch() {

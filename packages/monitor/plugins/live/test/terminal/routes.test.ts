@@ -5,7 +5,7 @@ import { apiPlugin } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { LIVE_SESSIONS } from '../../src/hooks/index.js';
+import { LIVE_SESSIONS } from '../../src/session/services.js';
 import { FIND_TERMINAL, terminalPlugin } from '../../src/terminal/index.js';
 import * as tmuxPane from '../../src/terminal/tmux-pane.js';
 import { fakeLiveSessions, fakePane, fakeSessions } from '../fakes.js';

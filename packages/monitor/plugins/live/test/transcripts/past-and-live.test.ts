@@ -11,6 +11,7 @@ import { createHookIngest } from '../../src/hooks/ingest.js';
 import { Reconciler } from '../../src/session/reconciler.js';
 import { FROM_TRANSCRIPTS } from '../../src/transcripts/import-file.js';
 import { Imports } from '../../src/transcripts/import-job.js';
+import { createSessions } from '../fakes.js';
 import { recordingsOf } from '../support.js';
 import { createDeps } from './transcript-support.js';
 
@@ -34,7 +35,8 @@ async function machine(agent: string, variable: string, folder: string) {
   const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
   const parts = createDeps({ adapter, history, hookIngest });
   const place = { state: createStateStore(dir.path), log: SILENT_LOG };
-  const reconciler = new Reconciler({ ...parts, ...place, agents: [loaded], adapters });
+  const sessions = createSessions({ hookIngest });
+  const reconciler = new Reconciler({ ...parts, ...place, sessions, agents: [loaded], adapters });
   await reconciler.load();
   onTestFinished(async () => {
     await reconciler.close();

@@ -23,6 +23,7 @@ import { Imports } from '../../src/transcripts/import-job.js';
 import type { ImportDeps } from '../../src/transcripts/import-run.js';
 import type { ImportQuery } from '../../src/transcripts/imported-files.js';
 import { createReadTasks } from '../../src/transcripts/read-tasks.js';
+import { createSessions } from '../fakes.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'owner', scopes: new Set(['emit']), authenticated: true, isHook: true },
@@ -128,6 +129,7 @@ export async function withMachine<T>(
   const agents = [await loadAgent(adapter.agent)];
   const reconciler = new Reconciler({
     ...deps,
+    sessions: createSessions({ hookIngest }),
     agents,
     adapters,
     state: createStateStore(dir.path),

@@ -3,28 +3,31 @@ import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';
 
-import { PluginListeners } from '../../src/session/agent-plugins.js';
+import { createSessions } from '../fakes.js';
 
 const NAME = { agent: 'opencode', session: 's' };
 const NEXT_POLL_MS = 3000;
 
 function start() {
-  const listeners = new PluginListeners();
+  const sessions = createSessions();
+  const { plugin } = sessions.open(NAME);
   return {
     clock: fakeClock(),
-    listeners,
-    poll: (name = NAME, signal = new AbortController().signal) => listeners.poll(name, signal),
-    send: (type: string) => listeners.send(NAME, { type }),
+    sessions,
+    plugin,
+    poll: (name = NAME, signal = new AbortController().signal) =>
+      sessions.open(name, { isOwn: true }).plugin.poll(signal),
+    send: (type: string) => plugin.send({ type }),
   };
 }
 
 it('a message goes to the poll of its own session only', async () => {
-  const { listeners, poll, send } = start();
+  const { sessions, plugin, poll, send } = start();
   const others = [poll({ ...NAME, session: 'other' }), poll({ ...NAME, agent: 'pi' })];
-  expect([listeners.isListening(NAME), await send('stop')]).toEqual([false, false]);
+  expect([plugin.isListening(), await send('stop')]).toEqual([false, false]);
   const own = poll();
   expect([await send('stop'), await own]).toEqual([true, { type: 'stop', session: 's' }]);
-  listeners.close();
+  await sessions.close();
   expect(await Promise.all(others)).toEqual([undefined, undefined]);
 });
 
@@ -41,15 +44,15 @@ it('messages in a row wait for the next polls, and keep their order', async () =
 });
 
 it('a message is dropped if the next poll is late, and never delivered afterwards', async () => {
-  const { clock, listeners, poll, send } = start();
+  const { clock, plugin, poll, send } = start();
   void poll();
   await send('gate');
   const sent = send('stop');
   await clock.advance(NEXT_POLL_MS);
-  expect([await sent, listeners.isListening(NAME)]).toEqual([false, false]);
+  expect([await sent, plugin.isListening()]).toEqual([false, false]);
   const late = poll();
   await clock.advance(LISTEN_MS);
-  expect([await late, listeners.isListening(NAME)]).toEqual([undefined, false]);
+  expect([await late, plugin.isListening()]).toEqual([undefined, false]);
 });
 
 it('a poll whose connection has just ended gets no message', async () => {
@@ -61,18 +64,18 @@ it('a poll whose connection has just ended gets no message', async () => {
 });
 
 it('a second poll of a session releases the first, and so does the end of the session', async () => {
-  const { listeners, poll } = start();
+  const { plugin, poll } = start();
   const [first, second] = [poll(), poll()];
-  expect([await first, listeners.isListening(NAME)]).toEqual([{ type: RELEASED }, true]);
-  listeners.release(NAME);
+  expect([await first, plugin.isListening()]).toEqual([{ type: RELEASED }, true]);
+  plugin.release();
   expect(await second).toEqual({ type: RELEASED });
 });
 
 it('at most 256 sessions listen, and the oldest poll ends', async () => {
-  const { listeners, poll } = start();
+  const { plugin, poll } = start();
   const oldest = poll();
   for (let count = 1; count < 256; count += 1) void poll({ ...NAME, session: String(count) });
-  expect(listeners.isListening(NAME)).toBe(true);
+  expect(plugin.isListening()).toBe(true);
   void poll({ ...NAME, session: 'last' });
   expect(await oldest).toBeUndefined();
 });

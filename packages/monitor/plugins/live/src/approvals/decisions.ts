@@ -1,0 +1,47 @@
+// Turns a person's answer into the decision that a hook command gives its agent.
+import type { Principal } from '@aepkit/access';
+import type { Decision } from '@aepkit/adapter-kit';
+import { checkAnswer } from '@aepkit/client/control';
+import type { AepEvent, JsonObject } from '@aepkit/envelope';
+import { ALWAYS_ALLOW } from '@aepkit/preview';
+import { defined } from '@aepkit/utils';
+
+import { checkAllow, checkRule } from './allow-rights.js';
+
+/** At the level `none` a request has no data, so assume the options that every agent offers. */
+const BARE_REQUEST = {
+  data: { kind: 'permission', options: ['allow', 'deny'].map((id) => ({ id, label: id })) },
+};
+
+interface Accepted {
+  /** For the hook command. */
+  readonly decision: Decision;
+  /** For the Event `attention.answered`. */
+  readonly answer: JsonObject;
+}
+
+/** Checks an answer against its request. Returns the decision, or why there is none. */
+export function checkDecision(
+  request: AepEvent,
+  given: unknown,
+  sender: Principal,
+): Accepted | string {
+  // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
+  const checked = checkAnswer(request.data === undefined ? BARE_REQUEST : request, given, {
+    refusing: 'deny',
+  });
+  if (checked.type === 'invalid') return checked.detail;
+
+  const { option, text, values } = checked.answer;
+  if (values !== undefined) return { decision: { behavior: 'allow', values }, answer: { values } };
+  if (option === ALWAYS_ALLOW) {
+    const decision = { behavior: 'allow', keepsRule: true } as const;
+    return checkRule(request, sender) ?? { decision, answer: { option } };
+  }
+
+  const answer = defined({ option, text });
+  if (option === 'deny') return { decision: defined({ behavior: option, message: text }), answer };
+  // Besides, only this very word allows anything.
+  if (option !== 'allow') return 'this option cannot be carried out here';
+  return checkAllow(request, sender) ?? { decision: { behavior: option }, answer };
+}

@@ -1,0 +1,256 @@
+// A held request goes through these states:
+//
+//     waiting → decided → gone, once the ack is stored
+//     waiting → detached, when its hook command disconnects or the collector restarts
+//     detached → waiting, if the command reconnects in time. Otherwise the request is closed
+import { type Decision, findRequestEnd, type Observation } from '@aepkit/adapter-kit';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
+import { STOPPING } from '@aepkit/hook-client/protocol';
+import type { Log } from '@aepkit/plugin';
+import { after, backgroundTimers, ownString } from '@aepkit/utils';
+
+import type { LiveSession } from '../session/live-session.js';
+import {
+  type CloseReason,
+  type CommandVerdict,
+  type ReceivedCommand,
+  rejectCommand,
+  type SessionPart,
+} from '../session/part.js';
+import {
+  askInTerminal,
+  closeAsAnsweredInTerminal,
+  type CloseRequest,
+  expire,
+} from './approval-events.js';
+import { checkDecision } from './decisions.js';
+import { readOpenRequests, type RequestHistory } from './held-requests.js';
+import type { HeldPreview } from './previews.js';
+
+/** Time in which a hook command can reconnect after its connection broke, in milliseconds. */
+const RECONNECT_MS = 1000;
+/** The same after a start of the collector, when the machine is often busy. */
+const RECONNECT_AFTER_START_MS = 5000;
+
+export interface ApprovalResult {
+  /**
+   * `expired`: the agent asks in its own terminal. `released`: it has continued without our
+   * decision. `stopping`: the hook command can reconnect to the next collector.
+   */
+  readonly outcome: 'answered' | 'expired' | 'released' | typeof STOPPING;
+  readonly decision?: Decision;
+}
+
+/** A permission prompt that waits for a decision. */
+export interface PendingApproval {
+  /** Never rejects. */
+  readonly result: Promise<ApprovalResult>;
+  /**
+   * Call this when the connection of the hook command has ended. Unless it reconnects, the person
+   * has answered in the terminal, or the agent asks there now.
+   */
+  readonly abandon: () => void;
+}
+
+/** A hook call that is willing to wait for the answer to its request. */
+export interface HeldCall {
+  readonly request: AepEvent;
+  /** Digest of its input. Undefined after a restart, until the call is back. */
+  readonly input?: string | undefined;
+  readonly preview?: HeldPreview | undefined;
+}
+
+interface Hold extends HeldCall {
+  state: 'waiting' | 'decided' | 'detached';
+  /** In milliseconds since 1970. */
+  readonly deadline: number;
+  readonly cancelTimer: () => void;
+  readonly result: PromiseWithResolvers<ApprovalResult>;
+}
+
+export interface HoldsDeps {
+  readonly history: RequestHistory;
+  /** Identity of this collector. */
+  readonly instance: string;
+  readonly log: Log;
+}
+
+/** The permission prompts of one session that can be answered from elsewhere. */
+export class Holds implements SessionPart {
+  readonly #session: LiveSession;
+  readonly #deps: HoldsDeps;
+  /** By the id of the request. */
+  readonly #holds = new Map<string, Hold>();
+
+  constructor(session: LiveSession, deps: HoldsDeps) {
+    this.#session = session;
+    this.#deps = deps;
+  }
+
+  get isBusy(): boolean {
+    return this.#holds.size > 0;
+  }
+
+  /** Lets a call wait until `deadline`. Returns undefined if the request isn't its own. */
+  wait(call: HeldCall, deadline: number): PendingApproval | undefined {
+    const { request, input } = call;
+    // Every reader knows the idempotency key of a call. So while a hook command reconnects, an
+    // agent could send a harmless input with that key, and the answer would reach the real call.
+    const firstInput = this.#holds.get(request.id)?.input ?? input;
+    if (input === undefined || input !== firstInput) return undefined;
+
+    const hold = this.#hold(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
+    const abandon = (): void => {
+      if (!this.#isWaiting(hold)) return;
+      this.#hold({ request, input }, 'detached', Date.now() + RECONNECT_MS, this.#closeAbandoned);
+    };
+    return { result: hold.result.promise, abandon };
+  }
+
+  findPreview(request: string): HeldPreview | undefined {
+    const hold = this.#holds.get(request);
+    return hold?.state === 'detached' ? undefined : hold?.preview;
+  }
+
+  /** An answer that arrives while its hook command is reconnecting waits for that. */
+  awaitReconnect({ subject = '' }: AepEvent): Promise<unknown> | undefined {
+    const hold = this.#holds.get(subject);
+    return hold?.state === 'detached' ? hold.result.promise : undefined;
+  }
+
+  /** Tells the hook command once the ack is stored. The agent confirms later. */
+  decide(received: ReceivedCommand): CommandVerdict | undefined {
+    const { command, sender, adapter } = received;
+    const hold = this.#holds.get(command.subject ?? '');
+    if (hold?.state !== 'waiting') return undefined;
+    // A hook can outlive its dialog, and even its agent.
+    const checked = mayStillWait(hold.request, this.#session.observe())
+      ? checkDecision(hold.request, command.data?.answer, sender)
+      : 'the agent no longer asks this. Look at its terminal';
+    if (typeof checked === 'string') return rejectCommand(received, 'invalid', checked);
+
+    const { decision, answer } = checked;
+    const accepted = { request: hold.request.id, command: command.id, answer, by: command.agent };
+    const ack = adapter.acceptAnswer(this.#session.name.session, accepted);
+    hold.state = 'decided';
+    return {
+      events: [ack],
+      onStored: () => this.#remove(hold, { outcome: 'answered', decision }),
+      onFailed: () => {
+        hold.state = 'waiting';
+        if (Date.now() >= hold.deadline) void this.#giveUp(hold, expire);
+      },
+    };
+  }
+
+  /** If a later call has closed a request, the agent has continued. */
+  onEvent({ type, subject = '' }: AepEvent): void {
+    if (type !== 'attention.resolved' && type !== 'attention.timeout') return;
+    const hold = this.#holds.get(subject);
+    if (hold !== undefined && hold.state !== 'decided') this.#remove(hold, { outcome: 'released' });
+  }
+
+  /** Gives the hook commands of the previous collector some time to reconnect. */
+  async recover(): Promise<void> {
+    const { history, instance } = this.#deps;
+    await this.#session.store(async (adapter) => {
+      for await (const request of readOpenRequests(history, adapter, this.#session.name.session)) {
+        // Without data, nothing says where a request has waited.
+        const mayBeOurs = request.data === undefined || request.data.held_by === instance;
+        if (!mayBeOurs || this.#holds.has(request.id)) continue;
+        this.#hold({ request }, 'detached', Date.now() + RECONNECT_AFTER_START_MS, closeLeftOver);
+      }
+      return [];
+    });
+  }
+
+  /** Requests stay open for the next collector. Those of a dropped session go to the terminal. */
+  async close(reason: CloseReason): Promise<void> {
+    const holds = [...this.#holds.values()];
+    if (reason === 'stopping') for (const hold of holds) this.#remove(hold, { outcome: STOPPING });
+    else await Promise.all(holds.map((hold) => this.#giveUp(hold, askInTerminal)));
+  }
+
+  /** Replaces any earlier hold: a command can reconnect before we notice that it was gone. */
+  #hold(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
+    const previous = this.#holds.get(call.request.id);
+    if (previous !== undefined) this.#remove(previous, { outcome: 'released' });
+    const ms = Math.max(0, deadline - Date.now());
+    const cancelTimer = after(backgroundTimers, ms, () => void this.#giveUp(hold, close));
+    const hold: Hold = { ...call, state, deadline, cancelTimer, result: Promise.withResolvers() };
+    this.#holds.set(call.request.id, hold);
+    if (this.#session.isClosed) this.#remove(hold, { outcome: STOPPING });
+    return hold;
+  }
+
+  #remove(hold: Hold, result: ApprovalResult): void {
+    hold.cancelTimer();
+    hold.result.resolve(result);
+    if (this.#isCurrent(hold)) this.#holds.delete(hold.request.id);
+  }
+
+  #isCurrent(hold: Hold): boolean {
+    return this.#holds.get(hold.request.id) === hold;
+  }
+
+  #isWaiting(hold: Hold): boolean {
+    return this.#isCurrent(hold) && hold.state === 'waiting';
+  }
+
+  /** Closes a request, unless it's closed, answered or held again by then. Never rejects. */
+  async #giveUp(hold: Hold, close: CloseRequest): Promise<void> {
+    if (hold.state === 'decided') return;
+    const { agent, session } = this.#session.name;
+    hold.state = 'detached';
+    // The agent continues first: it must not wait for the disk.
+    hold.result.resolve({ outcome: 'expired' });
+    try {
+      await this.#session.store((adapter) => {
+        const open = adapter.requests(session).find(({ id }) => id === hold.request.id);
+        const isOrphan = open !== undefined && open.sent === undefined && this.#isCurrent(hold);
+        return isOrphan ? close(adapter, hold.request) : [];
+      });
+    } catch (error) {
+      const message = 'cannot store that a question no longer waits for an answer';
+      this.#deps.log.error({ agent, err: error }, message);
+    }
+    this.#remove(hold, { outcome: 'expired' });
+  }
+
+  /**
+   * A request without `expires_at` is shown in the terminal as well. The agent ends the hook
+   * command when the person answers there. So if the only dialog is still there, something else has
+   * ended it. An agent also ends the command when it exits, before it reports that.
+   */
+  readonly #closeAbandoned: CloseRequest = (adapter, request) => {
+    const { name, tracker } = this.#session;
+    const observation = this.#session.observe();
+    const isOnlyRequest = adapter.requests(name.session).length === 1;
+    const isAnswered =
+      !isHeldBack(request) &&
+      tracker?.mayBeExiting(observation) !== true &&
+      !(isOnlyRequest && observation.state === 'waiting');
+    return (isAnswered ? closeAsAnsweredInTerminal : askInTerminal)(adapter, request);
+  };
+}
+
+/** Returns false only if the agent certainly takes no answer to a request. */
+export function mayStillWait(request: AepEvent, observation: Observation): boolean {
+  const asked = { askedAt: timeMs(request.time), isHeldBack: isHeldBack(request) };
+  return findRequestEnd(observation, asked) === undefined;
+}
+
+/** Returns whether the agent may show its own dialog only after the hook has ended. */
+function isHeldBack({ data }: AepEvent): boolean {
+  return data === undefined || data.expires_at !== undefined;
+}
+
+const closeLeftOver: CloseRequest = (adapter, request) => {
+  if (request.data === undefined) return [];
+  return (readExpiry(request) <= Date.now() ? expire : askInTerminal)(adapter, request);
+};
+
+/** Returns when a request expires, in milliseconds since 1970; `Infinity` if it does not. */
+function readExpiry({ data }: AepEvent): number {
+  return Date.parse(ownString(data, 'expires_at') ?? '') || Infinity;
+}

@@ -1,0 +1,78 @@
+import { addAbortListener } from 'node:events';
+
+import type { JsonObject } from '@aepkit/envelope';
+import { LISTEN_MS, RELEASED } from '@aepkit/hook-client/protocol';
+import { backgroundTimers, within } from '@aepkit/utils';
+
+/** Time in which a hook command polls again after a message, in milliseconds. */
+const NEXT_POLL_MS = 3000;
+
+/** The latest long poll. */
+interface Poll {
+  /** Undefined once the poll has ended. */
+  respond: ((message?: JsonObject) => void) | undefined;
+  /** When the next poll is due after a message, in milliseconds since 1970. */
+  dueAt: number;
+  /** Resolves with the next poll. */
+  readonly next: PromiseWithResolvers<true>;
+}
+
+/** Our plugin inside a session's agent. Its hook command fetches each message with a long poll. */
+export class AgentPlugin {
+  readonly #session: string;
+  #poll: Poll | undefined;
+
+  constructor(session: string) {
+    this.#session = session;
+  }
+
+  /** Returns whether the plugin takes messages now, also between turns. */
+  isListening(): boolean {
+    return this.#poll?.respond !== undefined || Date.now() < (this.#poll?.dueAt ?? 0);
+  }
+
+  /**
+   * Sends a message to the plugin's `onMessage`, at most once. Returns whether it was written. Only
+   * later hook calls show its effect. Never rejects.
+   */
+  async send(message: JsonObject & { readonly type: string }): Promise<boolean> {
+    for (;;) {
+      const poll = this.#poll;
+      if (poll === undefined || !this.isListening()) return false;
+      const { respond, next } = poll;
+      if (respond !== undefined) {
+        poll.respond = undefined;
+        poll.dueAt = Date.now() + NEXT_POLL_MS;
+        respond({ ...message, session: this.#session });
+        return true;
+      }
+      if ((await within(backgroundTimers, NEXT_POLL_MS, next.promise)) !== true) return false;
+    }
+  }
+
+  /** Returns the next message. Undefined if the poll ends without one. */
+  async poll(signal: AbortSignal): Promise<JsonObject | undefined> {
+    const { promise, resolve } = Promise.withResolvers<JsonObject | undefined>();
+    const poll: Poll = { respond: resolve, dueAt: 0, next: Promise.withResolvers() };
+    this.release();
+    this.#poll?.next.resolve(true);
+    this.#poll = poll;
+
+    const end = (): void => {
+      poll.respond = undefined;
+    };
+    // At once, so that no message goes to a connection that has ended.
+    addAbortListener(signal, end);
+    return within(backgroundTimers, LISTEN_MS, promise, signal).finally(end);
+  }
+
+  /** Tells the hook command to stop polling. */
+  release(): void {
+    this.#poll?.respond?.({ type: RELEASED });
+  }
+
+  /** Ends the poll. The hook command will try again. */
+  close(): void {
+    this.#poll?.respond?.();
+  }
+}

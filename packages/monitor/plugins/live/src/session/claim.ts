@@ -1,0 +1,32 @@
+import type { HookAdapter } from '@aepkit/adapter-kit';
+import type { WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+
+import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
+import type { ControlTargets } from './control-targets.js';
+import type { LiveSession } from './live-session.js';
+
+/**
+ * Claims a session whose turn began before this collector started. A long command makes no hook
+ * call, and must be stoppable nevertheless. Only an Event can claim, so this sends the start of the
+ * turn again. The history drops it as a duplicate.
+ */
+export async function claimOpenTurn(
+  live: LiveSession,
+  history: Pick<History, 'events'>,
+  targets: Pick<ControlTargets, 'find'>,
+): Promise<void> {
+  const { agent, session } = live.name;
+  const connection = live.running && targets.find(agent);
+  if (connection === undefined) return;
+  const findStart = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
+    const run = adapter.openRun(session);
+    if (run === undefined) return [];
+    const starts = history.events({ session, types: ['run.started'], order: 'descending' });
+    for await (const start of starts) {
+      if (start.event.run === run && start.event.agent === agent) return [start];
+    }
+    return [];
+  };
+  await live.store(findStart, { ...FROM_TRANSCRIPTS, connection });
+}

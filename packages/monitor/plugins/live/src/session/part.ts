@@ -1,0 +1,61 @@
+// The contract between a live session and the features that keep state in it.
+import type { Principal } from '@aepkit/access';
+import type { HookAdapter } from '@aepkit/adapter-kit';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/utils';
+
+/** `stopping`: the next collector takes over. `dropped`: the session was evicted or deleted. */
+export type CloseReason = 'stopping' | 'dropped';
+
+/** One feature's state in one session. */
+export interface SessionPart {
+  /** Whether an agent or a person is waiting on this part. Busy sessions are evicted last. */
+  readonly isBusy?: boolean;
+  /** Picks up whatever the previous collector left unfinished. */
+  recover?(): Promise<void> | void;
+  /** Called for each stored Event, before the session's next hook call or command. Never throws. */
+  onEvent?(event: AepEvent): void;
+  /** Ends all waits and timers. Never rejects. */
+  close?(reason: CloseReason): Promise<void> | void;
+}
+
+/** A command that arrives for the first time. */
+export interface ReceivedCommand {
+  readonly command: AepEvent;
+  readonly sender: Principal;
+  /** The adapter of the addressed agent. It has the session in memory. */
+  readonly adapter: HookAdapter;
+}
+
+/** The decision about a command. */
+export interface CommandVerdict {
+  /** The ack, and then Events that are stored together with it. */
+  readonly events: readonly [ack: WireEvent, ...others: WireEvent[]];
+  /** Carries the command out. Must not throw. */
+  readonly onStored?: () => void;
+  /** Called instead if the Events cannot be stored. Must not throw. */
+  readonly onFailed?: () => void;
+}
+
+/** The commands that a part takes (AEP-0004). */
+export interface PartCommands<Part> {
+  /** Returns the types that it takes for an agent. The roster lists them. */
+  accepts(agent: string): readonly string[];
+  /** Delays a command, well within its ack window. Hook calls continue meanwhile. Never rejects. */
+  prepare?(part: Part, command: AepEvent): Promise<unknown> | undefined;
+  /** Runs between the session's hook calls. Returns undefined if the command isn't for this part. */
+  decide(
+    part: Part,
+    received: ReceivedCommand,
+  ): CommandVerdict | Promise<CommandVerdict> | undefined;
+}
+
+/** Returns the verdict that rejects a command. `detail` is stored from `redacted` on. */
+export function rejectCommand(
+  { command, adapter }: ReceivedCommand,
+  reason: 'unsupported' | 'invalid' | 'refused',
+  detail?: string,
+): CommandVerdict {
+  const draft = { type: 'control.rejected', cause: command.id, data: defined({ reason, detail }) };
+  return { events: [adapter.createEvent(command.session ?? '', draft)] };
+}

@@ -1,0 +1,230 @@
+import { QUIET_AFTER_MS } from '@aepkit/activity';
+import {
+  type HookAdapter,
+  type HookRecord,
+  type Observation,
+  promptEvent,
+  type Signal,
+  type TranscriptFormat,
+} from '@aepkit/adapter-kit';
+import type { Observer } from '@aepkit/agents/observe';
+import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
+import { BoundedMap, ownString } from '@aepkit/utils';
+
+import { LiveBranch } from './live-branch.js';
+import { LiveTranscript } from './live-transcript.js';
+import type { SavedSession } from './saved-sessions.js';
+import type { LiveSessionInfo } from './services.js';
+
+/** Agents write some lines after their hook call, within this many milliseconds. */
+const LATE_LINES_MS = 3000;
+/** A transcript that is missing this many milliseconds after the first prompt may never come. */
+const FIRST_LINES_MS = 5000;
+/** An agent that rewinds a session has its new file this long after the end, in milliseconds. */
+const REWIND_MS = 1000;
+/** No program that runs the hook for the start of a session lives this long, in milliseconds. */
+const MAX_HOOK_MS = 10_000;
+
+/** Calls of a session whose command is remembered. */
+const MAX_COMMAND_DIGESTS = 500;
+
+/** How the sessions of one agent are observed. */
+export interface AgentSources {
+  readonly observer: Observer;
+  readonly format: TranscriptFormat | undefined;
+  /** Returns the adapter that takes the agent's hook calls. A reload replaces it. */
+  readonly findAdapter: () => HookAdapter | undefined;
+}
+
+/** Returns whether a hook call starts a session or a run. Only then can its agent be a new one. */
+export function isStart({ events }: HookRecord): boolean {
+  return events.some(({ type }) => type === 'session.started' || type === 'run.started');
+}
+
+/** Follows the agent of one session through its process, its status file and its transcript. */
+export class Tracker implements LiveSessionInfo {
+  readonly saved: SavedSession;
+  readonly transcript: LiveTranscript | undefined;
+  readonly branch = new LiveBranch();
+  /** The signals that have worked in this session. */
+  readonly signals = new Set<Signal>();
+  /** Name of the session, when it was last stored. */
+  name: string | undefined;
+  /** Whether the last poll has failed. The error is logged once, not twice a second. */
+  isFailing = false;
+  /** The poll in flight. */
+  polling: Promise<void> | undefined;
+  readonly #sources: AgentSources;
+  /** By the id of a call. No Event has them. */
+  readonly #commandDigests = new BoundedMap<string>(MAX_COMMAND_DIGESTS);
+  /** This and the other times are in milliseconds since 1970. */
+  #calledAt = Date.now();
+  #firstRunAt: number | undefined;
+  #seenAliveAt = 0;
+  #seenBusyAt = 0;
+  #unknownSince: number | undefined;
+  /** When the process counts as the agent, if it still runs then. */
+  #trustedAt = Infinity;
+  #endedAt: number | undefined;
+  #isReplaced = false;
+  /** The end after which a rewind was last looked for. That search is costly. */
+  #checkedEnd: number | undefined;
+
+  /** @param readUntil see {@link LiveTranscript} */
+  constructor(saved: SavedSession, sources: AgentSources, readUntil: number) {
+    const { format } = sources;
+    this.saved = saved;
+    this.#sources = sources;
+    this.transcript =
+      format === undefined ? undefined : new LiveTranscript(saved.agent, format, readUntil);
+  }
+
+  get process(): string | undefined {
+    return this.saved.process;
+  }
+
+  get allowsNumbers(): boolean {
+    return this.saved.levels.ceiling !== 'none';
+  }
+
+  /** Whether the session has ended. It is followed a little longer, for its last lines. */
+  get hasEnded(): boolean {
+    return this.#endedAt !== undefined;
+  }
+
+  /** Whether a later collector could observe the session. */
+  get hasSource(): boolean {
+    return this.saved.process !== undefined || this.transcript?.isOpen === true;
+  }
+
+  /** Whether the agent may still write lines for its latest hook call, or for other work. */
+  get expectsLines(): boolean {
+    return Date.now() - Math.max(this.#calledAt, this.#seenBusyAt) < LATE_LINES_MS;
+  }
+
+  /** Whether there is nothing more to learn before the next hook call. */
+  get isOver(): boolean {
+    if (this.#endedAt !== undefined) return Date.now() - this.#endedAt > LATE_LINES_MS;
+    return !this.saved.isAgentProcess && Date.now() - this.#calledAt > QUIET_AFTER_MS;
+  }
+
+  findCommandDigest(callId: string): string | undefined {
+    return this.#commandDigests.get(callId);
+  }
+
+  lowerPrompt(text: string): string | undefined {
+    const { session, levels } = this.saved;
+    const payload = { session_id: session, hook_event_name: 'Prompt' };
+    const options = { ...levels, events: [promptEvent(text)] };
+    return ownString(this.#sources.findAdapter()?.read(payload, options).events[0]?.data, 'prompt');
+  }
+
+  /** Returns whether the agent has gone, or no longer has its usual status. */
+  mayBeExiting({ state }: Observation): boolean {
+    return state === 'gone' || (state === 'unknown' && this.signals.has('status'));
+  }
+
+  /** Takes note of a hook call that was stored. */
+  hookCalled(record: HookRecord): void {
+    const { saved } = this;
+    const { ceiling, ceilings, events } = record;
+    this.#calledAt = Date.now();
+    this.branch.hookCalled();
+    saved.levels = { ceiling, ceilings };
+    saved.run = record.run ?? saved.run;
+    for (const { tool: { call, command } = {} } of events) {
+      if (call !== undefined && command !== undefined) this.#commandDigests.set(call, command);
+    }
+    if (isStart(record)) {
+      this.#endedAt = undefined;
+      this.#isReplaced = false;
+    }
+    if (events.some(({ type }) => type === 'run.started')) this.#firstRunAt ??= Date.now();
+    if (events.some(({ type }) => type === 'session.ended')) this.end();
+    if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
+  }
+
+  /** Returns whether the transcript will say which turn takes a prompt that is queued now. */
+  readsQueue(observe: () => Observation): boolean {
+    if (this.transcript?.showsQueue !== true) return false;
+    if (this.transcript.isOpen) return true;
+    // If we can read the state of an agent, we will also find the transcript that it starts.
+    const isStarting = Date.now() - (this.#firstRunAt ?? 0) < FIRST_LINES_MS;
+    return isStarting && observe().state !== 'unknown';
+  }
+
+  /** Notes that the end of the session is stored. */
+  end(): void {
+    this.#endedAt ??= Date.now();
+  }
+
+  /** Follows an ended session again if its agent has only rewound it. Returns whether it has. */
+  async resumeIfRewound(): Promise<boolean> {
+    const { saved } = this;
+    const endedAt = this.#endedAt;
+    if (endedAt === undefined || endedAt === this.#checkedEnd) return false;
+    if (Date.now() - endedAt < REWIND_MS) return false;
+    this.#checkedEnd = endedAt;
+    if (this.#isReplaced || saved.process === undefined || isRunning(saved.process) !== true) {
+      return false;
+    }
+
+    const path = await this.transcript?.findRewound(saved.session, endedAt - REWIND_MS);
+    // A hook call may have resumed the session in the meantime.
+    if (path === undefined || this.#endedAt !== endedAt) return false;
+    saved.transcript = path;
+    this.#endedAt = undefined;
+    this.#calledAt = Date.now();
+    return true;
+  }
+
+  /** Notes that the process has left this session for a new one. */
+  replace(): void {
+    this.#isReplaced = true;
+    this.#seenAliveAt = Date.now();
+  }
+
+  /** Looks at the sources now. Never throws. */
+  observe(isAsking = false): Observation {
+    const { session, process, isAgentProcess } = this.saved;
+    const isAlive = process === undefined ? undefined : isRunning(process);
+    const isRebooted = process !== undefined && isFromEarlierBoot(process);
+    if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
+      return { state: 'gone', since: this.#seenAliveAt };
+    }
+    if (isAlive === true) this.#noteAlive();
+
+    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
+    const { turn, account } = this.transcript ?? {};
+    const observation = this.#sources.observer({ session, pid, turn, isAsking, account });
+    if (observation.state === 'busy') this.#seenBusyAt = Date.now();
+    if (observation.state !== 'unknown') {
+      this.#unknownSince = undefined;
+      this.signals.add('status');
+      return observation;
+    }
+    // A file that is half written is unknown only for a moment.
+    this.#unknownSince = Math.min(this.#unknownSince ?? Infinity, Date.now());
+    return { ...observation, since: this.#unknownSince };
+  }
+
+  #noteAlive(): void {
+    this.#seenAliveAt = Date.now();
+    this.signals.add('process');
+    if (this.#seenAliveAt > this.#trustedAt) this.saved.isAgentProcess = true;
+  }
+
+  /**
+   * A program between the agent and its hook ends after each call, and its end must not end the
+   * session. So a process counts if two calls name it, or if it outlives the first call.
+   */
+  #adoptProcess(record: HookRecord): void {
+    const { saved } = this;
+    const isLocal = parseProcess(record.process ?? '').scope === processScope();
+    const process = isLocal ? record.process : undefined;
+    saved.isAgentProcess = process !== undefined && process === saved.process;
+    saved.process = process;
+    const isFirst = record.events.some(({ type }) => type === 'session.started');
+    this.#trustedAt = isFirst ? Date.now() + MAX_HOOK_MS : Infinity;
+  }
+}
