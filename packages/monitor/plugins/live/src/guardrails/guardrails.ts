@@ -1,10 +1,10 @@
 import { OWNER } from '@aepkit/access';
 import { describeGuardrailReason, GUARDRAIL_SUBJECT, type GuardrailReason } from '@aepkit/activity';
+import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
 import type { Prices } from '@aepkit/plugin-core';
 import { coalesced } from '@aepkit/utils';
-import type { Log } from '@aepkit/plugin';
-import type { AepEvent } from '@aepkit/envelope';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
@@ -98,7 +98,8 @@ export class Guardrails implements SessionPart {
       turn,
       findCommandDigest: (id: string) => running.findCommandDigest(id),
     };
-    if (this.#allowance?.run !== turn.run) this.#allowance = { run: turn.run, afterCall: 0, usd: 0 };
+    if (this.#allowance?.run !== turn.run)
+      this.#allowance = { run: turn.run, afterCall: 0, usd: 0 };
     const allowance = this.#allowance;
     const spending = hasCostLimit ? await sumTurn(history, open, await prices()) : undefined;
     if (spending?.isReported === false && turn.calls >= CALLS_WITHOUT_TOKENS) {
