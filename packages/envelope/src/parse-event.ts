@@ -1,6 +1,7 @@
 import { formatPath } from '@aepkit/utils';
 
 import { checkEnvelope } from './check-envelope.js';
+import { holdDataWeakly } from './dense-data.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
 import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
@@ -38,7 +39,7 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   // text has that length. Then it has no duplicate member, nor anything else that `JSON.parse`
   // hides (see proof.ts).
   if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) {
-    return { event: value as unknown as AepEvent, json: text };
+    return { event: holdDataWeakly(value as unknown as AepEvent, text), json: text };
   }
 
   // Report a duplicate member before any other issue: with it, the text has two meanings, and the
@@ -50,6 +51,7 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   // Events skip the search for one.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
+  holdDataWeakly(event, json);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
   return { event, json };
@@ -191,5 +193,5 @@ export function oneLine(text: string): string {
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;
   if (hasRoundedInteger(event)) restoreIntegers(event, json);
-  return event;
+  return holdDataWeakly(event, json);
 }

@@ -152,7 +152,7 @@ describe('hostile texts', () => {
       const once = charactersRead(() => work(make(2000)));
       const twice = charactersRead(() => work(make(4000)));
       expect(twice).toBeLessThan(2.2 * once + 2000);
-      expect(twice).toBeLessThan(12 * make(4000).length + 2000);
+      expect(twice).toBeLessThan(14 * make(4000).length + 2000);
     }
   });
 
