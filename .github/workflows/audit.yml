@@ -2,7 +2,7 @@ name: Audit
 
 on:
   pull_request:
-    paths: [pnpm-lock.yaml, 'packages/quic/rust/**', .github/workflows/audit.yml]
+    paths: [pnpm-lock.yaml, packages/quic/release/Cargo.lock, .github/workflows/audit.yml]
   # Advisories also appear for code that hasn't changed.
   schedule:
     - cron: '43 5 * * 1'
@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       - name: Audit what users install
@@ -30,11 +30,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      # Debian decides the versions of the crates, so only a build produces the lock file.
-      - name: Build the QUIC module as a release does
-        run: docker run --rm -v "$PWD:/src" -w /src node:24-bookworm npm run build:quic
       - run: cargo install --locked cargo-audit
-      - run: cargo audit --file packages/quic/wasm/Cargo.lock
+      - run: cargo audit --file packages/quic/release/Cargo.lock

@@ -18,7 +18,7 @@ jobs:
       options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       - run: .ci/run --all test:agents

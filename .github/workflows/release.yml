@@ -25,12 +25,15 @@ jobs:
       # Signs the provenance of the packages.
       id-token: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       # In a container, the clone belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run build:quic
+      # Debian decides the versions of the crates. packages/quic/README.md says what to do then.
+      - name: Check that the module has the audited crates
+        run: diff -u packages/quic/release/Cargo.lock packages/quic/wasm/Cargo.lock
       - name: Publish with changesets
         run: |
           npm config set //registry.npmjs.org/:_authToken "$NPM_TOKEN"
