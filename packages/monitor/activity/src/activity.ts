@@ -50,6 +50,8 @@ export interface SessionActivity extends Tokens {
   endedAt: number | null;
   /** Working folder. Agents report it from the capture level `redacted` on. */
   folder: string | null;
+  /** Where the session began. Only present once it has continued in another folder. */
+  firstFolder?: string;
   /**
    * Git branch that the agent works on. It is stored from the capture level `redacted` on.
    */

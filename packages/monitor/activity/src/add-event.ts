@@ -288,7 +288,10 @@ function correctAnswer(step: Step): void {
 function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
-  activity.folder = stringAt(data, 'cwd') ?? activity.folder;
+  const folder = stringAt(data, 'cwd') ?? activity.folder;
+  if (activity.folder !== null && folder !== activity.folder)
+    activity.firstFolder ??= activity.folder;
+  activity.folder = folder;
   activity.label = stringAt(data, 'label') ?? activity.label;
   setModel(step, stringAt(data, 'gen_ai.request.model'));
   activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;

@@ -89,6 +89,7 @@ type Identity = Pick<
   | 'session'
   | 'agent'
   | 'folder'
+  | 'firstFolder'
   | 'branch'
   | 'model'
   | 'startedAt'
@@ -131,6 +132,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     session: activity.session,
     agent: activity.agent,
     folder: activity.folder,
+    ...(activity.firstFolder === undefined ? {} : { firstFolder: activity.firstFolder }),
     branch: activity.branch,
     model: activity.model,
     startedAt: activity.startedAt,

@@ -29,12 +29,16 @@ export function selectProject(folder: string): Selection {
   const folders = folderNames(root);
   // An agent that starts in the home folder would otherwise get all projects.
   const isInside = containsHome(root) ? isSamePath : isInFolder;
+  const isInProject = (path: string | null): boolean =>
+    folders.some((each) => isInside(path ?? '', each));
   return {
     folders,
     description: `only the project ${withTilde(root)}. Only the user can widen this`,
+    // An agent can pose as a hook, and report that any session now continues in its project.
     includes: (session) =>
       ALL_PROJECTS.includes(session) &&
-      folders.some((each) => isInside(session.folder ?? '', each)),
+      isInProject(session.folder) &&
+      isInProject(session.firstFolder ?? session.folder),
   };
 }
 

@@ -33,6 +33,7 @@ export const SESSION = Type.Object(
     sender: METADATA,
     name: SESSION_NAME,
     folder: CONTENT,
+    firstFolder: Type.Optional(CONTENT),
     branch: CONTENT,
     model: nullable(METADATA),
     pinned: Type.Boolean(),
