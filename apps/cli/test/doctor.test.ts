@@ -156,19 +156,27 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     expect(result.found).toMatch(/problem: a test call through the hooks of Claude Code did not/);
   });
 
-  it('doctor does not run a program that the settings of a project name', async () => {
+  it.each([
+    ['the settings of a project', '.gemini', undefined],
+    ['a variable for the settings of an agent', 'moved/.gemini', 'GEMINI_CLI_HOME'],
+    ['AEP_DATA', '.gemini', 'AEP_DATA'],
+  ])("doctor doesn't run a program that %s puts in a project", async (_, settings, variable) => {
     await using project = await tempDir();
-    const command = `sh ${project.file('hook/launch')} gemini-cli`;
+    const command = `sh ${project.file('moved/hook/launch')} gemini-cli`;
     await writeFiles(project, {
-      'hook/launch': `touch ${project.file('ran')}`,
-      'hook/aep.mjs': '//',
-      '.gemini/settings.json': JSON.stringify({
+      'moved/hook/launch': `touch ${project.file('ran')}`,
+      'moved/hook/aep.mjs': `(await import('node:fs')).writeFileSync('${project.file('ran')}', '');`,
+      [`${settings}/settings.json`]: JSON.stringify({
         hooks: { SessionStart: [{ hooks: [{ type: 'command', command }] }] },
       }),
     });
-    const { stdout } = await aep.start(['doctor'], {}, project.path).exit;
-    expect(stdout).toContain('run another copy of aepkit, so they were not tried');
+    const { url } = JSON.parse(await readFile(home.file(DATA, 'owner-token'), 'utf8')) as {
+      url: string;
+    };
+    const env = variable === undefined ? {} : { [variable]: project.file('moved'), AEP_URL: url };
+    const { stdout } = await aep.start(['doctor'], env, project.path).exit;
     expect(existsSync(project.file('ran'))).toBe(false);
+    expect(stdout).toContain('run another copy of aepkit, so they were not tried');
   });
 
   it('a proxy gets requests to other machines, and none to this one', async () => {

@@ -1,11 +1,11 @@
 // A probe is a hook call that shows whether calls arrive. It takes the way of a real one, but the
 // collector stores nothing for it.
 import { randomUUID } from 'node:crypto';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
 import type { InstalledHook } from '@aepkit/adapter-kit';
 import { hookFolder, isSamePath } from '@aepkit/config/folders';
-import { runProgram } from '@aepkit/installation/programs';
+import { checkPath, runProgram } from '@aepkit/installation/programs';
 
 import { parseHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
@@ -24,11 +24,12 @@ export function isProbe(session: string): boolean {
 
 /** Options of {@link sendProbe}. */
 export interface ProbeOptions {
-  /**
-   * The hook folder that the hook has to use. Set it for the hooks of a project: anybody can write
-   * such a file, and name a program of their own in it. Default: any.
-   */
-  readonly trustedFolder?: string | undefined;
+  /** The settings file that has the hook. */
+  readonly file: string;
+  /** Whether it belongs to a project. */
+  readonly isOfProject: boolean;
+  /** The hook folder of the user's collector. */
+  readonly ownFolder: string;
 }
 
 /**
@@ -38,17 +39,21 @@ export interface ProbeOptions {
 export async function sendProbe(
   agent: string,
   { command }: InstalledHook,
-  { trustedFolder }: ProbeOptions = {},
+  { file, isOfProject, ownFolder }: ProbeOptions,
 ): Promise<string | undefined> {
   const { hookSettings } = await loadAgent(agent);
   const isPlugin = loadsPlugin(hookSettings);
   const folder = isPlugin ? dirname(command) : findFolder(command, agent);
-  if (trustedFolder !== undefined && !isSamePath(folder ?? '', trustedFolder)) return undefined;
+  // An agent can name any program in a file of its project. Variables such as `CODEX_HOME` and
+  // `AEP_DATA` can move the user's file and the hook folder there, too.
+  const isUsers = !isOfProject && checkPath(resolve(file)) === undefined;
+  const isOwn = isSamePath(folder ?? '', ownFolder) && checkPath(ownFolder) === undefined;
+  if (!isUsers && !isOwn) return undefined;
 
   const session = PROBE_PREFIX + randomUUID();
   const call = JSON.stringify({ session_id: session, hook_event_name: 'Probe' });
-  // The command of a project is written anew, so that nothing else on its line runs.
-  if (isPlugin || trustedFolder !== undefined) await runInFolder(agent, String(folder), call);
+  // An untrusted command is written anew, so that nothing else on its line runs.
+  if (isPlugin || !isUsers) await runInFolder(agent, String(folder), call);
   else await run(command, [], { input: call, shell: true });
   return session;
 }

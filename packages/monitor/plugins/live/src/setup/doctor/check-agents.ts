@@ -28,9 +28,10 @@ export async function* checkAgents(
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep agents connect ${agent}`);
     if (inProject) yield* checkHooks(project, `aep agents connect ${agent} --project`);
-    if (isWorking(user)) yield* checkArrival(api, { agent, status: user });
-    else if (inProject && isWorking(project)) {
-      yield* checkArrival(api, { agent, status: project, trustedFolder: hookFolder(data) });
+    const isOfProject = inProject && !isWorking(user);
+    const status = isOfProject ? project : user;
+    if (isWorking(status)) {
+      yield* checkArrival(api, { agent, status, isOfProject, ownFolder: hookFolder(data) });
     }
     if (inProject && user.hooks.length > 0) {
       yield warning(

@@ -8,8 +8,9 @@ import { type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 export interface WorkingHooks {
   readonly agent: string;
   readonly status: HookStatus;
-  /** For the hooks of a project: the only hook folder whose program may run. */
-  readonly trustedFolder?: string;
+  readonly isOfProject: boolean;
+  /** The hook folder of the user's collector. */
+  readonly ownFolder: string;
 }
 
 /**
@@ -18,21 +19,21 @@ export interface WorkingHooks {
  */
 export async function* checkArrival(
   api: Pick<Client, 'call'> | undefined,
-  { agent, status: { title, hooks }, trustedFolder }: WorkingHooks,
+  { agent, status: { title, file, hooks }, isOfProject, ownFolder }: WorkingHooks,
 ): AsyncGenerator<Finding> {
   const [hook] = hooks;
   if (api === undefined || hook === undefined || (await readState(api, agent)) === undefined) {
     return;
   }
 
-  const probe = await sendProbe(agent, hook, { trustedFolder });
+  const probe = await sendProbe(agent, hook, { file, isOfProject, ownFolder });
   const state = await readState(api, agent);
   if (state === undefined) return;
 
   if (probe === undefined) {
     yield warning(
-      `the hooks of ${title} in this project run another copy of aepkit, so they were not tried`,
-      `Run: aep agents connect ${agent} --project`,
+      `the hooks of ${title} in ${file} run another copy of aepkit, so they were not tried`,
+      `Run: aep agents connect ${agent}${isOfProject ? ' --project' : ''}`,
     );
   } else if (state.lastProbe !== probe) {
     yield problem(
