@@ -14,6 +14,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  truncateSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
@@ -83,6 +84,11 @@ export function lockFile(path: string): () => void {
         `${path} is already open, in this process or another one. Close it there first`,
         { cause: error },
       );
+    }
+    // SQLite reads a file only after it has locked it, so nobody holds a damaged one.
+    if (findProblem(error) === 'damaged' && fileSize(file) > 0) {
+      withFileErrors(file, () => truncateSync(file));
+      return lockFile(path);
     }
     throw toHistoryError(error, file);
   }
@@ -171,7 +177,7 @@ function readHead(path: string): string {
 function notAHistory(path: string): HistoryError {
   return new HistoryError(
     'not-a-history',
-    `${path} belongs to another program. Choose another path`,
+    `${path} belongs to another program, or is damaged beyond repair. Move it away, or choose another path`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { access, constants, stat } from 'node:fs/promises';
+import { access, constants, lstat, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
@@ -25,6 +25,8 @@ export const DATA_FOLDER = defineService<string>('@aepkit/storage/data-folder');
  * sessions count.
  */
 const REPLAYED_SESSIONS = 100_000;
+/** The mode bits of a folder in which every user can create files of their own. */
+const STICKY_AND_OPEN = 0o1002;
 
 const settings = {
   ...dataSettings,
@@ -107,6 +109,21 @@ async function checkFolder(folder: string): Promise<void> {
     throw new Error(`${existing} is not a folder. Name another one with --data`);
   }
   await access(existing, constants.W_OK);
+  await rejectSquatted(existing);
+}
+
+/**
+ * In a folder such as /tmp, another user can create the data folder first, with a history that they
+ * can read. Elsewhere a foreign owner is normal, as with the volumes of containers.
+ */
+async function rejectSquatted(folder: string): Promise<void> {
+  const owners = [0, process.getuid?.() ?? 0];
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    const isShared = ((await stat(dirname(path))).mode & STICKY_AND_OPEN) === STICKY_AND_OPEN;
+    if (isShared && !owners.includes((await lstat(path)).uid)) {
+      throw new Error(`${path} belongs to another user. Name another folder with --data`);
+    }
+  }
 }
 
 /** Checks what needs no connection. */
