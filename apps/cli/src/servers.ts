@@ -24,9 +24,10 @@ export function defineServers(context: MonitorContext): Servers {
         foreign: collectSettings(collector),
       },
     },
-    runCollector(withFlags, options) {
-      const scratch = findScratchSources(context, { ...collector, sources }, withFlags.flags ?? {});
-      return runCollector(
+    async runCollector(withFlags, options) {
+      const { flags = {} } = withFlags;
+      const scratch = await findScratchSources(context, { ...collector, sources }, flags);
+      return await runCollector(
         { ...program, sources: scratch ?? withFlags },
         { ...options, page: consoleFolder(), isScratch: scratch !== undefined },
       );

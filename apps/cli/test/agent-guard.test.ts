@@ -1,9 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readdir, readFile, stat, symlink } from 'node:fs/promises';
+import { readdir, readFile, realpath, rm, stat, symlink } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { createClient } from '@aepkit/api/client';
+import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
@@ -145,6 +147,37 @@ it("an agent's own collector gets none of the user's settings, and can't change 
   } finally {
     await scratch.stop();
   }
+});
+
+it("an agent's own collector keeps its files and hooks apart from the project and the user", async () => {
+  await using other = await tempDir();
+  await writeFiles(other, { 'shop/.git/HEAD': '' });
+  const env = { ...AGENT, XDG_DATA_HOME: other.file('shop') };
+  const link = other.file('shop/aepkit');
+  const root = await realpath(other.path).then((path) => `${path}/.local/state/aepkit/scratch`);
+  async function startAndStop(): Promise<string> {
+    const scratch = aepIn(other.path).start(['collector'], env, other.file('shop'));
+    await scratch.output(/ready at/).finally(() => scratch.stop());
+    return await realpath(link);
+  }
+
+  const first = await startAndStop();
+  expect(dirname(first)).toBe(root);
+  expect(existsSync(other.file('.local/share/aepkit/hook'))).toBe(false);
+  expect(await startAndStop()).toBe(first);
+
+  // Removing the link discards the history.
+  await rm(link);
+  const second = await startAndStop();
+  expect([second === first, await readdir(root)]).toEqual([false, [basename(second)]]);
+});
+
+it('the process name of an autostarted collector opens no other command', () => {
+  const { status } = spawnSync(process.execPath, [bin, 'access', 'pair'], {
+    argv0: STARTED_BY_AEPKIT,
+    env: cleanEnv(home.path, AGENT),
+  });
+  expect(status).toBe(3);
 });
 
 it('an agent can look things up, and send Events', async () => {

@@ -1,5 +1,5 @@
 // What the guard decides for each command and flag, without running the command.
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
 
 import { createTestHost } from '@aepkit/commands/testing';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
@@ -17,10 +17,12 @@ interface Caller {
   /** By their path in the home folder. The agent works in `shop`. */
   readonly files?: Readonly<Record<string, string>>;
   readonly links?: Readonly<Record<string, string>>;
+  /** The working folder that the agent has chosen. Default `shop`. */
+  readonly cwd?: string;
 }
 
 /** Creates every command for a call by an agent. `commands` has them by their full names. */
-async function createProgram({ env = {}, files, links = {} }: Caller = {}) {
+async function createProgram({ env = {}, files, links = {}, cwd = 'shop' }: Caller = {}) {
   const home = await tempDir();
   const expand = (text: string): string => text.replaceAll('~', home.path);
   await writeFiles(home, { 'shop/.git/HEAD': '', ...files });
@@ -30,7 +32,7 @@ async function createProgram({ env = {}, files, links = {} }: Caller = {}) {
     Object.entries(env).map(([name, value]) => [name, expand(value)]),
   );
   const borrowed = borrowEnv(cleanEnv(home.path, { CODEX_THREAD_ID: 't', ...variables }));
-  const context = createContext(createTestHost({ env: borrowed.env, cwd: home.file('shop') }));
+  const context = createContext(createTestHost({ env: borrowed.env, cwd: home.file(cwd) }));
   const root = new Command('aep');
   for (const load of Object.values(COMMANDS).flatMap((group) => Object.values(group))) {
     root.addCommand(await load(context));
@@ -114,7 +116,7 @@ it.each<Case>([
   ['relay: --upstream http://a.example --upstream-token-file f', false],
   ['relay', false, { env: { AEP_UPSTREAM_TOKEN_FILE: 'f' } }],
   ['doctor', false, { env: { AEP_OTLP_HEADERS_FILE: 'f' } }],
-  ['conformance: http://a.example', true],
+  ['conformance: http://a.example --only replay', true],
   ['conformance: http://a.example', false, { env: TOKEN }],
   ['sessions: --url http:a.example', false, { env: TOKEN }],
   ['tail: http://a.example', false, { env: TOKEN }],
@@ -129,6 +131,14 @@ it.each<Case>([
   ),
   ['validate: link', false, { files: { '.netrc': '' }, links: { 'shop/link': '~/.netrc' } }],
   ['validate: up/../.netrc', false, { files: { '.netrc': '' }, links: { 'shop/up': '~/shop' } }],
+  ['weida inspect: key', false, { cwd: '.ssh', files: { '.ssh/key': '' } }],
+  ['validate: log', true, { cwd: '.config/nvim', files: { '.config/nvim/.git/HEAD': '' } }],
+  ['tail: logs', true, { files: { 'shop/logs/a/b': '' }, links: { 'shop/logs/a/up': '~/shop' } }],
+  [
+    'tail: logs',
+    false,
+    { files: { 'shop/logs/a/b': '', 'other/c': '' }, links: { 'shop/logs/a/c': '~/other' } },
+  ],
   ['identity verify: card --keys ~/.netrc', false],
   ['tail: --state file', false],
   ['tail: --url aep.sock', true],
@@ -166,8 +176,10 @@ it.each<Case>([
     true,
   ],
   [`${SCRATCH} --port 8787`, false],
+  [`${SCRATCH} --port 9000`, false, { files: { [SETTINGS]: 'port = 9000' } }],
   [`${SCRATCH} --weida ~/${DATA}/aep.sock`, false],
   [SCRATCH, false, { files: { 'shop/history/tokens': '' } }],
+  [SCRATCH, false, { files: { 'shop/history/plugin-state/transcripts.json': '{}' } }],
   [
     SCRATCH,
     false,
@@ -176,9 +188,26 @@ it.each<Case>([
   ['collector: --data ~/anywhere', false],
   ['collector', false, { env: { AEP_DATA: '~/anywhere' } }],
   ['collector', true, { env: { AEP_DATA: '~/mine' }, files: { 'mine/history.sqlite': '' } }],
+
+  // The user's collector, on files that the agent can write.
+  ['collector: --data ~/mine', false, { files: { 'mine/history.sqlite': '' } }],
+  ['collector', false, { env: { XDG_DATA_HOME: '~/other' }, files: { 'other/.git/HEAD': '' } }],
+  ['collector', false, { env: { AEP_CONFIG: '~/shop/a' }, files: { 'shop/a': '' } }],
+  ['collector', false, { env: { XDG_CONFIG_HOME: '~/shop' } }],
+  ['collector', true, { files: { '.config/.git/HEAD': '', [SETTINGS]: 'local-read = "full"' } }],
 ])('may an agent run aep %s? %s', async (line, expected, caller) => {
   await using program = await createProgram(caller);
   expect(await program.mayRun(line)).toBe(expected);
+});
+
+it("an agent's attempt isn't logged through a link that it has made", async () => {
+  await using program = await createProgram({
+    env: { AEP_DATA: '~/shop' },
+    files: { '.profile': '' },
+    links: { 'shop/audit-rejected.jsonl': '~/.profile' },
+  });
+  expect(await program.mayRun('inbox')).toBe(false);
+  expect(await readFile(program.home.file('.profile'), 'utf8')).toBe('');
 });
 
 it('the audit log gets exactly the commands that change something without the collector', async () => {

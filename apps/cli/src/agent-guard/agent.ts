@@ -3,5 +3,9 @@ import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 
 /** Returns the agent that has chosen this command line. */
 export function findAgent(): RunningAgent | undefined {
-  return process.argv0 === STARTED_BY_AEPKIT ? undefined : findRunningAgent();
+  // Hooks start the collector this way, with no flag but the user's settings file.
+  const isAutostart =
+    process.argv0 === STARTED_BY_AEPKIT &&
+    /^collector(?:\0--config\0[^\0]+)?$/.test(process.argv.slice(2).join('\0'));
+  return isAutostart ? undefined : findRunningAgent();
 }

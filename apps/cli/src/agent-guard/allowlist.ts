@@ -57,7 +57,7 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
     },
     roster: { flags: 'url json' },
     validate: { flags: 'no-stream max-line-bytes json', args: ['file'], isHarmless: true },
-    conformance: { flags: 'token exhaust timeout json', args: ['url'] },
+    conformance: { flags: 'token only exhaust timeout json', args: ['url'] },
     'identity verify': { flags: 'keys', args: ['file'], isHarmless: true },
     'weida serve': { flags: 'echo pull publish queue json', args: ['socket'] },
     'weida request': MESSAGE,

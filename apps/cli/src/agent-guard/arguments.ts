@@ -1,7 +1,11 @@
 // `aep` may run outside the agent's sandbox, and its rules for files don't apply to it. So `aep`
 // must not reach a file or socket for the agent, or carry the user's token to its server.
+import { readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
 import { isInWorkspace, type MonitorContext } from '@aepkit/monitor-commands';
 import { ignoreErrors } from '@aepkit/utils';
+import { realPath } from '@aepkit/utils/files';
 
 import type { ArgumentKind } from './allowlist.js';
 
@@ -27,8 +31,29 @@ export function checkArgument(
         ? checkUrl(context, value)
         : checkSocket(context, value);
     case 'log':
-      return checkArgument(context, HTTP.test(value) || WEIDA.test(value) ? 'url' : 'file', value);
+      if (HTTP.test(value) || WEIDA.test(value)) return checkArgument(context, 'url', value);
+      return checkArgument(context, 'file', value) ?? checkLinks(context, value);
   }
+}
+
+/** `aep tail` follows the links in a folder of logs. */
+function checkLinks(
+  context: MonitorContext,
+  path: string,
+  seen = new Set<string>(),
+): string | undefined {
+  const folder = realPath(resolve(context.findCwd() ?? '/', path));
+  if (seen.has(folder)) return undefined;
+  seen.add(folder);
+  for (const entry of ignoreErrors(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    if (entry.isFile()) continue;
+    const inner = join(folder, entry.name);
+    const problem =
+      (entry.isSymbolicLink() ? checkPath(context, inner) : undefined) ??
+      checkLinks(context, inner, seen);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
 }
 
 function checkPath(context: MonitorContext, path: string): string | undefined {

@@ -1,8 +1,7 @@
 // Flags, variables and files set the same things, so one allowlist covers all three.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { Server } from '@aepkit/commands/server';
 import {
   configPath,
@@ -13,8 +12,13 @@ import {
 } from '@aepkit/config';
 import { isSamePath } from '@aepkit/config/folders';
 import { collectSettings } from '@aepkit/endpoint';
-import { isHiddenInHome, isInWorkspace, type MonitorContext } from '@aepkit/monitor-commands';
-import { historyFile, ownerTokenFile, tokenFile } from '@aepkit/storage/data-folder';
+import {
+  isHiddenInHome,
+  isInWorkspace,
+  isUsersPlace,
+  type MonitorContext,
+} from '@aepkit/monitor-commands';
+import { historyFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { findAgent } from './agent.js';
@@ -25,6 +29,7 @@ import {
   type Rule,
   SCRATCH_SETTINGS,
 } from './allowlist.js';
+import { isOccupied, openScratch } from './scratch.js';
 
 /** Otherwise an agent's server could read the user's whole history, and pass it on. */
 export const NOT_AS_OWNER = { 'upstream-as-owner': false };
@@ -60,13 +65,11 @@ export async function checkSettings(
   if (isInWorkspace(context, data)) {
     return (
       checkChoices(context, choices, SCRATCH_SETTINGS) ??
-      (await checkScratch(data, ofAgent(context, choices)))
+      (await checkScratch(context, data, ofAgent(context, choices)))
     );
   }
-  const isNew =
-    ofAgent(context, choices).some(({ key }) => key === 'data') && !existsSync(historyFile(data));
-  if (isNew) return 'create a data folder outside of this project';
   return (
+    checkPlaces(context, data, ofAgent(context, choices)) ??
     checkChoices(context, choices, COLLECTOR_SETTINGS) ??
     checkPlugins(choices) ??
     checkCommand(choices)
@@ -75,22 +78,22 @@ export async function checkSettings(
 
 /**
  * Returns the settings of a scratch collector: one that an agent starts on a folder of its own.
- * The agent can make itself the owner there, so it gets no secret, store or channel of the user.
- * Undefined for any other collector.
+ * It gets no secret, store or channel of the user. Undefined for any other collector.
  */
-export function findScratchSources(
+export async function findScratchSources(
   context: MonitorContext,
   collector: Server,
   flags: Readonly<Record<string, unknown>>,
-): SettingSources | undefined {
+): Promise<SettingSources | undefined> {
   if (findAgent() === undefined) return undefined;
-  const data = findData(collector, flags);
-  if (!isInWorkspace(context, data)) return undefined;
+  const named = findData(collector, flags);
+  if (!isInWorkspace(context, named)) return undefined;
+  const data = await openScratch(named);
 
   const kept = ofAgent(context, listChoices(collector, flags));
   const chosen = Object.fromEntries(kept.map(({ key, value }) => [key, value]));
   const apart = { ...NOT_AS_OWNER, spool: 'off', 'disable-plugins': ['tailscale'] };
-  return { flags: { data }, options: { port: 0, ...chosen, ...apart } };
+  return { flags: { data }, options: { port: 0, ...chosen, ...apart, data } };
 }
 
 function findData(collector: Server, flags: Readonly<Record<string, unknown>>): string {
@@ -134,7 +137,7 @@ function checkChoices(
 function ofAgent(context: MonitorContext, choices: readonly Choice[]): readonly Choice[] {
   const file = context.settingsFile;
   const isUsers =
-    file === context.sources.userConfig && isHiddenInHome(file) && !isInWorkspace(context, file);
+    file === context.sources.userConfig && isHiddenInHome(file) && isUsersPlace(context, file);
   return isUsers ? choices.filter(({ isFromFile }) => !isFromFile) : choices;
 }
 
@@ -151,19 +154,33 @@ function checkCommand(choices: readonly Choice[]): string | undefined {
   return found && `use ${found.place}`;
 }
 
-async function checkScratch(data: string, choices: readonly Choice[]): Promise<string | undefined> {
-  // Hooks report to whichever collector has the default port, and take its decisions.
-  const port = choices.find(({ key }) => key === 'port');
-  if (port?.value === endpointSettings.port.default) {
-    return 'put another collector on the default port';
+/** The user's collector keeps obeying both places, long after this check. */
+function checkPlaces(
+  context: MonitorContext,
+  data: string,
+  choices: readonly Choice[],
+): string | undefined {
+  const isNew = choices.some(({ key }) => key === 'data') && !existsSync(historyFile(data));
+  const isUsers = isSamePath(data, context.settings().data) && isUsersPlace(context, data);
+  if (isNew || !isUsers) return 'use this data folder outside of the project';
+  return isUsersPlace(context, context.settingsFile)
+    ? undefined
+    : `run their collector with the settings in ${context.settingsFile}`;
+}
+
+async function checkScratch(
+  context: MonitorContext,
+  data: string,
+  choices: readonly Choice[],
+): Promise<string | undefined> {
+  // Hooks report to whichever collector has their port, and take its decisions.
+  const { port } = endpointSettings;
+  const own = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
+  const wanted = choices.find(({ key }) => key === 'port')?.value;
+  if (wanted !== 0 && (wanted === port.default || wanted === own)) {
+    return 'put another collector on the port of their own';
   }
-  if (existsSync(tokenFile(data))) return 'use a data folder with tokens in this project';
-  // A forged file could name any process as an outdated collector, which is then stopped.
-  if ((await readOwnerToken(ownerTokenFile(data))) !== undefined) {
-    return 'replace a running collector';
-  }
-  // A link could lead to the user's history or hook socket.
-  const entries = ignoreErrors(() => readdirSync(data, { recursive: true, withFileTypes: true }));
-  const hasLink = entries?.some((entry) => entry.isSymbolicLink());
-  return hasLink === true ? 'use a data folder with links in this project' : undefined;
+  return (await isOccupied(data))
+    ? 'use existing files as a data folder (a new or empty folder is fine)'
+    : undefined;
 }

@@ -1,10 +1,17 @@
 // What a command may reach if an agent runs it: the files and sessions of the agent's project.
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { isAbsolute, relative, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 
 import { findAgentFolder, findRunningAgent } from '@aepkit/agents/running-agent';
-import { isInFolder, isSamePath } from '@aepkit/config/folders';
+import {
+  dataFolder,
+  isInFolder,
+  isSamePath,
+  settingsFile,
+  stateFolder,
+} from '@aepkit/config/folders';
+import { checkPath } from '@aepkit/installation/programs';
 import {
   ALL_PROJECTS,
   findProjectRoot,
@@ -18,18 +25,26 @@ import { realPath } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
 
+const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|(?:private\/)?etc)(?:\/|$)/;
+
 /** Returns the folder in which the agent works. Its commands can `cd` anywhere. */
 export function agentFolder(context: MonitorContext): string {
   return findAgentFolder() ?? context.findCwd() ?? '/';
 }
 
-/** Returns whether a path is in the agent's project, or among the temporary files. */
+/** Returns the folder with the data of the collectors that agents start for themselves. */
+export function scratchRoot(): string {
+  return realPath(join(stateFolder({ home: homedir(), env: {} }), 'scratch'));
+}
+
+/** Returns whether a path is in the agent's project, or among its temporary files. */
 export function isInWorkspace(context: MonitorContext, path: string): boolean {
   const cwd = context.findCwd() ?? '/';
   const root = realPath(findProjectRoot(agentFolder(context)));
   const home = realPath(homedir());
   const isInside = (real: string): boolean => {
-    if (!isInFolder(home, root) && isInFolder(real, root)) return true;
+    if (isProject(root) && isInFolder(real, root)) return true;
+    if (isInFolder(real, scratchRoot())) return !isSamePath(real, scratchRoot());
     if (isInFolder(home, real)) return false;
     if (isInFolder(real, home)) return isSamePath(root, home) && !isHiddenInHome(real);
     return [tmpdir(), '/tmp'].some((folder) => isInFolder(real, realPath(folder)));
@@ -39,6 +54,24 @@ export function isInWorkspace(context: MonitorContext, path: string): boolean {
     realpathSync.native(isAbsolute(path) ? path : `${cwd}/${path}`),
   );
   return isInside(realPath(resolve(cwd, path))) && (followed === undefined || isInside(followed));
+}
+
+/** Some agents choose the working folder of each command, which mustn't make `~/.ssh` a project. */
+function isProject(root: string): boolean {
+  if (isInFolder(realPath(homedir()), root)) return false;
+  const hasSecrets = isHiddenInHome(root) || SYSTEM_FOLDER.test(root);
+  return !hasSecrets || findAgentFolder() !== undefined || existsSync(join(root, '.git'));
+}
+
+/**
+ * Returns whether only the user can have written a data folder or settings file. A variable can
+ * lead to any place that a sandbox leaves writable, not just to the current project.
+ */
+export function isUsersPlace(context: MonitorContext, path: string): boolean {
+  const user = { ...context.user, env: {} };
+  // These are often links into a repository of dotfiles.
+  const isDefault = [dataFolder(user), settingsFile(user)].some((each) => isSamePath(each, path));
+  return !isInWorkspace(context, path) && (isDefault || checkPath(resolve(path)) === undefined);
 }
 
 /** Returns whether a path is where programs keep the user's settings and credentials. */
@@ -51,7 +84,7 @@ export function isHiddenInHome(path: string): boolean {
 /** Returns what the user lets agents read. In a folder of its own, the agent could forge that. */
 export async function readAgentScope(context: MonitorContext): Promise<Scope> {
   const { data } = context.settings();
-  const isAgents = findRunningAgent() !== undefined && isInWorkspace(context, data);
+  const isAgents = findRunningAgent() !== undefined && !isUsersPlace(context, data);
   return isAgents ? 'project' : await readScope(data);
 }
 

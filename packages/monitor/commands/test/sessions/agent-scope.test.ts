@@ -61,16 +61,32 @@ it.each([
   expect(await read(line)).not.toMatch(/theirs|shop-secret/);
 });
 
+it("a session of another project stays hidden after a report that it has moved to the agent's", async () => {
+  const lines = ['shop-secret', 'shop'].map((folder, seq) => {
+    const data = { cwd: home.file(folder) };
+    return buildWire({ type: 'session.started', session: 'moved', capture: 'full', seq, data })
+      .json;
+  });
+  await aep.run(['emit', '-'], { input: lines.join('\n') });
+  for (const line of ['sessions --json', 'show moved', 'tail --no-follow --no-resume']) {
+    expect(await read(line, {})).toContain('moved');
+    expect(await read(line)).not.toContain('moved');
+  }
+});
+
 it('aep tail shows an agent the metadata of Events without a project', async () => {
   expect(await read('tail --no-follow --no-resume --session nowhere')).toContain('run.started');
 });
 
 it("only the user's own data folder can widen the scope", async () => {
   needs('symbolic links');
-  await saveScope(home.file('shop/data'), 'all');
-  await symlink(home.file(DATA, 'owner-token'), home.file('shop/data/owner-token'));
-  const forged = { CODEX_THREAD_ID: 't', AEP_DATA: home.file('shop/data') };
-  expect(await read('sessions --json', forged)).not.toContain('theirs');
+  await mkdir(home.file('other/.git'), { recursive: true });
+  for (const folder of ['shop/data', 'other/data']) {
+    await saveScope(home.file(folder), 'all');
+    await symlink(home.file(DATA, 'owner-token'), home.file(folder, 'owner-token'));
+    const forged = { CODEX_THREAD_ID: 't', AEP_DATA: home.file(folder) };
+    expect(await read('sessions --json', forged)).not.toContain('theirs');
+  }
 
   await saveScope(home.file(DATA), 'all');
   const shown = await read('sessions --json');

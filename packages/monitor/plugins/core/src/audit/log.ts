@@ -1,6 +1,6 @@
 // Entry `@aepkit/plugin-core/audit-log`: the audit log's files. The collector and `aep` both
 // append to them, because some commands work without a collector.
-import { appendFile, readFile, stat } from 'node:fs/promises';
+import { appendFile, constants, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import type { AuditEntry } from '@aepkit/api';
@@ -16,6 +16,11 @@ const LOGS = {
   guests: { file: 'audit-guests.jsonl', outcome: 'done' },
   rejected: { file: 'audit-rejected.jsonl', outcome: 'rejected' },
 } as const;
+/** `aep` logs the attempts of agents, in a folder that `AEP_DATA` can move into their project. */
+const APPEND = {
+  flag: constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW,
+  mode: 0o600,
+};
 const MAX_FILE_BYTES = 1_048_576;
 const MAX_TEXT_CHARS = 300;
 /** Entries of each log that {@link readAudit} returns. */
@@ -45,9 +50,9 @@ export async function appendAudit(
     // What a quiet caller did moves on to the new file, however often a noisy one fills it.
     const kept = await readLatest(data, log);
     await renameWithRetries(file, `${file}.old`);
-    await appendFile(file, kept.map(toLine).join(''), { mode: 0o600 });
+    await appendFile(file, kept.map(toLine).join(''), APPEND);
   }
-  await appendFile(file, toLine({ at: Date.now(), by, text }), { mode: 0o600 });
+  await appendFile(file, toLine({ at: Date.now(), by, text }), APPEND);
 }
 
 function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {

@@ -1,0 +1,64 @@
+// A collector obeys the files in its data folder, and whoever can write there is its owner. If
+// `aep` has more rights than the agent, the agent could plant state that imports every transcript,
+// or swap a file for a link at any time. So the agent only gets a link to a folder out of its reach.
+import { randomBytes } from 'node:crypto';
+import { accessSync, constants } from 'node:fs';
+import { readdir, readFile, rm, rmdir, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import { readOwnerToken } from '@aepkit/access/owner-token';
+import { isInFolder } from '@aepkit/config/folders';
+import { scratchRoot } from '@aepkit/monitor-commands';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { errorCode, makeFolder, orMissing, realPath } from '@aepkit/utils/files';
+
+/** File in a scratch folder with the path of its link. */
+const LINK_FILE = 'linked-from';
+
+/** Returns whether {@link openScratch} would have to replace somebody's files. */
+export async function isOccupied(data: string): Promise<boolean> {
+  const path = realPath(data);
+  if (isInFolder(path, scratchRoot())) return false;
+  const entries = await readdir(path).catch((error: unknown) =>
+    errorCode(error) === 'ENOENT' ? [] : undefined,
+  );
+  return entries?.length !== 0 && !isSandboxed();
+}
+
+/** Returns the real folder of a scratch collector, and makes `data` a link to it. */
+export async function openScratch(data: string): Promise<string> {
+  const link = realPath(data);
+  if (isInFolder(link, scratchRoot()) || isSandboxed()) return link;
+
+  await removeAbandoned();
+  const folder = join(scratchRoot(), randomBytes(4).toString('hex'));
+  makeFolder(dirname(link));
+  // It's an empty folder, a link whose target is gone, or missing.
+  await rmdir(link).catch(() => rm(link, { force: true }));
+  await symlink(folder, link, 'junction');
+  makeFolder(folder);
+  await writeFile(join(folder, LINK_FILE), link);
+  return folder;
+}
+
+/** Inside its sandbox, a collector can do nothing that the agent couldn't do itself. */
+function isSandboxed(): boolean {
+  try {
+    makeFolder(scratchRoot());
+    accessSync(scratchRoot(), constants.W_OK);
+    return false;
+  } catch (error) {
+    if (['EROFS', 'EPERM', 'EACCES'].includes(errorCode(error) ?? '')) return true;
+    throw error;
+  }
+}
+
+async function removeAbandoned(): Promise<void> {
+  for (const name of await readdir(scratchRoot())) {
+    const folder = join(scratchRoot(), name);
+    const link = await orMissing(readFile(join(folder, LINK_FILE), 'utf8'));
+    if (link === undefined || realPath(link) === folder) continue;
+    if ((await readOwnerToken(ownerTokenFile(folder))) !== undefined) continue;
+    await rm(folder, { recursive: true, force: true });
+  }
+}
