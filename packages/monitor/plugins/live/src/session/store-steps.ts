@@ -136,6 +136,7 @@ export async function storeMissedCalls(
     const events: WireEvent[] = [];
     for (const step of steps) {
       if (isOutdated(step, live.run, adapter.runStartedAt(session))) continue;
+      if (await isOfOtherSession(deps.history, step, session)) continue;
       const payload = { ...step.payload, session_id: session };
       const made = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
       live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
@@ -146,6 +147,16 @@ export async function storeMissedCalls(
 
   await deps.flushSpools();
   await deps.hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+}
+
+/** An agent that poses as its hook can name the transcript of a session in another project. */
+async function isOfOtherSession(
+  history: TranscriptDeps['history'],
+  { payload: { session_id: session } }: TranscriptStep,
+  own: string,
+): Promise<boolean> {
+  if (typeof session !== 'string' || session === own) return false;
+  return (await history.sessions({ session })).length > 0;
 }
 
 /**
