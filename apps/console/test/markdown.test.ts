@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { loadHighlighter } from '../src/markdown/code-block.js';
 import { Markdown } from '../src/markdown/markdown.js';
-import { Secrets } from '../src/marked-text.js';
+import { OnCard } from '../src/marked-text.js';
 import { toPlainLine } from '../src/text.js';
 
 const render = (text: string): string => renderToString(h(Markdown, { text }));
@@ -40,7 +40,7 @@ it('code has colours, except on a card', async () => {
   await loadHighlighter();
   const text = '```js\nconst a = "<b>";\n```';
   expect(render(text)).toContain('<span class="hljs-string">&quot;&lt;b>&quot;</span>');
-  expect(renderToString(h(Secrets, { value: '' }, h(Markdown, { text })))).not.toContain('hljs');
+  expect(renderToString(h(OnCard, { value: true }, h(Markdown, { text })))).not.toContain('hljs');
 });
 
 it('toPlainLine removes the marks of Markdown, and keeps names with underscores', () => {
