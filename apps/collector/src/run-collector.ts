@@ -12,7 +12,7 @@ import {
   type SettingSources,
 } from '@aepkit/config';
 import {
-  checkEndpoint,
+  checkConfiguration,
   type EndpointDefinition,
   EndpointError,
   runEndpoint,
@@ -62,7 +62,7 @@ export async function runCollector(
   const other = await findCollector(data, hookCommand);
   if (other !== undefined) {
     // With invalid settings, the running collector must stay.
-    await checkEndpoint({ ...definition, sources });
+    await checkConfiguration({ ...definition, sources });
     if (!other.isOutdated) {
       const { flags = {} } = sources;
       const stop =

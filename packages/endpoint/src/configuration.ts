@@ -17,6 +17,7 @@ import {
   variableName,
 } from '@aepkit/config';
 import type { Log } from '@aepkit/plugin';
+import { SILENT_LOG } from '@aepkit/server/wiring';
 
 import { checkComposition } from './check-plugins.js';
 import type { EndpointDefinition, EndpointOptions } from './definition.js';
@@ -30,7 +31,6 @@ import {
 import { callPlugin, EndpointError, wrapErrors } from './errors.js';
 import { Watermarks } from './limits.js';
 import { loadPlugins } from './load-plugins.js';
-import { SILENT_LOG } from '@aepkit/server/wiring';
 import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';
@@ -166,7 +166,7 @@ export async function checkValues(
  *
  * @throws EndpointError, ConfigError, AccessConfigError
  */
-export async function checkEndpoint(options: EndpointOptions): Promise<Configuration> {
+export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {
   const configuration = await loadConfiguration(options);
   const { owner } = await prepare(configuration, SILENT_LOG);
   if (owner !== undefined && configuration.values.data === undefined) {

@@ -1,5 +1,5 @@
 export {
-  checkEndpoint,
+  checkConfiguration,
   collectSettings,
   type Configuration,
   loadConfiguration,

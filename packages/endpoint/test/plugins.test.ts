@@ -16,7 +16,12 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { rawClient, reservePort, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { checkEndpoint, type EndpointOptions, httpPlugin, startEndpoint } from '../src/index.js';
+import {
+  checkConfiguration,
+  type EndpointOptions,
+  httpPlugin,
+  startEndpoint,
+} from '../src/index.js';
 
 const COUNT = defineService<number>('count');
 const fail = (): never => {
@@ -214,7 +219,7 @@ describe('checks before the start', () => {
     'check and start reject a plugin that %s, and open no store',
     async (_fault, plugins, message) => {
       const { calls, options } = createJournal();
-      await expect(checkEndpoint(options([httpPlugin], { plugins }))).rejects.toThrow(message);
+      await expect(checkConfiguration(options([httpPlugin], { plugins }))).rejects.toThrow(message);
       await expect(startEndpoint(options([httpPlugin], { plugins }))).rejects.toThrow(message);
       expect(calls).toEqual([]);
     },
@@ -226,7 +231,7 @@ describe('checks before the start', () => {
     [{ 'token-file': 'missing' }, 'token-file-unusable'],
   ])('check and start reject %j, and open no store', async (values, code) => {
     const { calls, options } = createJournal();
-    await expect(checkEndpoint(options([], values))).rejects.toMatchObject({ code });
+    await expect(checkConfiguration(options([], values))).rejects.toMatchObject({ code });
     await expect(startEndpoint(options([], values))).rejects.toMatchObject({ code });
     expect(calls).toEqual([]);
   });
@@ -239,13 +244,13 @@ describe('checks before the start', () => {
       return new Promise<void>(() => {});
     };
     await expect(
-      checkEndpoint(createJournal().options([{ name: 'a', setup, check }])),
+      checkConfiguration(createJournal().options([{ name: 'a', setup, check }])),
     ).rejects.toMatchObject({ code: 'config-unreadable' });
   });
 
   it('the check rejects an address of another machine', async () => {
     const values = { host: '192.0.2.1', token: 'secret-0123456789', 'tls-proxy': true };
-    await expect(checkEndpoint(createJournal().options([], values))).rejects.toMatchObject({
+    await expect(checkConfiguration(createJournal().options([], values))).rejects.toMatchObject({
       code: 'address-unusable',
     });
   });

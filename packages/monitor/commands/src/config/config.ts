@@ -7,7 +7,7 @@ import {
   type Settings,
   settingsTable,
 } from '@aepkit/config';
-import { checkEndpoint, resolvePlugins } from '@aepkit/endpoint';
+import { checkConfiguration, resolvePlugins } from '@aepkit/endpoint';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -58,7 +58,7 @@ export function configCommand(context: MonitorContext) {
     .action(async (program, { config }) => {
       const server = (await context.servers())[program];
       const sources = { ...server.sources, config };
-      const configuration = await checkEndpoint({ ...server, sources });
+      const configuration = await checkConfiguration({ ...server, sources });
 
       const file = configPath(sources);
       if (file !== undefined) {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 import { findEndpoint, toCliError } from '@aepkit/commands';
-import { checkEndpoint, type Configuration, loadConfiguration } from '@aepkit/endpoint';
+import { checkConfiguration, type Configuration, loadConfiguration } from '@aepkit/endpoint';
 import { isListening } from '@aepkit/hook-client';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 import { findCollector, killCommand } from '@aepkit/storage/running-collector';
@@ -65,7 +65,7 @@ async function* checkSettings(
   { warnings }: Configuration,
 ): AsyncGenerator<Finding> {
   try {
-    await checkEndpoint((await context.servers()).collector);
+    await checkConfiguration((await context.servers()).collector);
     yield ok(`valid. Their file is ${context.settingsFile}`);
   } catch (error) {
     yield problem(toCliError(error).message, 'Correct this, or the collector cannot start.');
