@@ -2,4 +2,4 @@
 export { checkBinding } from './binding/check-binding.js';
 
 export type { Binding, Caller, CollectorSettings, RunningCollector } from './binding/binding.js';
-export type { CheckResult } from './endpoint/check-endpoint.js';
+export type { CheckResult } from './endpoint/target.js';

@@ -2,6 +2,5 @@
 export { checkEndpoint } from './endpoint/check-endpoint.js';
 export { ConformanceError } from './endpoint/errors.js';
 
-export type { CheckResult } from './endpoint/check-endpoint.js';
 export type { ConformanceErrorCode } from './endpoint/errors.js';
-export type { Target } from './endpoint/probe.js';
+export type { CheckResult, Target } from './endpoint/target.js';

@@ -125,6 +125,24 @@ it('without a token, commands are still checked for being refused', async () => 
   });
 });
 
+it('the base URL needs no slash at its end, and the timeout has a default', async () => {
+  using toy = await toyEndpoint('sits behind a path prefix');
+  const target = { url: toy.url.replace(/\/$/, ''), token: TOKEN, only: ['fan-out'] };
+  expect(await Array.fromAsync(checkEndpoint(target))).toMatchObject([{ result: 'passed' }]);
+  await expect(check('localhost:3000')).rejects.toThrow(TypeError);
+  await expect(check(toy.url, { timeoutMs: NaN })).rejects.toThrow(RangeError);
+});
+
+it('no check passes a server that speaks no AEP', async () => {
+  const server = createHttpServer((_, response) => response.end('<html>Sign in</html>'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const results = await check(url).finally(() => server.close());
+  expect(results.filter(({ result }) => result !== 'skipped')).toMatchObject([
+    { name: 'discovery', result: 'failed' },
+  ]);
+});
+
 it('the checks follow no server to another address', async () => {
   const document = JSON.stringify({ aep: ['0.1'], endpoints: { events: 'http://127.0.0.1:1/e' } });
   const server = createHttpServer((_, response) => response.end(document));

@@ -1,6 +1,6 @@
 import { systemTimers, within } from '@aepkit/utils';
 
-import type { CheckResult } from '../endpoint/check-endpoint.js';
+import type { CheckResult } from '../endpoint/target.js';
 import { ACCESS_CHECKS } from './access-checks.js';
 import type { Binding } from './binding.js';
 import { SEND_CHECKS, SUBSCRIBE_CHECKS } from './delivery-checks.js';

@@ -1,3 +1,4 @@
+import { checkDuration } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CONTROL_CHECKS } from './control-checks.js';
@@ -5,9 +6,10 @@ import { DELIVERY_CHECKS } from './delivery-checks.js';
 import { ConformanceError, Skipped, Warning } from './errors.js';
 import type { Message } from './expect.js';
 import { HTTP_CHECKS } from './http-checks.js';
-import { type Check, type Endpoint, Probe, type Target } from './probe.js';
+import { type Check, type Endpoint, Probe, type ResolvedTarget } from './probe.js';
 import { REPLAY_CHECKS } from './replay-checks.js';
 import { SOCKET_CHECKS, SURVIVAL_CHECK } from './socket-checks.js';
+import type { CheckResult, Target } from './target.js';
 
 const CHECKS = [
   HTTP_CHECKS,
@@ -18,24 +20,31 @@ const CHECKS = [
   SURVIVAL_CHECK,
 ].flat();
 
-/** Result of one check. */
-export interface CheckResult extends Omit<Check, 'run'> {
-  /** `warning`: the endpoint conforms, but does something that isn't recommended. */
-  readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
-  /** The reason for any result but `passed`. It can contain text of the endpoint. */
-  readonly detail?: string;
-}
+const DEFAULT_TIMEOUT_MS = 10_000;
 
 /**
  * Runs all checks, one after the other, and yields their results. The checks store Events of the
  * agent `aep-conformance` at the endpoint.
  *
- * @throws {@link ConformanceError} `unreachable`, `not-admitted`, `unknown-check`
+ * @throws {@link ConformanceError} `unreachable`, `not-admitted`, `unknown-check`; TypeError or
+ *   RangeError for invalid options
  */
-export async function* checkEndpoint(target: Target): AsyncGenerator<CheckResult> {
+export async function* checkEndpoint(options: Target): AsyncGenerator<CheckResult> {
+  const target = resolveTarget(options);
   const checks = selectChecks(target.only);
   const endpoint: Endpoint = { target, discovery: await discover(target) };
   for (const check of checks) yield await runCheck(check, new Probe(endpoint));
+}
+
+function resolveTarget({ url, timeoutMs = DEFAULT_TIMEOUT_MS, ...target }: Target): ResolvedTarget {
+  const base = URL.parse(url);
+  if (base === null || !['http:', 'https:'].includes(base.protocol)) {
+    throw new TypeError('url must be a full URL that starts with http or https');
+  }
+  checkDuration('timeoutMs', timeoutMs);
+  // Without the slash, routes would resolve beside a prefix such as `/aep` instead of below it.
+  base.pathname = base.pathname.replace(/\/?$/, '/');
+  return { ...target, url: base.href, timeoutMs };
 }
 
 function selectChecks(only: readonly string[] | undefined): readonly Check[] {
@@ -68,7 +77,7 @@ function resultOf(error: unknown): CheckResult['result'] {
  * Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the
  * token.
  */
-async function discover(target: Target): Promise<Message | undefined> {
+async function discover(target: ResolvedTarget): Promise<Message | undefined> {
   // A probe takes its routes from the discovery document, which is not loaded yet. So this probe
   // gets a stand-in with the only route that it needs.
   const probe = new Probe({ target, discovery: { endpoints: { events: 'events' } } });

@@ -180,6 +180,7 @@ const INVALID_FILTERS: readonly Message[] = [
 ];
 
 async function checkInvalidSubscriptions(probe: Probe): Promise<void> {
+  if (!probe.has('socket')) probe.need('endpoints', 'stream');
   const requests = [
     ...INVALID_FILTERS.map((filter) => ({ filter })),
     // An endpoint without a buffer has no reason to look at `from`.

@@ -5,6 +5,7 @@ import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 import { Skipped } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
 import { type Reader, Socket, Stream, wait } from './reader.js';
+import type { CheckResult, Target } from './target.js';
 
 /** `agent` of the Events that the checks send. */
 export const AGENT = 'aep-conformance';
@@ -15,34 +16,17 @@ const WAKE_INTERVAL_MS = 25;
 /** Requests for one batch while the endpoint says that it is busy. */
 const MAX_ATTEMPTS = 5;
 
-/** An endpoint, and how to check it. */
-export interface Target {
-  /** Base URL of the endpoint. It ends in a slash. */
-  readonly url: string;
-  /** Token with the scopes `emit`, `observe` and `control`. Without it, some checks are skipped. */
-  readonly token?: string | undefined;
-  /** Longest wait for one response, in milliseconds. */
-  readonly timeoutMs: number;
-  /**
-   * Whether a check may overfill the replay buffer of the endpoint. That can evict other Events.
-   * Default: `false`.
-   */
-  readonly exhaust?: boolean;
-  /** Names of the checks to run. Default: all. */
-  readonly only?: readonly string[] | undefined;
-}
+/** A target whose URL ends in a slash. */
+export type ResolvedTarget = Target & { readonly timeoutMs: number };
 
 /** One rule of the specification. `run` throws if the endpoint breaks it. */
-export interface Check {
-  readonly name: string;
-  readonly rule: string;
-  readonly section: string;
+export interface Check extends Omit<CheckResult, 'result' | 'detail'> {
   readonly run: (probe: Probe) => Promise<void>;
 }
 
 /** What the checks of one run know about the endpoint. */
 export interface Endpoint {
-  readonly target: Target;
+  readonly target: ResolvedTarget;
   readonly discovery: Message | undefined;
   /** Set once a stream has held back its headers. */
   delaysHeaders?: true;
@@ -89,7 +73,7 @@ export class Probe {
   readonly session: string = `conformance-${createId()}`;
   /** A second session of the check. */
   readonly other: string = `${this.session}-other`;
-  readonly target: Target;
+  readonly target: ResolvedTarget;
   /** The session of the Events that wake up streams. Checks ignore them. */
   readonly #wakeSession = `${this.session}-wake`;
   readonly #endpoint: Endpoint;

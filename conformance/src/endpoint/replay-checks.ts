@@ -215,7 +215,7 @@ async function checkExhaustion(probe: Probe): Promise<void> {
   const { session } = probe;
   const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
   if (probe.target.exhaust !== true) {
-    throw new Skipped('to overfill the replay buffer, add --exhaust');
+    throw new Skipped('to overfill the replay buffer, set exhaust (--exhaust)');
   }
   if (buffer > MAX_BUFFER) {
     throw new Skipped(

@@ -58,7 +58,7 @@ async function conformance(
     token === undefined
       ? await findEndpoint(context, { ...flags, url })
       : { ...resolveEndpoint(context, url), token };
-  const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
+  const timeoutMs = Math.ceil(Math.min(timeout, MAX_TIMEOUT_S) * 1000);
 
   const checks: CheckResult[] = [];
   const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };
