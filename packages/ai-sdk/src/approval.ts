@@ -1,22 +1,27 @@
 // Decides which calls need a person's approval.
 import type { ToolOptions } from '@aepkit/emitter';
-import type { ModelMessage, ToolSet } from 'ai';
+import type { InferSchema, ModelMessage, ToolSet } from 'ai';
 
 /** A tool call that the model has made, with its validated input. */
-export interface RequestedCall {
+export interface RequestedCall<Name extends string = string, Input = unknown> {
   readonly toolCallId: string;
-  readonly toolName: string;
-  readonly input: unknown;
+  readonly toolName: Name;
+  readonly input: Input;
 }
 
+type NameOf<Tools> = keyof Tools & string;
+type CallOf<Tools extends ToolSet> = {
+  [Name in NameOf<Tools>]: RequestedCall<Name, InferSchema<Tools[Name]['inputSchema']>>;
+}[NameOf<Tools>];
+
 /**
- * Which calls wait for a person's approval: all of them, those of the named tools, or those for
+ * Which calls wait for a person's approval: all or none, those of the named tools, or those for
  * which a function returns `true` or a question.
  */
-export type Ask =
-  | true
-  | readonly string[]
-  | ((call: RequestedCall) => ToolOptions['ask'] | PromiseLike<ToolOptions['ask']>);
+export type Ask<Tools extends ToolSet = ToolSet> =
+  | boolean
+  | readonly NameOf<Tools>[]
+  | ((call: CallOf<Tools>) => ToolOptions['ask'] | PromiseLike<ToolOptions['ask']>);
 
 /** What the SDK passes to `toolApproval`. */
 export interface ApprovalRequest {
@@ -28,7 +33,7 @@ export interface ApprovalRequest {
 
 /** Returns the question for a call, `true` for the default one, or `false` to run it unasked. */
 export async function findQuestion(
-  ask: Ask,
+  ask: Exclude<Ask, false>,
   request: ApprovalRequest,
 ): Promise<NonNullable<ToolOptions['ask']>> {
   if (ask === true) return true;
@@ -46,12 +51,17 @@ async function needsApproval(request: ApprovalRequest): Promise<boolean> {
   const rule = tools?.[toolName]?.needsApproval ?? false;
   if (typeof rule !== 'function') return rule;
   const context = (toolsContext as Record<string, unknown> | undefined)?.[toolName];
-  return await rule(input as never, { toolCallId, messages, context: context as never });
+  return await rule(input, { toolCallId, messages, context: context as never });
 }
 
 /** Throws TypeError for a misspelled name, which would let the real tool run unasked. */
-export function checkToolNames(ask: Ask | undefined, tools: ToolSet | undefined): void {
-  if (typeof ask !== 'object' || tools === undefined) return;
+export function checkAsk(ask: Ask, tools: ToolSet | undefined): void {
+  if (typeof ask === 'boolean' || typeof ask === 'function') return;
+  const isList: boolean = Array.isArray(ask);
+  if (!isList) {
+    throw new TypeError('ask must be a list of tool names, a boolean or a function');
+  }
+  if (tools === undefined) return;
   const unknown = ask.find((name) => !Object.hasOwn(tools, name));
   if (unknown !== undefined) {
     throw new TypeError(

@@ -1,9 +1,15 @@
 import type { Run, Session } from '@aepkit/emitter';
 import type { LocalEmitterOptions } from '@aepkit/emitter/local';
 import { BoundedMap } from '@aepkit/utils';
-import type { GenerateTextStartEvent, ModelMessage, Telemetry, ToolApprovalStatus } from 'ai';
+import type {
+  GenerateTextStartEvent,
+  ModelMessage,
+  Telemetry,
+  ToolApprovalStatus,
+  ToolSet,
+} from 'ai';
 
-import { type ApprovalRequest, type Ask, checkToolNames, findQuestion } from './approval.js';
+import { type ApprovalRequest, type Ask, checkAsk, findQuestion } from './approval.js';
 import { openOwnSession, type SessionLease } from './own-session.js';
 import { Turn } from './turn.js';
 
@@ -13,9 +19,9 @@ type Target = Omit<LocalEmitterOptions, 'unref'> | { readonly session: Session }
  * Options of {@link observe}. With `agent` and the other options of `createLocalEmitter`, each call
  * is a session of its own. With `session`, each call is a turn of that session.
  */
-export type ObserveOptions = Target & {
+export type ObserveOptions<Tools extends ToolSet = ToolSet> = Target & {
   /** Calls that wait for a person's approval, besides those of tools with `needsApproval`. */
-  readonly ask?: Ask | undefined;
+  readonly ask?: Ask<Tools> | undefined;
 };
 
 /** Settings to spread into `generateText`, `streamText` or `new ToolLoopAgent`. */
@@ -47,17 +53,22 @@ const openCalls = new BoundedMap<OpenCall>(MAX_OPEN_CALLS, {
  * pause or stop takes effect before the next model request or tool. Integrations that were already
  * registered with `registerTelemetry` keep working.
  *
+ * Write `observe<typeof tools>(…)` to type the names and inputs in `ask`.
+ *
  * Invalid options, such as a name in `ask` that no tool has, fail the call before its first model
  * request. Problems with reporting never do.
  *
  * @example
  * await generateText({ model, tools, prompt, ...observe({ agent: 'support', ask: ['refund'] }) });
  */
-export function observe({ ask, ...target }: ObserveOptions): ObserveSettings {
+export function observe<Tools extends ToolSet = ToolSet>(
+  options: ObserveOptions<NoInfer<Tools>>,
+): ObserveSettings {
+  const { ask = false, ...target } = options as ObserveOptions;
   const reporter = new Reporter(target, ask);
   const registered = globalThis.AI_SDK_TELEMETRY_INTEGRATIONS ?? [];
   const telemetry = { integrations: [...registered, reporter] };
-  if (ask === undefined) return { telemetry };
+  if (ask === false) return { telemetry };
 
   const toolApproval = async (request: ApprovalRequest): Promise<ToolApprovalStatus> => {
     const question = await findQuestion(ask, request);
@@ -76,13 +87,13 @@ type Event<Name extends keyof Telemetry> = Parameters<
 /** An agent uses the same settings for all of its calls, even concurrent ones. */
 class Reporter implements Telemetry {
   readonly #target: Target;
-  readonly #ask: Ask | undefined;
+  readonly #ask: Ask;
   /** `toolApproval` doesn't get the id of its call, but it gets the very messages of its step. */
   readonly #turnsByMessages = new WeakMap<ModelMessage[], Turn>();
   /** The SDK swallows the errors of `onStart`, so these are thrown at the first model request. */
   readonly #setupErrors = new Map<string, unknown>();
 
-  constructor(target: Target, ask: Ask | undefined) {
+  constructor(target: Target, ask: Ask) {
     this.#target = target;
     this.#ask = ask;
   }
@@ -95,7 +106,7 @@ class Reporter implements Telemetry {
     if (!OPERATIONS.includes(event.operationId)) return;
     const { callId, modelId, messages, tools } = event as GenerateTextStartEvent;
     try {
-      checkToolNames(this.#ask, tools);
+      checkAsk(this.#ask, tools);
       const lease =
         'session' in this.#target
           ? { session: this.#target.session, release: () => undefined }

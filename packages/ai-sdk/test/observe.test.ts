@@ -1,6 +1,6 @@
-import { generateText, registerTelemetry, streamText, tool, ToolLoopAgent } from 'ai';
+import { generateText, registerTelemetry, streamText, type Tool, tool, ToolLoopAgent } from 'ai';
 import { MockLanguageModelV4 } from 'ai/test';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { z } from 'zod';
 
 import { observe } from '../src/index.js';
@@ -221,6 +221,43 @@ it('tools that ask leaves out run unasked', async () => {
   const { spy, settings } = refunding();
   await generateText({ prompt: 'Go', ...settings, ...observe({ session, ask: [] }) });
   expect([spy.mock.calls.length, await types('attention.')]).toEqual([1, []]);
+});
+
+it('ask: false asks nobody', async () => {
+  const { session, types } = await openSession();
+  const { spy, settings } = refunding();
+  await generateText({ prompt: 'Go', ...settings, ...observe({ session, ask: false }) });
+  expect([spy.mock.calls.length, await types('attention.')]).toEqual([1, []]);
+});
+
+it.each(['refnud', new Set(['refund']), null])('ask: %o fails the call', async (ask) => {
+  const { session } = await openSession();
+  const { spy, settings } = refunding();
+  const result = generateText({ prompt: 'Go', ...settings, ...observe({ session, ask } as never) });
+  await expect(result).rejects.toThrow('ask must be a list of tool names');
+  expect(spy).not.toHaveBeenCalled();
+});
+
+it('the type of the tools types the names and inputs in ask', () => {
+  type Tools = Record<'refund', Tool<{ amount: number }>> & Record<'lookup', Tool<{ id: string }>>;
+  observe<Tools>({
+    agent: 'support',
+    ask: ({ toolName, input }) => toolName === 'refund' && input.amount > 100,
+  });
+  // @ts-expect-error No tool has this name.
+  expectTypeOf(observe<Tools>).toBeCallableWith({ agent: 'support', ask: ['refnud'] });
+});
+
+it('a call is still asked about if prepareStep replaces the messages', async () => {
+  const { session, answer } = await openSession();
+  const result = generateText({
+    prompt: 'Go',
+    prepareStep: ({ messages }) => ({ messages: messages.slice(-5) }),
+    ...refunding().settings,
+    ...observe({ session, ask: true }),
+  });
+  await answer({ option: 'allow' });
+  expect((await result).toolResults).toMatchObject([{ output: 'refunded' }]);
 });
 
 it('concurrent calls of one agent each ask in their own turn', async () => {
