@@ -88,9 +88,9 @@ export function formatTime(ms: number): string {
 
 /**
  * Returns the beginning of a session id, enough to find the session. Some ids need 13 characters:
- * UUIDv7 and timestamps begin with the time, `ses_…` with a prefix.
+ * UUIDv7, ULIDs and timestamps begin with the time, `ses_…` with a prefix.
  */
 export function shortId(id: string): string {
-  const hasLongPrefix = /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id);
+  const hasLongPrefix = /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13}|0[\dA-Z]{25}$)/.test(id);
   return escapeText(id.slice(0, hasLongPrefix ? 13 : 8));
 }

@@ -1,5 +1,5 @@
 import type { Inbox } from '@aepkit/client/control';
-import { type AepEvent, createId, epochOf, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, createIdFactory, epochOf, type WireEvent } from '@aepkit/envelope';
 import type { AgentType } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkDuration } from '@aepkit/utils';
 
@@ -92,7 +92,8 @@ export class Emitter implements AsyncDisposable {
     this.#checkOpen();
     const extensions = copyExtensions(options.extensions);
     const isNew = name === undefined;
-    const session = isNew ? createId() : identifier('session', name);
+    // Ids of one sequence can differ only at the end, but people name a session by its beginning.
+    const session = isNew ? createIdFactory()() : identifier('session', name);
     const known = this.#open.get(session) ?? this.#ended.get(session);
     if (known !== undefined) return known;
 

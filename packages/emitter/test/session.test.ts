@@ -43,6 +43,13 @@ describe('an Event of a session', () => {
     expect(seen.toSorted()).toEqual(seen);
   });
 
+  it('sessions that start in the same millisecond differ early in their names', async () => {
+    const { emitter } = collect();
+    vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2026, 0, 2));
+    const [a, b] = [await emitter.session(), await emitter.session()];
+    expect(a.name.slice(0, 20)).not.toBe(b.name.slice(0, 20));
+  });
+
   it('each session numbers its own Events from 0, without gaps [E-044, E-069, E-070, E-071]', async () => {
     const { emitter, events } = collect();
     const [a, b] = [await emitter.session(), await emitter.session()];
