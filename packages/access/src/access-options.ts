@@ -173,6 +173,11 @@ function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, servesOther
   }
 }
 
+/** Callers in JavaScript often pass a single value, such as an environment variable. */
+function toList(values: readonly string[] = []): readonly string[] {
+  return [values].flat();
+}
+
 function formatAddress({ kind, name }: ParsedHost, port: number | undefined): string {
   const host = kind === 'ipv6' ? `[${name}]` : name;
   return port === undefined ? host : `${host}:${port}`;
@@ -194,7 +199,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, servesOthers);
 
-  const urls = (options.publicUrls ?? []).map((text, index) =>
+  const urls = toList(options.publicUrls).map((text, index) =>
     publicUrl(text, index, servesOthers || options.ownerToken !== undefined),
   );
   // A tunnel may hide that a request comes from elsewhere. So no caller counts as local any more.
@@ -205,7 +210,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
     hasTlsProxy,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
-    allowedOrigins: new Set((options.allowedOrigins ?? []).map(allowedOrigin)),
+    allowedOrigins: new Set(toList(options.allowedOrigins).map(allowedOrigin)),
     queryTokens: options.queryTokens ?? true,
     publicDiscovery: options.publicDiscovery ?? true,
     anonymous: hasTunnel ? [] : anonymous,

@@ -191,12 +191,7 @@ export class Access {
     const mayBeConfigured = !this.#access.isOpenedByUrl || isLocal(request);
     const configured = mayBeConfigured ? this.#tokens.find(token) : undefined;
     const principal = configured ?? this.#findToken(token);
-    if (principal === undefined) {
-      throw new AccessError(
-        'invalid-token',
-        'the token is not known. Ask the operator for a new one',
-      );
-    }
+    if (principal === undefined) throw new AccessError('invalid-token', describeUnknown(token));
 
     const losesOwner = principal.scopes.has('owner') && !isLocal(request);
     const caller = losesOwner ? withoutOwner(principal) : principal;
@@ -305,6 +300,13 @@ export class Access {
     }
     return token;
   }
+}
+
+/** OpenLLMetry, for one, sends `Bearer undefined` if it has no API key. */
+function describeUnknown(token: string): string {
+  return ['undefined', 'null', 'None'].includes(token)
+    ? `the token is "${token}", so the sender has none configured. Set one, or send no Authorization header`
+    : 'the token is not known. Ask the operator for a new one';
 }
 
 /** Returns the caller, or throws AccessError if it lacks the scope. */

@@ -60,6 +60,10 @@ describe('the option anonymous with tokens', () => {
     expect(verdict(() => mixed.authenticate(request(info)))).toBe('invalid-token 401');
   });
 
+  it('tells a sender whose token is an unset variable what has happened', () => {
+    expect(() => mixed.admit(request(bearer('undefined')), 'emit')).toThrow('has none configured');
+  });
+
   it('rejects a wrong token in the URL, and any token in the URL on other routes', () => {
     expect(
       verdict(() =>

@@ -152,9 +152,9 @@ function describeEndpoints(
   basePath: string,
   publicUrls: readonly string[] = [],
 ): (requestPath: string) => Record<string, string> {
-  const isRewritten = publicUrls.some(
-    (url) => !['', basePath].includes(new URL(url).pathname.replace(/\/$/, '')),
-  );
+  const isRewritten = [publicUrls]
+    .flat()
+    .some((url) => !['', basePath].includes(new URL(url).pathname.replace(/\/$/, '')));
   const paths = Object.entries(PATHS).map(([name, path]) => [name, basePath + path] as const);
   return (requestPath) =>
     isRewritten

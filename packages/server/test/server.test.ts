@@ -196,6 +196,15 @@ it('discovery stays correct behind a proxy that strips the prefix', async () => 
   }
 });
 
+it('takes a single origin or URL in place of a list', async () => {
+  const origin = 'http://localhost:5173';
+  const aep = create({ token, allowedOrigins: origin, publicUrls: 'https://aep.example' } as never);
+  const discover = (headers: Record<string, string>) =>
+    aep.fetch(new Request('https://aep.example/events', { headers }), FROM_LOOPBACK);
+  expect((await discover({ origin })).headers.get('access-control-allow-origin')).toBe(origin);
+  expect((await discover({ origin: 'http://localhost:5174' })).status).toBe(403);
+});
+
 it("leaves upgrades at other paths to the app's own listener", async () => {
   const aep = create();
   const server = createHttpServer(aep.handle).on('upgrade', aep.upgrade).listen(0, '127.0.0.1');

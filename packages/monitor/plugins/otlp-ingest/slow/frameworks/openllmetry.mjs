@@ -7,6 +7,8 @@ import { baseURL } from './mock-model.mjs';
 traceloop.initialize({
   appName: process.env.OTEL_SERVICE_NAME,
   baseUrl: process.env.OTEL_EXPORTER_OTLP_ENDPOINT,
+  // Without this or an `apiKey`, it sends `Bearer undefined`, which is a wrong token.
+  headers: {},
   instrumentModules: { openAI: OpenAI },
   silenceInitializationMessage: true,
 });
