@@ -76,8 +76,8 @@ export interface Redactor {
    * A `Date`, a `URL` and a `bigint` become strings. An `Error` becomes an object with its `name`,
    * `message`, `stack`, `cause` and own members. The README lists the other conversions.
    *
-   * Throws TypeError if the value itself is undefined, a function or a symbol, and RangeError if it
-   * has more than 500 levels.
+   * Like `JSON.stringify`, it returns undefined for undefined, a function or a symbol. Throws
+   * RangeError if the value has more than 500 levels.
    */
   value<T>(value: T): Redacted<T>;
   /**
@@ -167,7 +167,7 @@ function createFinder(pipeline: Pipeline): EditFinder {
 
 function redactValue<T>(value: T, find: EditFinder, addRepeats: RepeatFinder): Redacted<T> {
   const source = JSON.stringify(toJson(value)) as string | undefined;
-  if (source === undefined) throw new TypeError('the value must be JSON');
+  if (source === undefined) return undefined as Redacted<T>;
 
   const reader = new JsonReader(source, find);
   // The source is valid JSON, so only its depth can stop the reader.

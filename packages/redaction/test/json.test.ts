@@ -223,12 +223,13 @@ describe('a JSON value', () => {
     expect(Reflect.ownKeys(value(input))).toEqual(['0', 'length']);
   });
 
-  it('must be JSON with at most 500 levels', () => {
+  it('may have at most 500 levels', () => {
     const nested = (levels: number): JsonValue => (levels === 0 ? 'x' : [nested(levels - 1)]);
     expect(value(nested(500))).toEqual(nested(500));
     expect(() => value(nested(501))).toThrow(RangeError);
-    for (const wrong of [undefined, Symbol('s'), () => 1]) {
-      expect(() => value(wrong as never)).toThrow(TypeError);
-    }
+  });
+
+  it.each([undefined, Symbol('s'), () => 1])('is undefined for %s, which has no JSON', (given) => {
+    expect(value(given as never)).toBeUndefined();
   });
 });
