@@ -80,8 +80,9 @@ describe.each(['collector', 'relay'])('the line binding in aep %s', (program) =>
     const [other, wanted] = ['other', 'wanted'].map(
       (session) => buildSession(1, { session })[0]!.json,
     );
-    const emitter = await connect(`${STAYS}\n{"aep":"0.1","aep":"0.1"}\n${other}\n${wanted}\n`);
-    await emitter.until(/# duplicate-member /);
+    const bad = `{"aep":"0.1","aep":"0.1"}\n"${'x'.repeat(1_200_000)}"`;
+    const emitter = await connect(`${STAYS}\n${bad}\n${other}\n${wanted}\n`);
+    await emitter.until(/# invalid-event .*\n# too-large /);
     await consumer.until(/\}\n/);
 
     expect((await process.stop()).code).toBe(0);
@@ -99,11 +100,11 @@ describe.each(['collector', 'relay'])('the line binding in aep %s', (program) =>
     expect(await reader.closed()).toBe('# subscribed\n# revoked\n');
     const [rejected, accepted] = buildSession(2).map(({ json }) => json);
     sender.write(`${rejected}\n`);
-    await sender.until(/# unauthorized /);
+    await sender.until(/# forbidden /);
     other.write(`${accepted}\n`);
     await other.until(/\}\n/);
     expect(other.received()).toBe(`# subscribed\n${accepted}\n`);
-    expect(await (await connect(`${GONE}\n`)).closed()).toMatch(/^# invalid-token /);
+    expect(await (await connect(`${GONE}\n`)).closed()).toMatch(/^# unauthorized /);
   });
 
   it('the binding and its setting also work as flags', async () => {

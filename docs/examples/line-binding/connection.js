@@ -2,6 +2,8 @@
 // filter to subscribe. The server sends Events, and comments that start with `#`.
 import { connectionInfo } from '@aepkit/access';
 import { parseEvent } from '@aepkit/envelope';
+import { toRejection } from '@aepkit/hub/batch';
+import { RouteError } from '@aepkit/plugin';
 
 const FULL_BYTES = 65_536;
 const TOKEN_TIMEOUT_MS = 10_000;
@@ -17,9 +19,12 @@ export async function serve(socket, host, maxBytes) {
   let principal;
   let connection;
   socket.on('close', () => connection?.close());
-  socket.setTimeout(TOKEN_TIMEOUT_MS, () => socket.destroy());
+  const deadline = setTimeout(() => socket.destroy(), TOKEN_TIMEOUT_MS).unref();
 
   async function handle(line) {
+    if (line.length > maxBytes) {
+      throw new RouteError(413, 'too-large', `a line has at most ${maxBytes} bytes`);
+    }
     if (line[0] === QUESTION_MARK) {
       connection ??= hub.connect({ sink: createSink(socket), principal });
       connection.subscribe({ id: 'lines', filter: { text: line.toString('utf8', 1) } });
@@ -30,16 +35,17 @@ export async function serve(socket, host, maxBytes) {
   }
 
   /** Logs a rejection, and returns the line that tells the client. */
-  function reject({ status = 400, code = 'rejected', message }) {
-    host.reportRejection('line', { status, error: code });
-    return `# ${code} ${JSON.stringify(message)}\n`;
+  function reject(error) {
+    const rejection = toRejection(error);
+    host.reportRejection('line', rejection.describe(error), principal);
+    return `# ${rejection.code} ${JSON.stringify(rejection.message)}\n`;
   }
 
   try {
     for await (const line of readLines(socket, maxBytes)) {
       if (principal === undefined) {
         principal = authenticate(access, socket, line.toString('latin1'));
-        socket.setTimeout(0);
+        clearTimeout(deadline);
         continue;
       }
       await handle(line).catch((error) => socket.write(reject(error)));
@@ -53,7 +59,9 @@ export async function serve(socket, host, maxBytes) {
 
 function authenticate(access, socket, token) {
   // Any web page can send HTTP to this port. Its first line has spaces.
-  if (token.includes(' ')) throw new TypeError('the first line must be a token, or empty');
+  if (token.includes(' ')) {
+    throw new RouteError(400, 'rejected', 'the first line must be a token, or empty');
+  }
   const { remoteAddress } = socket;
   return access.authenticate(
     connectionInfo({ token: token || undefined, remoteAddress, encrypted: false }),
@@ -89,6 +97,7 @@ function hangUp(socket, lastLine) {
   socket.end(lastLine);
 }
 
+/** Yields each line. Of an oversized one, it keeps just enough to show that it's too long. */
 async function* readLines(socket, maxBytes) {
   let rest = Buffer.alloc(0);
   // The socket stays open after the loop, so that an error can still be sent.
@@ -98,6 +107,6 @@ async function* readLines(socket, maxBytes) {
       yield rest.subarray(0, end);
       rest = rest.subarray(end + 1);
     }
-    if (rest.length > maxBytes) throw new RangeError(`a line has at most ${maxBytes} bytes`);
+    rest = rest.subarray(0, maxBytes + 1);
   }
 }

@@ -145,7 +145,7 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
   await using closed = await endpoint({
     access: {
       tokens: [
-        ...(access?.tokens ?? []),
+        ...[access?.tokens ?? []].flat(),
         { name: 'reader', token: `${TOKEN}-observe`, scopes: ['observe'] },
       ],
       allowedOrigins: ['https://console.example'],

@@ -61,6 +61,11 @@ describe('toRejection', () => {
     });
   });
 
+  it('toRejection says which Event the hub has rejected', () => {
+    const error = new HubError('unauthorized', 'says', { index: 2 });
+    expect(toRejection(error).members).toMatchObject({ index: 2 });
+  });
+
   it('toRejection hides an unknown error', () => {
     const secret = Object.assign(new Error('secret'), { code: 'invalid-event' });
     for (const thrown of [secret, undefined]) {

@@ -224,8 +224,9 @@ class MqttConnection {
     const { host, pendingBytes } = this.#shared;
     if (this.#principal === undefined) return false;
     if (pendingBytes.take(this.#principal, bytes)) return true;
-    if (!this.#hasFailed)
+    if (!this.#hasFailed) {
       host.reportRejection('mqtt', { status: 503, error: 'overloaded' }, this.#principal);
+    }
     this.#hasFailed = true;
     this.#socket.destroy();
     return false;
@@ -287,11 +288,7 @@ class MqttConnection {
   /** Returns the error for the client, and logs it. */
   #reject(error: unknown): RouteError {
     const { host } = this.#shared;
-    const index = error instanceof HubError ? error.index : undefined;
-    const rejection = toRejection(
-      error,
-      index === undefined ? undefined : { index, line: index + 1 },
-    );
+    const rejection = toRejection(error);
     host.reportRejection('mqtt', rejection.describe(error), this.#principal);
     return rejection;
   }

@@ -13,7 +13,8 @@ export interface EventLocation {
 
 /**
  * Returns the error response for an error, with the location of the Event in the request. An
- * unknown error becomes a 500 without details.
+ * unknown error becomes a 500 without details. Its body is
+ * `{ error: code, detail: message, ...members }`.
  */
 export function toRejection(error: unknown, location?: EventLocation): RouteError {
   if (error instanceof RouteError) return error;
@@ -28,14 +29,14 @@ export function toRejection(error: unknown, location?: EventLocation): RouteErro
     );
   }
   if (error instanceof HubError) {
-    const { status, code, detail } = error;
+    const { status, code, detail, index } = error;
     // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
     return new RouteError(
       status,
       code === 'unauthorized' ? 'forbidden' : code,
       detail,
       {},
-      { ...location, code },
+      { ...defined({ index }), ...location, code },
     );
   }
   if (error instanceof AccessError) {
