@@ -38,6 +38,7 @@ export default {
     'duplicates',
   ],
   ignoreBinaries: [
+    'apt-get',
     'clang',
     'mount',
     'nats-server',

@@ -2013,9 +2013,6 @@ importers:
       '@aepkit/storage':
         specifier: workspace:^
         version: link:../../storage
-      '@aepkit/utils':
-        specifier: workspace:^
-        version: link:../../../utils
       typebox:
         specifier: ^1.4.7
         version: 1.4.7

@@ -4,7 +4,6 @@ import { proveOwner } from '@aepkit/access/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type Launched, launchNode } from '@aepkit/testkit';
-import { vi } from 'vitest';
 
 export interface RunningCollector {
   readonly process: Launched;
@@ -34,12 +33,6 @@ export function post(
     headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', ...headers },
     body: body as string,
   });
-}
-
-/** Posts Events to a collector of this process, so that they arrive in the year 2020. */
-export async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<void> {
-  vi.setSystemTime('2020-01-01');
-  await post(url, ndjson(events)).finally(() => vi.useRealTimers());
 }
 
 /** Returns the header with which a request comes from the owner of a collector. */

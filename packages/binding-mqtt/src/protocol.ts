@@ -14,7 +14,7 @@ export const STATUS_TOPIC = 'aep/status';
 export const MESSAGE_BYTES = 1_048_576;
 
 /** A rejection. `code` and `status` are those of the same request over HTTP. */
-export interface ErrorStatus {
+interface ErrorStatus {
   readonly type: 'error';
   readonly code: string;
   readonly status: number;

@@ -91,6 +91,6 @@ export function toStreamFailure({
 }
 
 /** Limits a string that the endpoint has chosen. Returns undefined for other values. */
-export function shorten(value: unknown): string | undefined {
+function shorten(value: unknown): string | undefined {
   return typeof value === 'string' ? value.slice(0, 1_000) : undefined;
 }
