@@ -26,8 +26,9 @@ async function createProgram({ env = {}, files, links = {}, cwd = 'shop' }: Call
   const home = await tempDir();
   const expand = (text: string): string => text.replaceAll('~', home.path);
   await writeFiles(home, { 'shop/.git/HEAD': '', ...files });
-  for (const [name, target] of Object.entries(links))
+  for (const [name, target] of Object.entries(links)) {
     await symlink(expand(target), home.file(name));
+  }
   const variables = Object.fromEntries(
     Object.entries(env).map(([name, value]) => [name, expand(value)]),
   );

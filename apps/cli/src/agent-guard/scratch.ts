@@ -1,6 +1,6 @@
 // A collector obeys the files in its data folder, and whoever can write there is its owner. If
 // `aep` has more rights than the agent, the agent could plant state that imports every transcript,
-// or swap a file for a link at any time. So the agent only gets a link to a folder out of its reach.
+// or swap a file for a link at any time. So the agent only gets a link to a folder it can't write.
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants } from 'node:fs';
 import { readdir, readFile, rm, rmdir, symlink, writeFile } from 'node:fs/promises';

@@ -289,8 +289,9 @@ function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
   const folder = stringAt(data, 'cwd') ?? activity.folder;
-  if (activity.folder !== null && folder !== activity.folder)
+  if (activity.folder !== null && folder !== activity.folder) {
     activity.firstFolder ??= activity.folder;
+  }
   activity.folder = folder;
   activity.label = stringAt(data, 'label') ?? activity.label;
   setModel(step, stringAt(data, 'gen_ai.request.model'));
