@@ -1137,6 +1137,9 @@ importers:
         specifier: workspace:^
         version: link:../../utils
     devDependencies:
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../activity
       '@aepkit/redaction':
         specifier: workspace:*
         version: link:../../redaction

@@ -39,6 +39,7 @@ export async function readFacts(aep, id) {
     answer: latest?.answer,
     error: latest?.error,
     calls: calls.map(({ outcome }) => outcome),
+    reasons: calls.filter(({ outcome }) => outcome === 'denied').map(({ error }) => error),
     running: calls.filter(({ outcome }) => outcome === 'running').length,
     outputTokens: session.outputTokens,
   };

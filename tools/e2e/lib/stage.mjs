@@ -161,9 +161,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     },
 
     /** Runs the agent for one prompt, without a terminal, until it exits. */
-    async runOnce(text, steps) {
+    async runOnce(text, steps, [program, ...words] = agent.oneShot) {
       t.model.script(text, steps);
-      const [program, ...words] = agent.oneShot;
       const options = { cwd: project, env: agentEnv, timeout: AGENT_PATIENCE_MS };
       const run = promisify(execFile)(program, [...words, text], options);
       run.child.stdin.end();

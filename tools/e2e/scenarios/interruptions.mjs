@@ -44,7 +44,7 @@ export const scenarios = [
   },
   {
     name: 'window-closed-while-working',
-    agents: ['claude', 'codex', 'opencode', 'kilo', 'kimi'],
+    agents: ['claude', 'opencode', 'kilo', 'kimi'],
     settings: { 'notify-delay-ms': 0 },
     expects: 'Closing the window stops the turn. It is no crash.',
     async run(t) {

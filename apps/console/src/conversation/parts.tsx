@@ -69,6 +69,9 @@ export function Message({ item, isAnswer, approver, children }: MessageProps) {
             <div class="markdown">{children}</div>
           </div>
         )}
+        {item.kind === 'plan' && typeof item.call?.error === 'string' && (
+          <p>{visible(item.call.error)}</p>
+        )}
         {item.kind === 'end' && (
           <>
             <p class={isFailure(item) ? 'fail' : 'quiet'}>{ENDS[item.outcome]}</p>
@@ -236,10 +239,10 @@ function CallWords({ item, hasDecision }: { item: Item<'call'>; hasDecision: boo
       </span>
       {outcome === 'running' && !hasDecision && <small class="runs">runs</small>}
       {outcome === 'failed' && <small class="fail">failed{times}</small>}
-      {outcome === 'failed' && error !== null && (
+      {outcome === 'denied' && !hasDecision && <small>denied{times}</small>}
+      {(outcome === 'failed' || outcome === 'denied') && error !== null && (
         <span class="grow cut desktop">{toPlainLine(error)}</span>
       )}
-      {outcome === 'denied' && !hasDecision && <small>denied{times}</small>}
       {outcome === 'unfinished' && <small>no end reported</small>}
     </>
   );

@@ -78,11 +78,12 @@ function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call
  * Marks a call as denied by a person. No Event of the call says so, because `tool.denied` is only
  * for rules (AEP-0002 §4.1). The call stays open, because the agent may still report its end.
  */
-export function denyCall(step: Step, number: number | null): void {
+export function denyCall(step: Step, number: number | null, reason: string | null): void {
   const call = step.activity.openCalls.find((open) => open.number === number);
-  if (call === undefined || call.outcome === 'denied') return;
+  if (call === undefined) return;
+  if (call.outcome !== 'denied') call.endedAt = step.time;
   call.outcome = 'denied';
-  call.endedAt = step.time;
+  call.error ??= reason;
   step.changed({ kind: 'call', row: call });
 }
 
@@ -98,7 +99,10 @@ function readResult(step: Step, call: Call): void {
   const { data } = step;
   const result = findResult(data);
   call.resultDigest = stringAt(data, 'result_digest');
-  call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
+  // The agent's error about a denial must not pass for the reason that a person gave.
+  if (call.outcome !== 'denied') {
+    call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
+  }
   if (call.outcome === 'failed') call.exitCode = findExitCode(result, call.error);
   endEdits(step, call, result);
   addCommits(step, call, result);
@@ -123,7 +127,7 @@ function rememberUnclear({ activity: { unclearCalls }, data }: Step, call: Call)
 export function correctCall(step: Step): void {
   const status = stringAt(step.data, 'status');
   const open = findOpenCall(step);
-  if (status === 'denied') denyCall(step, open?.number ?? null);
+  if (status === 'denied') denyCall(step, open?.number ?? null, stringAt(step.data, 'reason'));
   else if (open !== undefined) settleCall(step, open, status);
   else if (status === 'error') failCall(step);
 }

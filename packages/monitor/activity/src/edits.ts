@@ -3,10 +3,11 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
-import { countLines, findEditOutcomes } from './file-diffs.js';
+import { countLines, findEditOutcomes, findFileDiffs } from './file-diffs.js';
 import type { FileDiff } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
+import { findToolAction } from './tools.js';
 
 /** Keeps an activity from growing with the number of files in its open calls. */
 const MAX_OPEN_EDITS = 1000;
@@ -25,7 +26,7 @@ export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): vo
       call: call.number,
       part,
       time: step.time,
-      event: event.id,
+      event: call.startEvent ?? event.id,
       path: stringAt(resolvePath(path, activity.folder)) ?? '',
       change,
       ...countLines(hunks),
@@ -41,6 +42,10 @@ export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): vo
 /** Corrects the edits of a call that has ended, as far as its result says more than its input. */
 export function endEdits(step: Step, call: Call, result: JsonValue | undefined): void {
   const { activity } = step;
+  // Only the result of a command says what it has changed.
+  if (call.linesAdded === null && findToolAction(call.tool) === 'command') {
+    addEdits(step, call, findFileDiffs(call.tool, undefined, result));
+  }
   const edits = activity.openEdits.filter((open) => open.call === call.number);
   if (edits.length === 0) return;
   activity.openEdits = activity.openEdits.filter((open) => open.call !== call.number);

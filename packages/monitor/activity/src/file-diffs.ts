@@ -24,6 +24,8 @@ const AFTER = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new
 const CONTENT = ['content', 'contents', 'file_text'];
 /** Members of an input with the text of an edit. */
 export const EDIT_MEMBERS: readonly string[] = [...BEFORE, ...AFTER, ...CONTENT, 'edits'];
+/** Member of a command's result with the files that it has changed. */
+export const SHELL_DIFF = 'bashEditDiff';
 const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
  * A patch is the input of its own tool, or part of the command `apply_patch`. Without the
@@ -37,7 +39,8 @@ const CREATED = /^(?:File created|Created (?:new )?file|Successfully created)/;
 type DiffDetails = Partial<Pick<FileDiff, 'change' | 'hunks'>>;
 
 /**
- * Returns what a call does to files: nothing, unless it is an edit whose input was stored.
+ * Returns what a call does to files: nothing, unless it is an edit whose input was stored, or a
+ * command whose result lists its changes.
  *
  * @param result default: the call has not ended
  */
@@ -52,11 +55,37 @@ export function findFileDiffs(
   if (stored.length > 0) return stored.map(readStoredDiff);
   const patch = findPatch(input);
   if (patch !== undefined) return parseFilePatch(patch).slice(0, MAX_PARTS);
+  if (action === 'command') return findShellDiffs(result);
 
   const path = findPath(input);
-  if (action !== 'edit' || path === undefined || path === '') return [];
+  if (path === undefined || path === '') return [];
   const { change = 'modified', hunks = findHunks(input) } = findDiffDetails(result);
   return [{ path, change, hunks }];
+}
+
+/** Claude Code compares the work tree around a command. It only names files with large changes. */
+function findShellDiffs(result: JsonValue | undefined): readonly FileDiff[] {
+  const list = (name: string): readonly JsonValue[] =>
+    elementsOf(memberAt(result, SHELL_DIFF, name)).slice(0, MAX_PARTS);
+  const files = new Map(list('files').map((file) => [memberAt(file, 'filePath'), file]));
+  const [created, deleted] = [new Set(list('createdFiles')), new Set(list('deletedFiles'))];
+
+  const paths = [...new Set([...files.keys(), ...list('changedFiles')])].slice(0, MAX_PARTS);
+  return paths.flatMap((path): FileDiff[] => {
+    if (typeof path !== 'string' || path === '') return [];
+    const file = files.get(path);
+    const hunks = elementsOf(memberAt(file, 'hunks')).map(toHunk);
+    if (deleted.has(path) || memberAt(file, 'deleted') === true) {
+      return [{ path, change: 'deleted', hunks: hunks.map(withoutEmptyEnd) }];
+    }
+    const isNew = created.has(path) || memberAt(file, 'created') === true;
+    return [{ path, change: isNew ? 'added' : 'modified', hunks }];
+  });
+}
+
+/** Claude Code counts what follows the last line break as a line. */
+function withoutEmptyEnd(hunk: Hunk): Hunk {
+  return hunk.lines.at(-1) === '-' ? { ...hunk, lines: hunk.lines.slice(0, -1) } : hunk;
 }
 
 /** Returns the file that an input names. */

@@ -121,7 +121,9 @@ export function endRequest(step: Step): void {
     request.answeredBy = stringAt(data, 'by');
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
-    if (stringAt(data, 'answer', 'option') === 'deny') denyCall(step, request.call);
+    if (stringAt(data, 'answer', 'option') === 'deny') {
+      denyCall(step, request.call, stringAt(data, 'answer', 'text'));
+    }
   } else if (event.type === 'attention.timeout') {
     settleRequest(step, request, 'expired');
   } else {

@@ -68,6 +68,7 @@ export interface Call {
    * reported, and the turn has ended.
    */
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
+  /** Why it failed, or the reason that was given for denying it. */
   error: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;

@@ -4,7 +4,14 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { cutText, isObject } from '@aepkit/utils';
 
-import { countLines, EDIT_MEMBERS, findFileDiffs, findPatch, findPath } from './file-diffs.js';
+import {
+  countLines,
+  EDIT_MEMBERS,
+  findFileDiffs,
+  findPatch,
+  findPath,
+  SHELL_DIFF,
+} from './file-diffs.js';
 import { type FileDiff, formatHunks } from './patches.js';
 import { findResultText } from './payloads.js';
 import { FILE_MEMBERS, OMITTED_FILE } from './texts.js';
@@ -70,7 +77,8 @@ export interface EndedCall {
 /**
  * Returns the result to store for a call. That of a read is {@link OMITTED_FILE}. That of an edit
  * has `message`, the first line of what the agent said, and `diffs`, each with `path`, `change`,
- * `added`, `removed` and, unless the file is secret, `diff`. Any other result is returned as is.
+ * `added`, `removed` and, unless the file is secret, `diff`. A command that reports its changes
+ * gets such `diffs` beside its output. Any other result is returned as is.
  */
 export function toStoredResult(
   tool: string,
@@ -80,8 +88,10 @@ export function toStoredResult(
   const isSecret = touchesSecretFile(input);
   // The patch in a shell command stays in the command, unless it has to go.
   const isEdit = action === 'edit' || (isSecret && findPatch(input) !== undefined);
-  if (!isEdit)
-    return result !== undefined && (isSecret || action === 'read') ? OMITTED_FILE : result;
+  if (!isEdit) {
+    const isOmitted = result !== undefined && (isSecret || action === 'read');
+    return isOmitted ? OMITTED_FILE : withStoredShellDiffs(tool, input, result);
+  }
 
   // In a result that names its file, `content` is that file.
   const text = isSecret || findPath(result) !== undefined ? '' : findResultText(result);
@@ -90,14 +100,28 @@ export function toStoredResult(
   const diffs = findFileDiffs(tool, input, result);
   return {
     ...(line !== '' && { message: cutText(line, MAX_MESSAGE_CHARS) }),
-    diffs: diffs.map((diff, index) => toStoredDiff(diff, diffs[index - 1])),
+    diffs: diffs.map((diff, index) => toStoredDiff(diff, diffs.slice(index - 1, index))),
   };
 }
 
-function toStoredDiff({ path, change, hunks }: FileDiff, previous?: FileDiff): JsonObject {
+/** The agent's own list has the lines of files such as `.env`, so it goes whatever its form is. */
+function withStoredShellDiffs(
+  tool: string,
+  input: JsonValue,
+  result: JsonValue | undefined,
+): JsonValue | undefined {
+  if (!isObject(result) || !(SHELL_DIFF in result)) return result;
+  const { [SHELL_DIFF]: _shellDiff, ...output } = result;
+  const diffs = findFileDiffs(tool, input, result);
+  const secrets = diffs.filter(({ path }) => isSecretFile(path));
+  return { ...output, diffs: diffs.map((diff) => toStoredDiff(diff, secrets)) };
+}
+
+/** @param origins the files whose lines this one may have, if it is new */
+function toStoredDiff({ path, change, hunks }: FileDiff, origins: readonly FileDiff[]): JsonObject {
   const { linesAdded: added, linesRemoved: removed } = countLines(hunks);
   // A file that moves is deleted under its old name, and its lines follow under the new one.
-  const wasSecret = previous?.change === 'deleted' && isSecretFile(previous.path);
+  const wasSecret = origins.some((file) => file.change === 'deleted' && isSecretFile(file.path));
   const isSecret = isSecretFile(path) || (change === 'added' && wasSecret);
   return { path, change, added, removed, ...(!isSecret && { diff: formatHunks(hunks) }) };
 }

@@ -29,7 +29,8 @@ export const OMITTED_FILE = '[OMITTED:file]';
  * Vendor types with text: the error of a turn that only a transcript reports, and further messages
  * of a turn. `MEMBERS` has them without the prefix.
  */
-const VENDOR = /^x\.[^.]+\.(run\.error|run\.answer|run\.prompt|message\.(?:submitted|replied))$/;
+const VENDOR =
+  /^x\.[^.]+\.(tool\.status|run\.error|run\.answer|run\.prompt|message\.(?:submitted|replied))$/;
 
 /**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
@@ -50,6 +51,7 @@ const MEMBERS: Readonly<
   'tool.requested': ['command', ['args'], ['args_redacted']],
   'tool.completed': ['output', ['result'], ['result_redacted']],
   'tool.failed': ['error', ['error', 'message']],
+  'tool.status': ['answer', ['reason']],
   'attention.requested': ['question', ['prompt']],
   'attention.answered': ['answer', ['answer', 'text']],
   'error.raised': ['error', ['error', 'message']],

@@ -112,6 +112,14 @@ export interface HookSettings {
    * none is known.
    */
   readonly resumeCommand?: string;
+  /**
+   * Returns the command that opens a session which the agent keeps in the background. It replaces
+   * `resumeCommand`. `readFile` is that of `Sources`.
+   */
+  readonly attachCommand?: (
+    session: string,
+    readFile: (path: string) => string | undefined,
+  ) => string | undefined;
   /** Where the agent lists its MCP servers. Default: aepkit cannot add itself there. */
   readonly mcp?: McpSettings;
 }

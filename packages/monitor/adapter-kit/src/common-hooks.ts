@@ -6,7 +6,7 @@ import type { Rule } from '@aepkit/preview';
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
-import type { HookEvent, ToolCall } from './hook-event.js';
+import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
 import { mapMessage } from './messages.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
@@ -100,7 +100,9 @@ export function commonSpec(agent: string): CommonSpec {
         data: { error: { message: call.text('error') }, duration_ms: call.count('duration_ms') },
       }),
       PermissionReply: (call) =>
-        permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny'),
+        permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny', {
+          reason: call.text('reason'),
+        }),
       SubagentStart: (call) => subagentEvent('delegation.subagent.started', call),
       SubagentStop: (call) => subagentEvent('delegation.subagent.stopped', call),
     },
@@ -151,9 +153,23 @@ export function commonTool(call: HookCall): ToolCall {
  * Returns the answer that a person gave in the agent's terminal. It closes the request about the
  * call, if there is one. `deny` ends the call.
  */
-export function permissionAnswer(tool: ToolCall, option: 'allow' | 'deny'): HookEvent {
+export function permissionAnswer(
+  tool: ToolCall,
+  option: 'allow' | 'deny',
+  { reason = '', isByRule = false }: Denial = {},
+): HookEvent {
+  const answer = { option, text: reason.trim() === '' ? undefined : reason.trim() };
   // `oob` is out of band: the answer did not come through aepkit.
-  return { type: 'attention.answered', tool, data: { answer: { option }, via: 'oob' } };
+  const data = { answer, by: isByRule ? BY_RULE : undefined, via: 'oob' };
+  return { type: 'attention.answered', tool, data };
+}
+
+/** What an agent says about a call that was denied. */
+export interface Denial {
+  /** The words of whoever denied it. Default: there are none. */
+  readonly reason?: string | undefined;
+  /** Whether a rule or one of the user's hooks denied it, and not a person. Default false. */
+  readonly isByRule?: boolean;
 }
 
 function usage(agent: string, call: HookCall): HookEvent {

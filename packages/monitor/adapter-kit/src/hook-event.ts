@@ -82,6 +82,11 @@ export interface HookEvent {
    * editor does. It is left out if the session is live.
    */
   readonly isImplied?: boolean;
+  /**
+   * For `session.ended`: a tool whose dialog offers to continue in a new session. If a call of it
+   * is still open, the person has allowed that call, and the run has finished.
+   */
+  readonly handsOverAt?: string | undefined;
   /** Whether the Event belongs to no run. */
   readonly outsideRun?: boolean;
 }
@@ -139,6 +144,12 @@ export interface LowerOptions {
 /** Suffix of `x.{agent}.message.replied`, the Event type of an agent's message. */
 export const AGENT_MESSAGE = 'message.replied';
 
+/** Suffix of `x.{agent}.tool.status`, which corrects the outcome of a call. */
+export const TOOL_STATUS = 'tool.status';
+
+/** `by` of a denial that came from a rule or a hook. No stored answer has it. */
+export const BY_RULE = 'rule';
+
 /** Returns whether Events of a type are about a tool call, a message or the tokens of an answer. */
 export function isTurnDetail(type: string): boolean {
   return /(?:^|\.)(?:tool\.\w+|message\.\w+|run\.usage)$/.test(type);
@@ -194,6 +205,7 @@ export function recordEvent(
     hasBackgroundWork: onlyTrue(event.hasBackgroundWork),
     isRepeated: onlyTrue(event.isRepeated),
     isImplied: onlyTrue(event.isImplied),
+    handsOverAt: event.handsOverAt,
     outsideRun: onlyTrue(event.outsideRun),
   });
 }

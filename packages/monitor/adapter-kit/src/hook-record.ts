@@ -95,6 +95,7 @@ const EVENT_MEMBERS = [
   'hasBackgroundWork',
   'isRepeated',
   'isImplied',
+  'handsOverAt',
   'outsideRun',
 ];
 
@@ -189,6 +190,7 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
     hasBackgroundWork: onlyTrue(event.flag('hasBackgroundWork')),
     isRepeated: onlyTrue(event.flag('isRepeated')),
     isImplied: onlyTrue(event.flag('isImplied')),
+    handsOverAt: event.identifier('handsOverAt'),
     outsideRun: onlyTrue(event.flag('outsideRun')),
   });
 }

@@ -19,7 +19,7 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { BoundedMap, defined, ownString } from '@aepkit/utils';
 
-import type { Payload, RecordedEvent } from './hook-event.js';
+import { type Payload, type RecordedEvent, TOOL_STATUS } from './hook-event.js';
 import { ADDED_PROMPT } from './prompts.js';
 import type { RequestFacts } from './request-end.js';
 import {
@@ -102,6 +102,12 @@ export class HookSession extends SessionState {
   permissionAnsweredAt: number = Number.NaN;
   /** Answers that the agent has not confirmed yet, by the id of their open request. */
   readonly sentAnswers: Map<string, SentAnswer> = new Map<string, SentAnswer>();
+  /** Open calls that are stored as denied, and whether with a reason. */
+  readonly denials: WeakMap<OpenCall, boolean> = new WeakMap<OpenCall, boolean>();
+  /** Open calls that the agent has certainly left behind. In memory only. */
+  readonly abandonedCalls: WeakSet<OpenCall> = new WeakSet<OpenCall>();
+  /** An end that came while no run was known. The transcript may name its run. In memory only. */
+  earlyEnd: { readonly event: RecordedEvent; readonly time: number } | undefined;
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #start: { readonly time: number; readonly digest: string } | undefined;
@@ -109,6 +115,8 @@ export class HookSession extends SessionState {
   #prompt: string | undefined;
   /** Digest of the name of the session. */
   #name: string | undefined;
+  /** Open calls that the main agent has made, as opposed to a subagent. */
+  readonly #ownCalls = new WeakSet<OpenCall>();
   readonly #asked = new WeakMap<OpenRequest, RequestFacts>();
   /** Start of each call that began while nothing asked. The next request empties it. */
   #calledAt = new WeakMap<OpenCall, number>();
@@ -139,6 +147,7 @@ export class HookSession extends SessionState {
     this.source = event.source;
     this.#epoch = event.epoch ?? 0;
     this.#nextSeq = event.seq + 1;
+    this.#trackDenial(event);
     this.apply(event);
 
     const time = Date.parse(event.time);
@@ -182,9 +191,20 @@ export class HookSession extends SessionState {
     }
   }
 
-  #trackCall({ id }: AepEvent, time: number): void {
+  #trackCall({ id, data }: AepEvent, time: number): void {
     const call = this.calls.get(id);
-    if (call !== undefined && this.openRequests.size === 0) this.#calledAt.set(call, time);
+    if (call === undefined) return;
+    if (this.openRequests.size === 0) this.#calledAt.set(call, time);
+    if (data !== undefined && data.subagent === undefined) this.#ownCalls.add(call);
+  }
+
+  /** Runs while the request that an Event answers is still open. */
+  #trackDenial({ type, subject = '', cause, data }: AepEvent): void {
+    const isAnswer = type === 'attention.answered' && ownString(data?.answer, 'option') === 'deny';
+    if (!isAnswer && !(type.endsWith(`.${TOOL_STATUS}`) && data?.status === 'denied')) return;
+    const call = this.calls.get((isAnswer ? this.openRequests.get(subject)?.call : cause) ?? '');
+    const reason = ownString(data?.answer, 'text') ?? data?.reason;
+    if (call !== undefined) this.denials.set(call, reason !== undefined);
   }
 
   #trackRequest({ id, data, cause = '' }: AepEvent, askedAt: number): void {
@@ -274,6 +294,11 @@ export class HookSession extends SessionState {
   /** Returns whether no run has started, continued or ended under this name. */
   isNewRun(name: string): boolean {
     return name !== this.run?.id && !this.continuedRuns.has(name) && !this.hasEnded(name);
+  }
+
+  /** Whether any Event has named a run. */
+  get hasRuns(): boolean {
+    return this.runs.size > 0;
   }
 
   /** Returns whether any Event has named this run. */
@@ -382,6 +407,14 @@ export class HookSession extends SessionState {
   /** Returns whether the latest prompt had this text. */
   isLatestPrompt(text: string): boolean {
     return this.#prompt === digest(text);
+  }
+
+  /** Returns the open requests about the main agent's calls that have not ended. */
+  ownRequests(): readonly OpenRequest[] {
+    return this.requests().filter((request) => {
+      const call = this.calls.get(request.call ?? '');
+      return call !== undefined && this.#ownCalls.has(call);
+    });
   }
 
   /** Returns the open requests about a tool call. */

@@ -47,6 +47,7 @@ export {
   commonSpec,
   commonTool,
   hookOutput,
+  type Denial,
   permissionAnswer,
   permissionOutput,
   permissionPrompt,

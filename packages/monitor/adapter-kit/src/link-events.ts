@@ -15,7 +15,13 @@ import {
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { EventWriter, type InferredAttributes, type LinkOptions } from './event-writer.js';
-import { AGENT_MESSAGE, type Payload, type RecordedEvent } from './hook-event.js';
+import {
+  AGENT_MESSAGE,
+  BY_RULE,
+  type Payload,
+  type RecordedEvent,
+  TOOL_STATUS,
+} from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
@@ -29,6 +35,9 @@ import {
   PROPOSED_END,
   UNANNOUNCED,
 } from './run-events.js';
+
+/** A prompt that an agent carries into a new session is up to this much older than its start. */
+const FIRST_PROMPT_LEAD_MS = 10_000;
 
 /**
  * Makes the Events of a hook call: links them to what is open in the session, and closes what they
@@ -99,7 +108,7 @@ export class Linker {
       for (const request of this.#session.requestsAbout(call.id)) {
         this.requests.closeAsNotRun(request);
       }
-      if (!call.unfinished) this.#markUnfinished(call);
+      this.#abandon(call);
     }
   }
 
@@ -210,9 +219,10 @@ export class Linker {
   }
 
   #isOldPrompt({ subject }: RecordedEvent, run: string): boolean {
-    // The transcript of a live session is read more than once, and also has its past.
-    const isPast = this.#record.time < this.#session.boundaryAt;
     const { namedRuns, unannouncedRuns } = this.#options;
+    const leadMs = unannouncedRuns && !this.#session.hasRuns ? FIRST_PROMPT_LEAD_MS : 0;
+    // The transcript of a live session is read more than once, and also has its past.
+    const isPast = this.#record.time + leadMs < this.#session.boundaryAt;
     // An agent with `unannouncedRuns` has named runs only in an import, which wants the past.
     const isNamed = namedRuns && (unannouncedRuns || subject !== UNANNOUNCED);
     if (isNamed) return this.#session.hasEnded(run);
@@ -223,9 +233,18 @@ export class Linker {
     this.#leaveRun();
     // If the agent has no new name for the run, use the idempotency key of the hook call. It stays
     // the same if the call arrives again.
-    this.#writer.emit(event, {
-      run: this.#writer.namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
-    });
+    const run = this.#writer.namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId();
+    const cause = this.#writer.emit(event, { run });
+
+    const { earlyEnd } = this.#session;
+    this.#session.earlyEnd = undefined;
+    if (
+      event.subject === UNANNOUNCED &&
+      earlyEnd !== undefined &&
+      earlyEnd.time > this.#record.time
+    ) {
+      this.#writer.emit(earlyEnd.event, { run, cause }, earlyEnd.time);
+    }
   }
 
   /** Ends what is open, because the next run starts. */
@@ -286,6 +305,9 @@ export class Linker {
     if (this.#mayEndSubagent(event)) return;
     const open = this.#session.run;
     const run = this.#writer.exactRun() ?? open?.id ?? this.#writer.namedRunUnlessEnded();
+    if (run === undefined && this.#record.run === undefined) {
+      this.#session.earlyEnd = { event, time: this.#record.time };
+    }
     if (run === undefined || this.#session.hasEnded(run)) {
       this.#addLateAnswer(event);
       return;
@@ -293,10 +315,17 @@ export class Linker {
     // Esc has ended work outside of any run, such as a shell command of the person.
     if (event.type === 'run.cancelled' && !this.#session.hasMentioned(run)) return;
     const isOpen = open?.id === run;
+    if (isOpen && event.type !== 'run.cancelled') this.#closeOwnRequests();
     if (isOpen && this.#proposeEnd(event, run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || isOpen) this.#closeWithRun(event);
     this.#writer.emit(event, { run, cause: isOpen ? open.event : undefined });
+  }
+
+  /** An agent that has stopped shows no dialog for its own calls, even if subagents work on. */
+  #closeOwnRequests(): void {
+    if (this.#options.unmarkedSubagents) return;
+    for (const request of this.#session.ownRequests()) this.requests.closeAsNotRun(request);
   }
 
   /** Returns whether the end of the open run has to wait for its confirmation. */
@@ -373,6 +402,7 @@ export class Linker {
    */
   #endSession(event: RecordedEvent): void {
     this.confirmEnd();
+    this.#handOver(event);
     for (const request of this.#session.requests()) this.requests.dismiss(request);
     this.#markAllUnfinished();
     this.#cancelRun();
@@ -380,6 +410,19 @@ export class Linker {
     else if (this.#session.resumed) {
       this.#writer.emit({ ...event, type: this.#writer.vendorType('session.ended') });
     }
+  }
+
+  #handOver({ handsOverAt }: RecordedEvent): void {
+    const { run } = this.#session;
+    const call = this.#session.openCalls().findLast(({ name }) => name === handsOverAt);
+    if (run === undefined || call === undefined) return;
+    for (const request of this.#session.requestsAbout(call.id)) {
+      this.requests.settle(request, answerTo(request, 'allow'));
+    }
+    const { id, name, callId } = call;
+    const data = { tool: defined({ name, call_id: callId }) };
+    this.#writer.emitInferred('tool.completed', data, { subject: name, run: run.id, cause: id });
+    this.#writer.emitInferred('run.finished', {}, { run: run.id, cause: run.event });
   }
 
   #endCall(event: RecordedEvent): void {
@@ -402,23 +445,42 @@ export class Linker {
     const call = this.#writer.findCall(event);
     const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.requests.findAbout(event, call);
-    if (request !== undefined) {
-      // A denied form has no answer, and so must not confirm the values that were sent.
-      const isDeclined = option === 'deny' && request.memory.kind === 'form';
-      if (isDeclined) this.requests.dismiss(request, 'dismissed', call?.run);
-      else this.requests.settle(request, answerTo(request, option), { run: call?.run });
-    }
-    if (call === undefined) return;
-    if (option === 'deny' && request === undefined) this.#markDenied(call);
-    if (call.unfinished) return;
     if (option === 'deny') {
-      this.#markUnfinished(call);
+      this.#deny(event, call, request);
       return;
     }
+    if (request !== undefined) {
+      this.requests.settle(request, answerTo(request, option), { run: call?.run });
+    }
+    if (call === undefined || call.unfinished) return;
     // Without a request or a digest, only the name of the tool has matched. That could be another
     // call.
     const isCertain = request !== undefined || call.digest !== undefined;
     this.#isNextCallRepeated = call.callId === undefined && isCertain;
+  }
+
+  /** A hook and the transcript can both report a denial, and its reason can come later. */
+  #deny(event: RecordedEvent, call: OpenCall | undefined, request: OpenRequest | undefined): void {
+    const reason = ownString(event.data?.answer, 'text');
+    const capture = reason === undefined ? 'metadata' : event.capture;
+    // The agent can't tell our hook from the user's, so this may be an answer that was sent.
+    const isByRule = event.data?.by === BY_RULE;
+    if (request !== undefined) {
+      const attributes = { run: call?.run, capture };
+      if (isByRule) this.requests.closeAsNotRun(request, 'auto');
+      // A denied form has no answer, and so must not confirm the values that were sent.
+      else if (request.memory.kind === 'form')
+        this.requests.dismiss(request, 'dismissed', call?.run);
+      else this.requests.settle(request, answerTo(request, 'deny', reason), attributes);
+    }
+    if (call === undefined) return;
+    if (!(isByRule && this.#session.denials.has(call))) this.#markDenied(call, reason, capture);
+    this.#abandon(call);
+  }
+
+  #abandon(call: OpenCall): void {
+    this.#session.abandonedCalls.add(call);
+    if (!call.unfinished) this.#markUnfinished(call);
   }
 
   #markAllUnfinished(): void {
@@ -430,11 +492,18 @@ export class Linker {
     this.#writer.emitInferred(this.#writer.vendorType(UNFINISHED), data, link);
   }
 
-  /** Without a request, no answer can say that a person has denied a call. */
-  #markDenied({ id, name, callId, run }: OpenCall): void {
-    const data = { tool: defined({ name, call_id: callId }), status: 'denied' };
-    const type = this.#writer.vendorType('tool.status');
-    this.#writer.emitInferred(type, data, { subject: name, run, cause: id });
+  /** Stores what no answer has said yet: that a call was denied, or why. */
+  #markDenied(call: OpenCall, given: string | undefined, capture: Payload['capture']): void {
+    const type = this.#writer.vendorType(TOOL_STATUS);
+    const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
+    const reason = isAllowed ? given : undefined;
+    const hasReason = this.#session.denials.get(call);
+    if (hasReason === true || (hasReason === false && reason === undefined)) return;
+
+    const { id, name, callId, run } = call;
+    const data = defined({ tool: defined({ name, call_id: callId }), status: 'denied', reason });
+    const link = { subject: name, run, cause: id };
+    this.#writer.emitInferred(type, data, isAllowed ? { ...link, capture } : link);
   }
 
   #cancelRun(): void {

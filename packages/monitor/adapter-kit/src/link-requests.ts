@@ -54,6 +54,8 @@ export class RequestLinker {
     // A bare request is about the call that was reported last.
     const call = isBare ? this.#session.openCalls().at(-1) : askedCall;
     if (this.#isDuplicateRequest(event, call)) return;
+    // An agent doesn't wait for our hook once another one has refused the call.
+    if (askedCall?.callId !== undefined && this.#session.abandonedCalls.has(askedCall)) return;
 
     const run = this.#writer.findRun(event);
     // If the reminder came first, this request replaces it, because it says more.
@@ -210,10 +212,10 @@ export class RequestLinker {
   }
 
   /** The agent has continued without the call of a request. That confirms a denial. */
-  closeAsNotRun(request: OpenRequest): void {
+  closeAsNotRun(request: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed'): void {
     const { id } = request.memory;
     if (this.#session.sentAnswers.get(id)?.option === 'deny') this.#confirm(id);
-    else this.dismiss(request);
+    else this.dismiss(request, resolution);
   }
 }
 
@@ -224,8 +226,10 @@ export class RequestLinker {
 export function answerTo(
   { memory: { kind } }: OpenRequest,
   option: string | undefined,
+  text?: string,
 ): JsonObject {
-  return option === undefined || kind === 'form' || kind === 'input' ? {} : { option };
+  const isEmpty = option === undefined || kind === 'form' || kind === 'input';
+  return isEmpty ? {} : defined({ option, text });
 }
 
 function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {

@@ -12,6 +12,8 @@ export interface Observation {
   readonly state: 'busy' | 'waiting' | 'idle' | 'gone' | 'unknown';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
+  /** With `idle`: why the agent refused the latest prompt, as when a user's hook blocks it. */
+  readonly refusal?: string | undefined;
   /** Commands that run now. Each `value` is the id of a tool call. Undefined: not known. */
   readonly commands?: readonly RunningCommand[] | undefined;
   /** Name that the person or the agent has given to the session. */
@@ -30,6 +32,8 @@ export interface RunningCommand {
 export interface TranscriptTurn {
   readonly isOpen: boolean;
   readonly since: number;
+  /** Why the agent refused its prompt, if it did. */
+  readonly refusal?: string;
 }
 
 /** Sources that the collector can read for an adapter. No method throws. */

@@ -13,12 +13,15 @@ export const NOTE_INTRODUCTION = 'This note was sent through aepkit, not typed i
 /** Tags in which an editor tells the agent about open files and selected lines. */
 const EDITOR_TAGS = ['ide_opened_file', 'ide_selection'];
 
+/** Claude Code wraps a long paste in these, each on a line of its own. */
+const PASTE_TAG = /^<pasted_content id="\w{1,32}">\n|\n<\/pasted_content id="\w{1,32}">$/gm;
+
 /** The editor extension of Codex puts its context between these two headings. */
 const EDITOR_HEADING = '# Context from my IDE setup:';
 const REQUEST_HEADING = '\n## My request for Codex:';
 
 /**
- * Returns the start of a turn. Context that an editor has put before the prompt is left out. If the
+ * Returns the start of a turn. An editor's context and the tags around a paste are left out. If the
  * prompt is the notice of a background task, `trigger` is `agent`, and the text says so.
  */
 export function promptEvent(text: string | undefined): HookEvent {
@@ -26,7 +29,7 @@ export function promptEvent(text: string | undefined): HookEvent {
     const summary = /<summary>([^<]*)<\/summary>/.exec(text)?.[1];
     return summary === NOTE_SUMMARY ? noteEvent(text) : noticeEvent(summary);
   }
-  const prompt = text === undefined ? undefined : removeEditorContext(text);
+  const prompt = text === undefined ? undefined : removeMarkup(text);
   return { type: 'run.started', data: { trigger: 'user', prompt } };
 }
 
@@ -37,7 +40,7 @@ export function unannouncedPromptEvent(text: string): HookEvent {
 
 /** Returns the Event for a prompt that the agent has taken in the middle of a turn. */
 export function addedPromptEvent(agent: string, text: string): HookEvent {
-  const data = { text: removeEditorContext(text) };
+  const data = { text: removeMarkup(text) };
   return { type: `x.${agent}.${ADDED_PROMPT}`, data, isContent: true };
 }
 
@@ -56,6 +59,12 @@ function noteEvent(text: string): HookEvent {
     .replace(/<\/system-reminder>$/, '')
     .trimEnd();
   return { type: 'run.started', data: { trigger: 'user', prompt: `Your note: ${note}` } };
+}
+
+function removeMarkup(text: string): string {
+  const typed = removeEditorContext(text);
+  const unwrapped = typed.replace(PASTE_TAG, '');
+  return unwrapped === typed ? typed : unwrapped.trim();
 }
 
 /** If nothing follows the context, or its end is missing, the text stays as it is. */

@@ -111,7 +111,12 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
   if (run === undefined) return [];
 
   if (proposedEnd === undefined) {
-    const { state, since } = observation;
+    const { state, since, refusal } = observation;
+    // An agent doesn't wait for our hook once another has refused, so the run can start late.
+    if (refusal !== undefined && now - run.time >= SETTLE_MS) {
+      const data = { reason: 'rejected', error: { message: refusal } };
+      return link({ type: 'run.failed', data }, session.lastAt, options);
+    }
     const isInterrupted = state === 'idle' && since > run.time && hasSettled(observation, now);
     if (!isInterrupted) return [];
     return link({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);

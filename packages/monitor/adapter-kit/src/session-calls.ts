@@ -198,8 +198,8 @@ export class SessionCalls {
   }
 
   /**
-   * Reports the end of an open tool call. `denied`: a person did not allow it. `unfinished`: it was
-   * interrupted, and ends with its turn.
+   * Reports the end of an open tool call. `denied`: a person did not allow it, and `output` is
+   * their reason. `unfinished`: it was interrupted, and ends with its turn.
    */
   endCall(
     id: string | undefined,
@@ -208,7 +208,8 @@ export class SessionCalls {
   ): void {
     if (outcome === 'completed') this.reportCall(id, 'PostToolUse', { tool_response: output });
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
-    if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
+    if (outcome === 'denied')
+      this.reportCall(id, 'PermissionReply', { allowed: false, reason: output });
     if (this.#subagent === undefined) this.#isCalling = false;
     this.#calls.delete(id ?? '');
     // Moves the time of the ending forward, so that a cancelled turn ends with its last call.

@@ -35,7 +35,7 @@ import type {
   RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
-import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
+import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload, TOOL_STATUS } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
@@ -54,6 +54,7 @@ const DEFAULT_MAX_SESSIONS = 1000;
 /** Ends of the vendor types that a session needs to restore its state. */
 const VENDOR_STATE_TYPES = [
   UNFINISHED,
+  TOOL_STATUS,
   PROPOSED_END,
   OTHER_ANSWER,
   CONTINUED,

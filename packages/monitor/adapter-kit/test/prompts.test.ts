@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 
-import { type AdapterOptions, commonSpec, defineAdapter, promptEvent } from '../src/index.js';
+import {
+  type AdapterOptions,
+  addedPromptEvent,
+  commonSpec,
+  defineAdapter,
+  promptEvent,
+} from '../src/index.js';
 
 const OPENED = '<ide_opened_file>The file cart.ts is open.</ide_opened_file>';
 const NOTICE =
@@ -66,4 +72,13 @@ it('a prompt that is typed during a turn is not stored if prompts are not', () =
 
 it('a notice during a turn is not stored as a prompt', () => {
   expect(startTurn({ ceiling: 'full' })(NOTICE)).toEqual([]);
+});
+
+it.each([
+  ['\n\n<pasted_content id="2b90">\na\nb\n</pasted_content id="2b90">\n\n Why?', 'a\nb\n\n Why?'],
+  ['See\n<pasted_content id="1">\na\n</pasted_content id="1">', 'See\na'],
+  [' What is <pasted_content id="1">?', ' What is <pasted_content id="1">?'],
+])('a prompt loses only the tags around a paste: %j', (text, prompt) => {
+  expect(promptEvent(text).data?.prompt).toBe(prompt);
+  expect(addedPromptEvent('demo', text).data?.text).toBe(prompt);
 });

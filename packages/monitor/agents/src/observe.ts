@@ -78,6 +78,12 @@ export async function readSessionName(
   }).name;
 }
 
+/** Returns the end of a file in an agent's settings folder. Undefined if it cannot be read. */
+export function readAgentFile(settings: Agent['hookSettings'], name: string): string | undefined {
+  const path = join(agentFolder(settings), name);
+  return ignoreErrors(() => readEnd(path, lstatSync(path)));
+}
+
 function readEnd(path: string, { size }: Stats): string {
   // The file may have become a link or a pipe since it was looked at.
   const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

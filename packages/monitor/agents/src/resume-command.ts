@@ -3,6 +3,7 @@ import { isTrusted, LOCAL_PROGRAMS } from '@aepkit/access/principal';
 import { quoteWord } from '@aepkit/utils';
 
 import { AGENTS } from './list.js';
+import { readAgentFile } from './observe.js';
 
 /** The parts of a session that {@link resumeCommand} needs. */
 export interface ResumedSession {
@@ -35,8 +36,12 @@ export async function resumeCommand({
   // An agent obeys the settings of the folder in which it starts, and a sandboxed one can read the
   // keys of local programs.
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
-  const start = (await AGENTS.get(agent)?.())?.hookSettings.resumeCommand;
-  if (start === undefined || !PLAIN_ID.test(session)) return undefined;
+  const settings = (await AGENTS.get(agent)?.())?.hookSettings;
+  if (settings?.resumeCommand === undefined || !PLAIN_ID.test(session)) return undefined;
+  const attach = settings.attachCommand?.(session, (name) => readAgentFile(settings, name));
+  if (attach !== undefined) return attach;
+
+  const start = settings.resumeCommand;
   const path = folder === null ? undefined : quoteFolder(folder);
   return path === undefined ? `${start} ${session}` : `cd ${path} && ${start} ${session}`;
 }

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, realpath } from 'node:fs/promises';
+import { mkdir, realpath, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { resumeCommand } from '../src/index.js';
 
@@ -55,3 +55,15 @@ it.each(['anonymous', 'anonymous@laptop', 'plugin:follow', 'plugin:upstream', 'l
     expect(await resumeCommand({ ...session, sender, folder: '/tmp/trap' })).toBeUndefined();
   },
 );
+
+it('a background job is attached to, unless the job with that name has another session', async () => {
+  await using dir = await tempDir();
+  vi.stubEnv('CLAUDE_CONFIG_DIR', dir.path);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await mkdir(dir.file('jobs', '380aef42'), { recursive: true });
+  await writeFile(dir.file('jobs', '380aef42', 'state.json'), '{"sessionId":"380aef42-1"}');
+
+  const find = (id: string) => resumeCommand({ ...session, session: id, folder: null });
+  expect(await find('380aef42-1')).toBe('claude attach 380aef42');
+  expect(await find('380aef42-2')).toBe('claude --resume 380aef42-2');
+});

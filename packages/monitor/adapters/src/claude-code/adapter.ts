@@ -28,7 +28,9 @@ import {
   taskEvent,
   type ToolView,
 } from '@aepkit/adapter-kit';
+import { tryParseJson } from '@aepkit/utils';
 
+import { findDenial } from './denials.js';
 import { findSuggestion, permissions } from './permissions.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
@@ -43,7 +45,8 @@ export const coverage: Coverage = {
   missing: {},
   signals: {
     status: 'Esc, answers in the terminal, the real end of a turn, commands that you run with !',
-    transcript: 'tokens, the name, the model, queued prompts, "No", Esc during a call',
+    transcript:
+      'tokens, the name, the model, queued prompts, "No", Esc during a call, refusals by your hooks',
   },
 };
 
@@ -60,6 +63,12 @@ export const hookSettings: HookSettings = {
   file: '.claude/settings.json',
   folderVariable: 'CLAUDE_CONFIG_DIR',
   resumeCommand: 'claude --resume',
+  // `--resume` refuses a job of `claude --bg` that still runs.
+  attachCommand(session, readFile) {
+    const job = session.slice(0, 8);
+    const state = tryParseJson(readFile(`jobs/${job}/state.json`) ?? '');
+    return ownString(state, 'sessionId') === session ? `claude attach ${job}` : undefined;
+  },
   // Cursor runs these hooks, too.
   getsHereDocument: true,
   mcp: {
@@ -70,10 +79,11 @@ export const hookSettings: HookSettings = {
     entry: (command, args, env) => ({ type: 'stdio', command, args, env }),
   },
   onWindows: 'bash',
-  // `claude -p` and programs that start Claude Code have no terminal with a person.
-  isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
+  // `claude -p` and programs that start Claude Code have no terminal with a person. A job of
+  // `claude --bg` calls itself unattended, too, but it waits for one.
+  isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CI = '', ...env }) =>
     CLAUDE_CODE_ENTRYPOINT === 'cli' &&
-    CLAUDE_CODE_SESSION_ATTENDED !== '0' &&
+    (env.CLAUDE_CODE_SESSION_ATTENDED !== '0' || env.CLAUDE_JOB_DIR !== undefined) &&
     ['', '0', 'false'].includes(CI),
   // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is
   // listed under the first version that knows it.
@@ -142,7 +152,7 @@ export const hookSettings: HookSettings = {
 /** The tool whose permission dialog is a list of questions. */
 const QUESTION_TOOL = 'AskUserQuestion';
 /** The tool whose permission dialog asks to approve a plan. */
-const PLAN_TOOL = 'ExitPlanMode';
+export const PLAN_TOOL = 'ExitPlanMode';
 
 /**
  * The hooks of Claude Code as Events (AEP-0002 Annex A.1 and the published adapter guidance).
@@ -157,12 +167,17 @@ export const adapter: AdapterDefinition = defineAdapter({
     ...commonHooks(
       AGENT,
       'SessionStart',
-      'SessionEnd',
       'UserPromptSubmit',
       'PreToolUse',
       'SubagentStart',
       'SubagentStop',
     ),
+    // Nobody can type /clear into a dialog, so "Yes, clear context" has ended such a session.
+    SessionEnd: (call) => ({
+      type: 'session.ended',
+      data: { reason: 'normal' },
+      handsOverAt: call.token('reason') === 'clear' ? PLAN_TOOL : undefined,
+    }),
     // Unlike the common rows, these two do not set `endsCalls`: tool calls can outlast their turn.
     Stop: (call) => ({ ...stopEvent(call), hasBackgroundWork: hasRunningSubagent(call) }),
     StopFailure(call) {
@@ -260,8 +275,6 @@ function formatPermissionOutput(call: HookCall, decision: Decision): string | un
   return hookOutput(call, { decision: { behavior, updatedInput } });
 }
 
-/** Claude Code tells the model, or that of a subagent, this about a call that was refused. */
-const REFUSAL = /^(?:The user doesn't want to proceed|Permission for this tool use was denied)/;
 /** A record has room for 100 Events. Further calls end as unfinished. */
 const MAX_DENIALS = 100;
 
@@ -269,10 +282,10 @@ function endBatch(call: HookCall): EndedCalls {
   const items = objects(call.value('tool_calls'));
   const denials = items.flatMap((item) => {
     const name = firstString(item, 'tool_name');
-    const isRefused = REFUSAL.test(ownString(item, 'tool_response') ?? '');
-    if (name === undefined || !isRefused) return [];
+    const denial = findDenial(ownString(item, 'tool_response') ?? '');
+    if (name === undefined || denial === undefined) return [];
     const tool = { name, call: firstString(item, 'tool_use_id'), input: item.tool_input ?? null };
-    return permissionAnswer(tool, 'deny');
+    return permissionAnswer(tool, 'deny', denial);
   });
   const endedCalls = items.flatMap((item) => ownString(item, 'tool_use_id') ?? []);
   return { events: denials.slice(0, MAX_DENIALS), endedCalls };

@@ -1,7 +1,7 @@
 // Claude Code keeps a status file for each of its processes. It is not documented, so anything
 // unexpected in it means "unknown".
 import { type Observation, type Observe, own, ownString, UNKNOWN } from '@aepkit/adapter-kit';
-import { isCount, tryParseJson } from '@aepkit/utils';
+import { defined, isCount, tryParseJson } from '@aepkit/utils';
 
 /** By the `status` of the file. With `shell`, only a command in the background still runs. */
 const STATES = new Map<unknown, Observation['state']>([
@@ -22,5 +22,11 @@ export const observe: Observe = (sources) => {
   if (ownString(file, 'sessionId') !== session) return UNKNOWN;
   const state = STATES.get(own(file, 'status'));
   const since = own(file, 'statusUpdatedAt');
-  return state === undefined || !isCount(since) ? UNKNOWN : { state, since };
+  if (state === undefined || !isCount(since)) return UNKNOWN;
+
+  const { turn } = sources;
+  const promptedAt = own(file, 'promptedAt');
+  const isAboutLatestPrompt = isCount(promptedAt) && (turn?.since ?? 0) >= promptedAt;
+  const refusal = state === 'idle' && isAboutLatestPrompt ? turn?.refusal : undefined;
+  return defined({ state, since, refusal });
 };

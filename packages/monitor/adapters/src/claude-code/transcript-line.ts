@@ -1,19 +1,31 @@
 // Reads single lines of a Claude Code transcript.
-import { firstString, messageText, objects, own } from '@aepkit/adapter-kit';
+import { type Denial, firstString, messageText, objects, own } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
+
+import { findDenial, toRuleDenial } from './denials.js';
 
 /** Returns whether a line has the name that the person or the agent gave to the session. */
 export function isTitle({ type }: JsonObject): boolean {
   return type === 'custom-title' || type === 'ai-title';
 }
 
-/** Returns whether a line has the result of a call that the person has refused before it ran. */
-export function isRefusal(line: JsonObject): boolean {
-  if (line.toolDenialKind !== 'user-rejected') return false;
+/** Returns who has denied a call before it ran, and why, from the line with its `result`. */
+export function findLineDenial(line: JsonObject, result = ''): Denial | undefined {
+  if (line.toolDenialKind === 'permission-rule') return toRuleDenial(result);
+  if (line.toolDenialKind !== 'user-rejected') return undefined;
   // The lines of a subagent have only the decision.
-  return (
-    line.toolDenialBeforeRun === true || own(line.permissionDecision, 'source') === 'user_reject'
-  );
+  const isRefused =
+    line.toolDenialBeforeRun === true || own(line.permissionDecision, 'source') === 'user_reject';
+  if (!isRefused) return undefined;
+  return { reason: firstString(line, 'userFeedback') ?? findDenial(result)?.reason };
+}
+
+/** Returns why one of the user's hooks has blocked a prompt, if a line says that. */
+export function findPromptRefusal({ promptSubmitEnding }: JsonObject): string | undefined {
+  const ending = own(promptSubmitEnding, 'ending');
+  if (own(ending, 'kind') !== 'blocked_by_hook') return undefined;
+  const reason = firstString(ending, 'reason');
+  return `A hook blocked the prompt${reason === undefined ? '' : `: ${reason}`}`;
 }
 
 /** Returns the subagent that wrote a line. Older versions do not name it. */
@@ -28,8 +40,9 @@ export interface UserInput {
    * - `queued`: a prompt that has waited for the end of a turn. No hook reports its own turn.
    * - `command`: a slash command or a shell command, which may need no model.
    * - `shell`: a shell command that the model answers. No hook reports that turn.
+   * - `plan`: a plan that was approved in the previous session. No hook reports that turn.
    */
-  readonly kind: 'prompt' | 'queued' | 'command' | 'shell';
+  readonly kind: 'prompt' | 'queued' | 'command' | 'shell' | 'plan';
   readonly prompt: string;
 }
 
@@ -61,11 +74,19 @@ function parseInput(line: JsonObject, content: unknown, text: string | undefined
   if (text === undefined) {
     return content === '' || objects(content).length > 0 ? { kind, prompt: '' } : 'nothing';
   }
+  if (typeof line.planContent === 'string') return { kind: 'plan', prompt: toPlanPrompt(line) };
   if (text.startsWith('[Request interrupted by user')) return 'interrupted';
   if (text.startsWith('<bash-stdout>') && line.turnOrigin !== undefined) return 'input';
   const command = parseCommand(text);
   if (command !== undefined) return { kind: 'command', prompt: command };
   return LOCAL_TEXT.test(text) ? 'output' : { kind, prompt: text };
+}
+
+/** The text of the line also tells the model where the previous transcript is. */
+function toPlanPrompt(line: JsonObject): string {
+  const parts = [firstString(line, 'planContent'), firstString(line, 'planFeedback')];
+  const texts = parts.flatMap((part) => part?.trim() ?? []);
+  return ['Implement the following plan:', ...texts].join('\n\n');
 }
 
 /** Returns a slash command or a shell command as the person has typed it. */

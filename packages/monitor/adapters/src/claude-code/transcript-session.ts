@@ -10,6 +10,7 @@ import {
   modelEvent,
   nameEvent,
   objects,
+  ownCount,
   ownString,
   permissionAnswer,
   type StepParts,
@@ -22,12 +23,12 @@ import {
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
 
-import { AGENT } from './adapter.js';
+import { AGENT, PLAN_TOOL } from './adapter.js';
 import {
   findAddedPrompt,
   findInputError,
+  findLineDenial,
   findSubagentId,
-  isRefusal,
   parseUserLine,
   type UserInput,
 } from './transcript-line.js';
@@ -38,6 +39,8 @@ import { TokenCounter } from './transcript-tokens.js';
 const MAX_OPEN = 1000;
 /** The lines of prompts that start a turn together are written within this many milliseconds. */
 const BATCH_MS = 250;
+/** After a plan that clears the context, the agent leaves within this many milliseconds. */
+const HANDOVER_MS = 3000;
 
 interface Prompt extends UserInput {
   readonly uuid: string;
@@ -84,7 +87,7 @@ function isSamePrompt(first: Prompt, next: Prompt): boolean {
 }
 
 function isUnannounced({ kind }: Prompt): boolean {
-  return kind === 'queued' || kind === 'shell';
+  return kind === 'queued' || kind === 'shell' || kind === 'plan';
 }
 
 /**
@@ -131,6 +134,13 @@ export class TranscriptSession {
     { readonly name: string; readonly isCustom: boolean; readonly number: number } | undefined;
   /** Whether the latest turn has finished, so that only a hook can make the agent continue. */
   #hasStopped = false;
+  /**
+   * Esc at a plan and "Yes, clear context" write the same lines. So their steps wait: `denied` if
+   * the session continues, and `left`, which claims no decision, if the agent leaves it at once.
+   */
+  #closedPlan:
+    | { readonly time: number; readonly denied: TranscriptStep[]; readonly left: TranscriptStep[] }
+    | undefined;
 
   constructor(session: string) {
     this.#session = session;
@@ -139,9 +149,25 @@ export class TranscriptSession {
   /** Returns undefined for a line of an unknown form. */
   read(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     this.#time = Math.max(this.#time, time);
-    const steps = this.#readLine(line, time);
+    const plan = this.#closedPlan;
+    if (plan !== undefined && line.type === 'user' && parseUserLine(line) === 'interrupted') {
+      const steps = this.#interrupt(time);
+      const end = steps.filter(({ payload }) => payload.hook_event_name === 'Interrupt');
+      plan.denied.push(...end);
+      plan.left.push(...end);
+      return steps.filter((step) => !end.includes(step));
+    }
+    const held = this.#releasePlan('denied');
+    const found = this.#readLine(line, time);
+    const steps = held.length === 0 ? found : [...held, ...(found ?? [])];
     // This is the entry point of `claude -p`.
     return steps !== undefined && line.entrypoint === 'sdk-cli' ? withExit(steps) : steps;
+  }
+
+  #releasePlan(outcome: 'denied' | 'left'): readonly TranscriptStep[] {
+    const steps = this.#closedPlan?.[outcome] ?? [];
+    this.#closedPlan = undefined;
+    return steps;
   }
 
   #readLine(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
@@ -167,8 +193,11 @@ export class TranscriptSession {
 
   /** Reads the totals of the agent. They have no time, and count at that of the line before. */
   readTotals(line: JsonObject): readonly TranscriptStep[] {
+    const leftAt = ownCount(line, 'startTime') + ownCount(line, 'totalDuration');
+    const isAtOnce = leftAt - (this.#closedPlan?.time ?? 0) < HANDOVER_MS;
+    const held = this.#releasePlan(isAtOnce ? 'left' : 'denied');
     const steps = this.#tokens.readTotals(line, this.#time);
-    return this.#isStarted ? steps : [];
+    return this.#isStarted ? [...held, ...steps] : [];
   }
 
   /** Reports a new name. The agent repeats its titles, and that of the person comes first. */
@@ -191,11 +220,12 @@ export class TranscriptSession {
 
   /** Ends what is open, because the next prompt or the end of the file has come. */
   end(): readonly TranscriptStep[] {
-    return [...this.#startTurn(), ...this.#endTurn()];
+    return [...this.#releasePlan('denied'), ...this.#startTurn(), ...this.#endTurn()];
   }
 
-  /** Returns the start of a turn that waits for its first answer, if no hook reports it. */
+  /** Returns a closed plan, or the start of a turn that has no answer yet and no hook reports. */
   peek(): readonly TranscriptStep[] {
+    if (this.#closedPlan !== undefined) return this.#closedPlan.denied;
     const prompt = this.#prompt;
     return prompt !== undefined && isUnannounced(prompt) ? [this.#reportPrompt(prompt)] : [];
   }
@@ -459,13 +489,16 @@ export class TranscriptSession {
         members: { ...members, agent_id: findSubagentId(line) },
       }),
     ];
-    if (isRefusal(line)) {
-      return step('PermissionReply', {}, permissionAnswer(tool, 'deny'));
+    const leave = () => step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
+    const denial = findLineDenial(line, messageText(content));
+    if (denial !== undefined) {
+      const steps = step('PermissionReply', {}, permissionAnswer(tool, 'deny', denial));
+      if (tool.name !== PLAN_TOOL || denial.reason !== undefined) return steps;
+      this.#closedPlan = { time, denied: steps, left: leave() };
+      return [];
     }
     // Esc during a call gives the same result as a denial. Hooks only report that it has ended.
-    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
-      return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
-    }
+    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return leave();
     const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
       return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });

@@ -7,10 +7,11 @@ import {
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
+  type TranscriptTurn,
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
-import { isTitle } from './transcript-line.js';
+import { findPromptRefusal, isTitle } from './transcript-line.js';
 import { TranscriptSession } from './transcript-session.js';
 
 /** Maximum number of sessions that the reader of a file remembers. Nearly always there is one. */
@@ -30,6 +31,7 @@ const IGNORED = new Set([
   'attachment',
   'bridge-session',
   'content-replacement',
+  'declined-call',
   'file-history-delta',
   'file-history-snapshot',
   'last-prompt',
@@ -37,6 +39,7 @@ const IGNORED = new Set([
   'permission-mode',
   'pr-link',
   'progress',
+  'relocated',
   'summary',
   'tag',
   'task-summary',
@@ -71,6 +74,8 @@ export const transcript: TranscriptFormat = {
 
 class Reader implements TranscriptReader {
   version: string | undefined;
+  /** Only a prompt that a hook has just blocked. The status file covers other turns. */
+  turn: TranscriptTurn | undefined;
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
   /** Returns the hook calls that a line stands for, or undefined if its form is unknown. */
@@ -90,6 +95,9 @@ class Reader implements TranscriptReader {
     // A missing time is NaN.
     if (!(time >= 0)) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
+    const refusal = findPromptRefusal(line);
+    if (refusal !== undefined) this.turn = { isOpen: false, since: time, refusal };
+    else if (type === 'user') this.turn = undefined;
     return this.#findSession(id).read(line, time);
   }
 

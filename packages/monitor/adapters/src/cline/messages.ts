@@ -76,7 +76,8 @@ function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
     calls.endCall(id, 'unfinished');
   } else {
     const isDenied = error.includes('tool call was rejected by the user');
-    calls.endCall(id, isDenied ? 'denied' : 'failed', error);
+    if (isDenied) calls.endCall(id, 'denied');
+    else calls.endCall(id, 'failed', error);
   }
 }
 

@@ -129,7 +129,7 @@ const READERS: Readonly<Record<string, DataReader>> = {
     const call = ownString(data, 'toolCallId');
     const kind = ownString(own(data, 'result'), 'kind') ?? '';
     if (kind.startsWith('approved')) calls.reportCall(call, 'PermissionReply', { allowed: true });
-    else calls.endCall(call, 'denied');
+    else calls.endCall(call, 'denied', ownString(own(data, 'result'), 'feedback'));
   },
   'tool.execution_complete'(calls, data) {
     const result = ownString(own(data, 'result'), 'content');

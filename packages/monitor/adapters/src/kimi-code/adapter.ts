@@ -141,7 +141,9 @@ function requestPermission(call: HookCall): HookEvent {
 function takeDecision(call: HookCall) {
   const decision = call.text('decision');
   if (decision === 'approved') return permissionAnswer(commonTool(call), 'allow');
-  if (decision === 'rejected') return permissionAnswer(commonTool(call), 'deny');
+  if (decision === 'rejected') {
+    return permissionAnswer(commonTool(call), 'deny', { reason: call.text('feedback') });
+  }
   return { endedCalls: [call.required('tool_call_id')] };
 }
 

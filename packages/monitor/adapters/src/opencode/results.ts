@@ -30,9 +30,16 @@ export function endCall(calls: SessionCalls, id: string | undefined, result: Too
     calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
   } else if (isAborted(text)) {
     calls.endCall(id, 'unfinished');
+  } else if (REJECTED.test(text)) {
+    calls.endCall(id, 'denied', findFeedback(text));
   } else {
-    calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
+    calls.endCall(id, 'failed', text);
   }
+}
+
+/** Returns the reason that a person gave, from the error of a call that they denied. */
+export function findFeedback(text: string): string | undefined {
+  return / with the following feedback: ([^]*)/.exec(text)?.[1];
 }
 
 /** Returns whether the output of a call says that a person has interrupted it. */

@@ -150,6 +150,8 @@ it.each([
   [{ CLAUDE_CODE_ENTRYPOINT: 'sdk-cli' }, false],
   [{ CLAUDE_CODE_ENTRYPOINT: 'claude-vscode' }, false],
   [{ CLAUDE_CODE_ENTRYPOINT: 'cli', CLAUDE_CODE_SESSION_ATTENDED: '0' }, false],
+  [{ CLAUDE_CODE_SESSION_ATTENDED: '0', CLAUDE_JOB_DIR: '/jobs/1' }, true],
+  [{ CLAUDE_CODE_ENTRYPOINT: 'sdk-cli', CLAUDE_JOB_DIR: '/jobs/1' }, false],
   [{ CLAUDE_CODE_ENTRYPOINT: 'cli', CI: 'true' }, false],
 ])('a hook with the environment %j has a person at the terminal: %s', (env, attended) => {
   expect(hookSettings.isAttended?.(env)).toBe(attended);

@@ -46,7 +46,7 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'call':
       return describeCall(item, style);
     case 'plan':
-      return `Proposed a plan${describeDecision(item.request)}`;
+      return `Proposed a plan${describeDecision(item.request)}${describeError(item.call, style)}`;
     case 'subagent': {
       const ms = item.ms === null ? '' : `, ${formatDuration(item.ms)}`;
       const title = item.title === null ? '' : `: ${plain(item.title)}`;
@@ -74,15 +74,19 @@ function describeEdits(item: ItemOf<'edits'>, { code }: LineStyle): string {
 function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle): string {
   const tool = style.plain(call.tool);
   const what = call.text === null ? tool : `${tool} ${style.code(shorten(call.text))}`;
-  const error = call.error === null ? '' : `: ${style.plain(shorten(call.error))}`;
+  const error = describeError(call, style);
   const lines: Readonly<Record<Call['outcome'], string>> = {
     running: request?.outcome === 'open' ? `${what} asks you` : `Running ${what}`,
     completed: what,
     failed: `${what} failed${count === 1 ? '' : ` ${count} times`}${error}`,
-    denied: `${what} was denied`,
+    denied: `${what} was denied${error}`,
     unfinished: `${what} did not finish`,
   };
   return lines[call.outcome] + describeDecision(request);
+}
+
+function describeError(call: Call | null, { plain }: LineStyle): string {
+  return typeof call?.error === 'string' ? `: ${plain(shorten(call.error))}` : '';
 }
 
 function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineStyle): string {

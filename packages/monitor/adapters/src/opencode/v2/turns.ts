@@ -9,7 +9,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
-import { COMPACT_PROMPT, endCall, readTokens } from '../results.js';
+import { COMPACT_PROMPT, endCall, findFeedback, readTokens } from '../results.js';
 import { MAX_ITEMS } from '../sessions.js';
 
 /** The tag in which OpenCode passes the report of a subagent to the model. */
@@ -83,7 +83,8 @@ export class Turns {
     const error = own(state, 'error');
     const metadata = own(state, 'metadata');
     const text = ownString(error, 'message') ?? messageText(own(state, 'content')) ?? '';
-    if (ownString(error, 'type') === 'permission.rejected') this.#calls.endCall(id, 'denied');
+    const isDenied = ownString(error, 'type') === 'permission.rejected';
+    if (isDenied) this.#calls.endCall(id, 'denied', findFeedback(text));
     else endCall(this.#calls, id, { isError: error !== undefined, text, metadata });
 
     const subagent = ownString(metadata, 'sessionID');

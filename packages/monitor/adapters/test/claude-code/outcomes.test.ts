@@ -1,0 +1,248 @@
+// Denials, plans and shell edits, from the hook calls and lines of version 2.1.358 to the rows.
+import { buildActivity, type Change, findSearchText } from '@aepkit/activity';
+import type { AdapterOptions, Observation, TranscriptStep } from '@aepkit/adapter-kit';
+import type { AepEvent } from '@aepkit/envelope';
+import { describe, expect, it } from 'vitest';
+
+import { observe } from '../../src/claude-code/index.js';
+import { transcript } from '../../src/claude-code/transcript.js';
+import { testAdapter } from './support.js';
+
+const START = Date.UTC(2026, 0, 1);
+const BASH = { tool_name: 'Bash', tool_use_id: 'c1', tool_input: { command: 'make' } };
+const PLAN = { ...BASH, tool_name: 'ExitPlanMode', tool_input: { plan: 'Move' } };
+const NO = "The user doesn't want to proceed with this tool use.";
+const NO_BECAUSE = `${NO} To tell you how to proceed, the user said:\nUse staging`;
+const BY_PERSON = { toolDenialKind: 'user-rejected', toolDenialBeforeRun: true };
+const BY_RULE = { toolDenialKind: 'permission-rule' };
+const INTERRUPTED = { type: 'user', message: { content: '[Request interrupted by user]' } };
+
+/** A session whose hook calls and transcript lines go to the same adapter, as in the collector. */
+function createSession(options: Partial<AdapterOptions> = {}) {
+  let now = START;
+  const adapter = testAdapter({ ceiling: 'redacted', now: () => now, ...options });
+  const reader = transcript.createReader();
+  const events: AepEvent[] = [];
+  const store = (made: readonly { event: AepEvent }[]) => events.push(...made.map((e) => e.event));
+  const place = (steps: readonly TranscriptStep[] = []) => {
+    for (const { payload, ...rest } of steps) store(adapter.handle(payload, rest));
+  };
+
+  return {
+    adapter,
+    reader,
+    events,
+    place,
+    hook(name: string, members: object = {}) {
+      now += 10;
+      const payload = { session_id: 's', hook_event_name: name, prompt_id: 'p1', ...members };
+      store(adapter.handle(JSON.parse(JSON.stringify(payload))));
+    },
+    read(members: object, time = (now += 10)) {
+      const common = { sessionId: 's', uuid: `u${time}`, timestamp: new Date(time) };
+      return reader.read(JSON.stringify({ ...common, ...members })) ?? [];
+    },
+    look(observation: Observation) {
+      now += 1000;
+      store(adapter.reconcile('s', observation));
+    },
+    rows<Kind extends Change['kind']>(wanted: Kind) {
+      const rows = new Map<number, unknown>();
+      buildActivity(events[0]!.source, 's', events, ({ kind, row }) => {
+        if (kind === wanted) rows.set(row.number, row);
+      });
+      return [...rows.values()];
+    },
+  };
+}
+
+type Session = ReturnType<typeof createSession>;
+
+/** Starts a turn with a call. Returns the steps of its lines. */
+function startCall(session: Session, call: typeof BASH | typeof PLAN, hasHooks = true) {
+  const { tool_name: name, tool_use_id: id, tool_input: input } = call;
+  const content = [{ type: 'tool_use', id, name, input }];
+  const steps = [
+    ...session.read({ type: 'user', promptId: 'p1', message: { content: 'Go' } }),
+    ...session.read({ type: 'assistant', requestId: 'r', message: { content } }),
+  ];
+  if (!hasHooks) return session.place(steps);
+  session.hook('UserPromptSubmit', { prompt: 'Go' });
+  session.hook('PreToolUse', call);
+}
+
+function readResult(session: Session, text: string, members: object) {
+  const content = [{ type: 'tool_result', tool_use_id: 'c1', is_error: true, content: text }];
+  return session.read({ type: 'user', message: { content }, ...members });
+}
+
+const endBatch = (session: Session, tool_response: string) =>
+  session.hook('PostToolBatch', { tool_calls: [{ ...BASH, tool_response }] });
+
+describe.each([
+  ['a person', NO_BECAUSE, BY_PERSON, 'Use staging'],
+  ['a person without a reason', NO, BY_PERSON, null],
+  ['a hook', 'PreToolUse:Bash hook error: [sh guard]: Not today\n', BY_RULE, 'Not today'],
+  ["a PermissionRequest hook's message", 'Ask Kim', BY_RULE, 'Ask Kim'],
+  [
+    'the settings',
+    'Permission to use Bash with command make has been denied.',
+    BY_RULE,
+    'Denied by a permission rule',
+  ],
+])('a denial by %s', (_, text, members, error) => {
+  it('keeps its reason once, if hooks and the transcript both report it', () => {
+    const session = createSession();
+    startCall(session, BASH);
+    session.hook('PermissionRequest', BASH);
+    endBatch(session, text);
+    const steps = readResult(session, text, members);
+    session.place([...steps, ...steps]);
+    expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error }]);
+    const texts = session.events.map(findSearchText).filter((found) => found?.place === 'answer');
+    expect(texts).toHaveLength(error === null ? 0 : 1);
+  });
+
+  it.each(['redacted', 'metadata'] as const)('is imported at the level %s', (ceiling) => {
+    const session = createSession({ ceiling, namedRuns: true });
+    startCall(session, BASH, false);
+    session.place(readResult(session, text, members));
+    const kept = ceiling === 'redacted' ? error : null;
+    expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error: kept }]);
+  });
+});
+
+it('a reason is redacted, and is kept if its request has closed before', () => {
+  const session = createSession();
+  startCall(session, BASH);
+  session.hook('PermissionRequest', BASH);
+  session.look({ state: 'busy', since: START + 100 });
+  endBatch(session, `${NO_BECAUSE} with password=hunter2hunter2`);
+  const error: unknown = expect.stringMatching(/^Use staging with .*REDACTED/);
+  expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error }]);
+});
+
+it.each([
+  ['with', { text: 'Too early' }, 'Too early'],
+  ['without', {}, null],
+])("a denial from elsewhere %s a reason stays the person's", (_, reason, error) => {
+  const session = createSession();
+  startCall(session, BASH);
+  session.hook('PermissionRequest', BASH);
+  const answer = { option: 'deny', ...reason };
+  const sent = { request: session.events.at(-1)!.id, command: 'k', answer, by: 'cli' };
+  session.events.push(session.adapter.acceptAnswer('s', sent).event);
+  session.place(readResult(session, 'Permission denied by hook', BY_RULE));
+  expect(session.rows('request')).toMatchObject([{ outcome: 'answered', answer: 'deny' }]);
+  expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error }]);
+});
+
+it('nobody is asked if our hook comes after another one has denied the call', () => {
+  const session = createSession();
+  startCall(session, BASH);
+  endBatch(session, 'Ask Kim');
+  session.hook('PermissionRequest', BASH);
+  expect(session.rows('request')).toEqual([]);
+});
+
+it("the end of a turn closes the main agent's prompts, and not those of a subagent", () => {
+  const session = createSession();
+  const other = { ...PLAN, tool_use_id: 'c2', agent_id: 'a1' };
+  startCall(session, BASH);
+  session.hook('PermissionRequest', BASH);
+  session.hook('PreToolUse', other);
+  session.hook('PermissionRequest', other);
+  session.hook('Stop', { background_tasks: [{ type: 'subagent', status: 'running' }] });
+  expect(session.rows('request')).toMatchObject([{ outcome: 'dismissed' }, { outcome: 'open' }]);
+});
+
+it.each([
+  ['fails its turn', 0, { outcome: 'failed', error: 'A hook blocked the prompt: No secrets' }],
+  ['says nothing about the next one', 50, { outcome: 'working' }],
+])('a prompt that a hook blocks %s', (_, promptedMs, turn) => {
+  const session = createSession();
+  const ending = { kind: 'blocked_by_hook', reason: 'No secrets' };
+  session.read({ type: 'system', promptSubmitEnding: { ending } });
+  session.hook('UserPromptSubmit');
+  const times = { statusUpdatedAt: START + 15, promptedAt: START + promptedMs };
+  const status = JSON.stringify({ sessionId: 's', status: 'idle', ...times });
+  const sources = { session: 's', pid: 1, turn: session.reader.turn, readFile: () => status };
+  session.look(observe({ ...sources, findCommands: () => undefined }));
+  expect(session.rows('turn')).toMatchObject([turn]);
+});
+
+describe('a plan', () => {
+  it.each([
+    ['clear', 'allow', 'completed', 'finished'],
+    ['other', null, 'unfinished', 'cancelled'],
+  ])('whose session ends for the reason %s has the answer %s', (reason, answer, call, turn) => {
+    const session = createSession();
+    startCall(session, PLAN);
+    session.hook('PermissionRequest', PLAN);
+    session.hook('SessionEnd', { reason });
+    expect(session.rows('request')).toMatchObject([{ answer }]);
+    expect(session.rows('call')).toMatchObject([{ outcome: call }]);
+    expect(session.rows('turn')).toMatchObject([{ outcome: turn }]);
+  });
+
+  it.each([
+    ['at once', 200, 'unfinished'],
+    ['later', 60_000, 'denied'],
+  ])('is imported as it is known if the agent leaves %s', (_, totalDuration, outcome) => {
+    const session = createSession({ namedRuns: true });
+    startCall(session, PLAN, false);
+    expect([...readResult(session, NO, BY_PERSON), ...session.read(INTERRUPTED)]).toEqual([]);
+    expect(session.reader.peek?.()).toHaveLength(2);
+    session.place(session.read({ type: 'cost-state', startTime: START, totalDuration }));
+    expect(session.rows('call')).toMatchObject([{ outcome }]);
+  });
+
+  it('starts a turn in the new session, even if that has ended before its line is read', () => {
+    const session = createSession();
+    session.hook('SessionStart', { prompt_id: undefined });
+    session.hook('Stop', { prompt_id: undefined, last_assistant_message: 'Moved.' });
+    const message = { content: 'Implement the following plan: Move. Read the full transcript' };
+    session.read({ type: 'user', message, planContent: 'Move\n', planFeedback: 'Slowly' }, START);
+    session.place(session.reader.peek?.());
+    const prompt = 'Implement the following plan:\n\nMove\n\nSlowly';
+    expect(session.rows('turn')).toMatchObject([{ prompt, outcome: 'finished', answer: 'Moved.' }]);
+  });
+});
+
+describe.each(['redacted', 'full'] as const)('at the level %s, a command', (ceiling) => {
+  function runCommand(bashEditDiff: unknown) {
+    const session = createSession({ ceiling });
+    startCall(session, BASH);
+    session.hook('PostToolUse', { ...BASH, tool_response: { stdout: '', bashEditDiff } });
+    return session;
+  }
+  const file = (filePath: string, ...lines: string[]) => ({
+    filePath,
+    hunks: [{ oldStart: 1, newStart: 1, lines }],
+  });
+
+  it('has the edits that its result lists', () => {
+    const session = runCommand({
+      files: [
+        file('/a.js', '-7', '+19'),
+        { ...file('/.env', '-FRUIT=medlar', '-'), deleted: true },
+        { ...file('/moved', '+FRUIT=medlar'), created: true },
+      ],
+      changedFiles: ['/a.js', '/.env', '/moved', '/large.txt'],
+    });
+    expect(session.rows('edit')).toMatchObject([
+      { path: '/a.js', change: 'modified', linesAdded: 1, linesRemoved: 1 },
+      { path: '/.env', change: 'deleted', linesRemoved: 1 },
+      { path: '/moved', change: 'added', linesAdded: 1 },
+      { path: '/large.txt', linesAdded: 0 },
+    ]);
+    expect(session.rows('call')).toMatchObject([{ linesAdded: 2, linesRemoved: 2 }]);
+    expect(JSON.stringify(session.events).includes('medlar')).toBe(ceiling === 'full');
+  });
+
+  it('has no edits if that list has an unknown form', () => {
+    const session = runCommand({ files: [7, { name: '.env', patch: '+FRUIT=medlar' }] });
+    expect(session.rows('edit')).toEqual([]);
+    expect(JSON.stringify(session.events).includes('medlar')).toBe(ceiling === 'full');
+  });
+});
