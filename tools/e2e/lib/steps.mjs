@@ -16,7 +16,7 @@ export const NOT_FOR_THE_PERSON = /^(?!your-turn|asks-you|failed|ended|quiet|no)
 /** The title of a session, without the markup that the agent writes to itself. */
 export const NO_TAG = /^[^<]+$/;
 
-/** Gives Claude Code its task list, which is opt-in with its default model. Call it in `prepare`. */
+/** Turns on the task list of Claude Code. Call it in `prepare`. */
 export const enableTasks = (t) => t.setVariable('CLAUDE_CODE_ENABLE_TODO_TOOLS', '1');
 
 /** One whole turn without calls. */

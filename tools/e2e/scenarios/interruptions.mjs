@@ -44,7 +44,8 @@ export const scenarios = [
   },
   {
     name: 'window-closed-while-working',
-    agents: ['claude', 'opencode', 'kilo', 'kimi'],
+    // The others don't report their exit, or work on in a server.
+    agents: ['claude', 'opencode'],
     settings: { 'notify-delay-ms': 0 },
     expects: 'Closing the window stops the turn. It is no crash.',
     async run(t) {
