@@ -116,6 +116,12 @@ ${row(['Agent', 'Process', ...Object.values(SIGNALS)])}
 ${row(['---', '---', ...Object.values(SIGNALS).map(() => '---')])}
 ${agents.map(signals).join('\n')}
 
+- If the agent's process vanishes during a turn, the turn shows as **crashed** and you get a
+  notification. Esc shows as **stopped**, and so does a closed window if the agent reports its exit,
+  as Claude Code and OpenCode 1 do. With Kilo, Kimi Code, or Codex without its shared server,
+  closing the window during a turn looks like a crash.
+- The reason you type for a denial in the terminal is kept for Claude Code, Kilo and Kimi Code. It's
+  also read for OpenCode and Copilot CLI, where we haven't tried it.
 - Only hooks are a promised interface. If a signal is missing or strange, aepkit believes the hooks. A turn that you interrupt may then seem to work until the next prompt.
 - Signals need a collector on the same machine, and outside of the agent's container. It must [know the folder of the account](search-and-usage.md#several-accounts).
 - The status file and the commands need the process. On Linux, \`/proc\` shows it. On macOS, \`ps\` shows the process but not its commands. We have not tried that on a Mac. On Windows, only transcripts are read.
