@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { open, readFile, truncate, writeFile } from 'node:fs/promises';
-import { DatabaseSync } from 'node:sqlite';
+import { open, truncate, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 
 import { openHistory } from '@aepkit/history';

@@ -1,6 +1,6 @@
 import { checkAnswer, createDispatcher, createInbox } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
-import { buildEvent, buildWire, withoutHanging } from '@aepkit/testkit';
+import { buildWire, withoutHanging } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 

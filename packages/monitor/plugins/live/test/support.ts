@@ -25,7 +25,7 @@ interface LiveOptions extends Pick<TestOptions, 'sources' | 'log'> {
 }
 
 export type Poster = Caller | 'hook';
-type PostOptions = Pick<CallOptions, 'headers' | 'signal'> & { readonly as?: Poster };
+type PostOptions = Pick<CallOptions, 'headers' | 'signal'> & { readonly as?: Poster | undefined };
 
 export type Live = Awaited<ReturnType<typeof startLive>>;
 
