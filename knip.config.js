@@ -40,6 +40,7 @@ export default {
   ignoreBinaries: [
     'apt-get',
     'clang',
+    'kitty',
     'mount',
     'nats-server',
     'nsenter',

@@ -1,5 +1,5 @@
 // Buttons that take you from a session in the page back to its agent.
-import type { Session } from '@aepkit/api';
+import type { Session, Terminal } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
 import { api } from './api.js';
@@ -17,7 +17,7 @@ export function TerminalButtons({ session: { sessionId, state, folder } }: { ses
   const { terminal, resumeCommand } = data;
   return (
     <>
-      {terminal !== null && <GoToTerminal sessionId={sessionId} name={terminal.name} />}
+      {terminal !== null && <GoToTerminal sessionId={sessionId} terminal={terminal} />}
       {resumeCommand !== null && <CopyButton text={resumeCommand} label="Copy resume command" />}
     </>
   );
@@ -26,17 +26,18 @@ export function TerminalButtons({ session: { sessionId, state, folder } }: { ses
 /** Only the button "Go to terminal", if it can work. */
 export function TerminalButton({ session: { sessionId } }: { session: Session }) {
   const { terminal } = useLoad('GET /api/sessions/{sessionId}/terminal', { sessionId }).data ?? {};
-  return terminal ? <GoToTerminal sessionId={sessionId} name={terminal.name} /> : null;
+  return terminal ? <GoToTerminal sessionId={sessionId} terminal={terminal} /> : null;
 }
 
-function GoToTerminal({ sessionId, name }: { sessionId: number; name: string }) {
+function GoToTerminal({ sessionId, terminal }: { sessionId: number; terminal: Terminal }) {
+  const { program, name } = terminal;
   const { run, alert } = useAction();
   const [isShown, setShown] = useState(false);
   const [command, setCommand] = useState<string>();
   const focus = async (): Promise<void> => {
     const result = await api.call('POST /api/sessions/{sessionId}/terminal/focus', { sessionId });
     setShown(result.shown);
-    setCommand(result.shown ? undefined : result.attachCommand);
+    setCommand(result.shown ? undefined : (result.attachCommand ?? undefined));
     setTimeout(() => setShown(false), SHOWN_MS);
   };
   return (
@@ -45,14 +46,14 @@ function GoToTerminal({ sessionId, name }: { sessionId: number; name: string }) 
       <button
         class="text-btn"
         aria-live="polite"
-        title={`tmux, ${visible(name)}`}
+        title={`${program}, ${visible(name)}`}
         onClick={() => run(focus)}
       >
-        {isShown ? 'Shown in tmux' : 'Go to terminal'}
+        {isShown ? `Shown in ${program}` : 'Go to terminal'}
       </button>
       {command !== undefined && (
         <Overlay
-          title="No terminal is attached to tmux"
+          title={`No terminal shows this ${program} pane`}
           confirm={<CopyButton text={command} className="btn primary" />}
           onClose={() => setCommand(undefined)}
         >

@@ -15,8 +15,9 @@ export function Replies() {
         hint="A reply can make an agent run any command. Every browser that you have paired can send one."
       />
       <p class="note">
-        Some agents take a prompt only while they run in tmux. Elsewhere they can take a note, if
-        you add the hook for notes to the agent above. It works from their next start.
+        Some agents take a prompt only while they run in tmux, Zellij or kitty. Elsewhere they can
+        take a note, if you add the hook for notes to the agent above. It works from their next
+        start.
       </p>
     </Step>
   );

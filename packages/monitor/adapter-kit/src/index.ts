@@ -15,7 +15,7 @@ export {
   promptEvent,
   unannouncedPromptEvent,
 } from './prompts.js';
-export type { Cell, InputState, NoteHook, Replies, Screen, TerminalInput } from './replies.js';
+export type { Cell, Keystroke, NoteHook, Replies, Screen, TerminalInput } from './replies.js';
 export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,

@@ -12,7 +12,7 @@ export interface Replies {
   readonly command?: (session: string, text: string) => readonly [string, ...string[]];
   /** Whether the agent ignores `command` while its latest turn is one that was stopped. */
   readonly stallsAfterStop?: true;
-  /** How to type into the agent in tmux. This needs an `observe` that knows when it is idle. */
+  /** How to type into the agent's terminal. This needs an `observe` that knows when it is idle. */
   readonly terminal?: TerminalInput;
   /** How to wake the agent with a note, which its model does not take for words of the person. */
   readonly note?: NoteHook;
@@ -20,23 +20,28 @@ export interface Replies {
 
 /** The input line in the terminal of an agent. */
 export interface TerminalInput {
-  /** Says what is in the input line. Anything unexpected must give `hidden`. */
-  readonly read: (screen: Screen) => InputState;
+  /**
+   * Returns the visible text of the input, which is empty if nothing is typed. Undefined if keys
+   * go to something else, such as a dialog, and for any screen that it doesn't recognize.
+   */
+  readonly read: (screen: Screen) => string | undefined;
+  /** Keys that empty the input of an idle agent. */
+  readonly clearKeys: readonly Keystroke[];
   /** Matches a reply that the agent would treat as a command, and not as a prompt. */
   readonly commands: RegExp;
   /** Longest paste that the agent treats as typed text, in characters. It has at most one line. */
   readonly maxPasteChars: number;
 }
 
-/** `hidden`: the keys go to something else than the prompt of the session, such as a dialog. */
-export type InputState = 'empty' | 'filled' | 'hidden';
+/** Esc, or Ctrl with a lowercase letter, such as `C-c`. */
+export type Keystroke = 'Escape' | `C-${string}`;
 
 /** The visible part of a terminal. */
 export interface Screen {
   /** The characters of each line. */
   readonly lines: readonly (readonly Cell[])[];
-  /** Index of the line with the cursor. */
-  readonly cursorLine: number;
+  /** Index of the line with the cursor. Undefined if the terminal doesn't tell. */
+  readonly cursorLine: number | undefined;
 }
 
 /** A character on a {@link Screen}. */

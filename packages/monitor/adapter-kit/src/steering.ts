@@ -2,6 +2,8 @@
 // channels, and `@aepkit/plugin-live` uses them.
 import type { JsonObject } from '@aepkit/envelope';
 
+import type { Keystroke, Screen } from './replies.js';
+
 /** Longest time that an agent waits at a pause point, in seconds: 30 minutes. */
 export const MAX_PAUSE_S = 1800;
 
@@ -23,8 +25,11 @@ export interface Steering {
    * `PluginHost.passPausePoint` before each tool call. Default false.
    */
   readonly plugin?: boolean;
-  /** Key that ends a turn in the terminal, by its name in tmux. Default: none is safe. */
-  readonly stopKeystroke?: string;
+  /**
+   * Returns the keys that end a turn in the terminal. While the agent keeps working, it's called
+   * every few seconds, with `attempt` counting up from 0. Default: no key is safe.
+   */
+  readonly stopKeys?: (screen: Screen, attempt: number) => readonly Keystroke[];
   /** A server of the agent that can end the turns that it runs. Default: none. */
   readonly server?: AgentServer;
 }

@@ -20,7 +20,7 @@ import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-en
 
 /**
  * `status-line`: aepkit reads the limits there. `mcp`: the agent can search the history. `notes`: a
- * reply can wake the agent outside of tmux.
+ * reply can wake the agent in any terminal.
  */
 export type AddOnName = 'status-line' | 'mcp' | 'notes';
 
@@ -121,7 +121,7 @@ function notesAddOn(agent: Agent, note: NoteHook): AddOn {
   return {
     name: 'notes',
     title: 'hook for notes',
-    description: `Outside of tmux, a reply can reach ${title} only as a note. For that, a small program waits beside each session.`,
+    description: `Outside of tmux, Zellij and kitty, a reply can reach ${title} only as a note. For that, a small program waits beside each session.`,
     target: hooksTarget(agent),
     isIn: hasNoteHook,
     async prepare({ data, program }) {

@@ -29,11 +29,11 @@ const UNTRIED = 'This connection follows the documents of the agent. We have not
 
 /** Returns whether an agent has any way to be stopped, and any to be paused. */
 export function findAbilities({ steering = {} }: Agent): { stops: boolean; pauses: boolean } {
-  const { plugin = false, stopKeystroke, server } = steering;
+  const { plugin = false, stopKeys, server } = steering;
   const pausePoints = Object.values(steering.pausePoints ?? {});
   const hasOutput = pausePoints.some(({ stop }) => stop !== undefined);
   return {
-    stops: plugin || hasOutput || stopKeystroke !== undefined || server !== undefined,
+    stops: plugin || hasOutput || stopKeys !== undefined || server !== undefined,
     pauses: plugin || pausePoints.some(({ pauses }) => pauses === true),
   };
 }

@@ -178,19 +178,24 @@ function actions(agent: RecordedAgent): string {
 }
 
 function describeStop({ steering = {} }: RecordedAgent): string {
-  const { plugin, server, stopKeystroke, pausePoints = {} } = steering;
+  const { plugin, server, stopKeys, pausePoints = {} } = steering;
   if (plugin === true) return 'immediately';
   const later = Object.values(pausePoints).some(({ stop }) => stop)
     ? 'after the running call'
     : 'no';
-  const places = [server && 'with its shared server', stopKeystroke && 'in tmux'].filter(Boolean);
+  const places = [
+    server && 'with its shared server',
+    stopKeys && 'in [a pane](terminals.md)',
+  ].filter(Boolean);
   return places.length === 0 ? later : `immediately ${places.join(' or ')}, otherwise ${later}`;
 }
 
 function describeReply({ replies = {} }: RecordedAgent): string {
   if (replies.plugin === true || replies.command !== undefined) return 'yes';
   const otherwise = replies.note === undefined ? 'no' : 'as a note';
-  return replies.terminal === undefined ? otherwise : `in tmux, otherwise ${otherwise}`;
+  return replies.terminal === undefined
+    ? otherwise
+    : `in [a pane](terminals.md), otherwise ${otherwise}`;
 }
 
 function signals({ hookSettings: { title }, coverage }: RecordedAgent): string {

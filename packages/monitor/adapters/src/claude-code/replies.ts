@@ -1,6 +1,5 @@
 import {
   type Cell,
-  type InputState,
   NOTE_INTRODUCTION,
   NOTE_SUMMARY,
   type Replies,
@@ -8,7 +7,9 @@ import {
 } from '@aepkit/adapter-kit';
 
 /** A line above or below the input. The upper one can have the name of the session at its end. */
-const RULE = /^─{8}/;
+const RULE = /^─{8}|^─+ [↑↓] \d+ more ─/;
+/** The upper rule of an input that is too long to show its first line. */
+const SCROLLED = /^─+ ↑ \d+ more ─/;
 const MARKER = '❯';
 const WEEK_S = 604_800;
 
@@ -16,6 +17,7 @@ const WEEK_S = 604_800;
 export const replies: Replies = {
   terminal: {
     read: readInput,
+    clearKeys: ['C-c'],
     commands: /^(?:[!/]|(?:exit|quit|:w?q!?)$)/,
     // Claude Code gives a longer paste to the model as quoted material.
     maxPasteChars: 700,
@@ -36,17 +38,23 @@ export const replies: Replies = {
 };
 
 /** The input is between two rules, has the cursor, and starts with the marker. */
-function readInput({ lines, cursorLine }: Screen): InputState {
-  const isRule = lines.map((cells) => RULE.test(cells.map(({ char }) => char).join('')));
-  const top = isRule.lastIndexOf(true, cursorLine);
-  const bottom = isRule.indexOf(true, cursorLine);
-  if (top < 0 || bottom <= top) return 'hidden';
+export function readInput({ lines, cursorLine }: Screen): string | undefined {
+  const texts = lines.map(toText);
+  const isRule = texts.map((text) => RULE.test(text));
+  const inside = cursorLine ?? isRule.lastIndexOf(true) - 1;
+  const top = isRule.lastIndexOf(true, inside);
+  const bottom = isRule.indexOf(true, inside);
+  if (top < 0 || bottom <= top) return undefined;
 
+  if (SCROLLED.test(texts[top] ?? '')) return texts.slice(top + 1, bottom).join('\n');
   const [marker, ...cells] = lines.slice(top + 1, bottom).flat();
   // The list of agents has a grey marker, and its input starts another session.
-  if (marker?.char !== MARKER || marker.appearance !== 'plain') return 'hidden';
-  const written = cells.filter(({ char }) => char.trim() !== '');
-  return written.length === 0 || isSuggestion(written) ? 'empty' : 'filled';
+  if (marker?.char !== MARKER || marker.appearance !== 'plain') return undefined;
+  return isSuggestion(cells.filter(({ char }) => char.trim() !== '')) ? '' : toText(cells).trim();
+}
+
+export function toText(cells: readonly Cell[]): string {
+  return cells.map(({ char }) => char).join('');
 }
 
 /** An empty input can show a faint suggestion, with the cursor on its first character. */

@@ -5,7 +5,7 @@ import { elementsOf } from '@aepkit/utils';
 export const steering: Steering = {
   // No output of a hook ends a turn.
   pausePoints: { PreToolUse: { pauses: true, deny: DENY_CALL } },
-  stopKeystroke: 'Escape',
+  stopKeys: () => ['Escape'],
   // By default, turns run in this shared server, and not in the terminal.
   server: {
     socket: 'app-server-control/app-server-control.sock',

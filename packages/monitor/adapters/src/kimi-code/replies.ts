@@ -1,9 +1,14 @@
-import type { InputState, Replies, Screen } from '@aepkit/adapter-kit';
+import type { Replies, Screen } from '@aepkit/adapter-kit';
+
+/** The edges of the input. They say how many lines have scrolled out of view. */
+const TOP = /^ ?╭─+(?: ↑ \d+ more ─+)?╮$/;
+const BOTTOM = /^ ?╰─+(?: ↓ \d+ more ─+)?╯$/;
 
 /** How a reply reaches Kimi Code. Read by the collector. */
 export const replies: Replies = {
   terminal: {
     read: readInput,
+    clearKeys: ['C-c'],
     commands: /^[!/]/,
     // Kimi Code shows a longer paste as a placeholder.
     maxPasteChars: 1000,
@@ -13,16 +18,17 @@ export const replies: Replies = {
 /**
  * The input is in a box, has the cursor, and starts with `>`. Dialogs take the place of the box.
  */
-function readInput({ lines, cursorLine }: Screen): InputState {
+function readInput({ lines, cursorLine }: Screen): string | undefined {
   const texts = lines.map((cells) =>
     cells
       .map(({ char }) => char)
       .join('')
-      .trim(),
+      .trimEnd(),
   );
-  const top = texts.findLastIndex((text, index) => index < cursorLine && /^╭─+╮$/.test(text));
-  const bottom = texts.findIndex((text, index) => index > top && /^╰─+╯$/.test(text));
-  const inside = texts.slice(top + 1, bottom);
-  if (top < 0 || bottom <= cursorLine || inside[0]?.startsWith('│ > ') !== true) return 'hidden';
-  return inside.length === 1 && /^│ > +│$/.test(inside[0]) ? 'empty' : 'filled';
+  const top = texts.findLastIndex((text, at) => at < (cursorLine ?? Infinity) && TOP.test(text));
+  const bottom = texts.findIndex((text, at) => at > top && BOTTOM.test(text));
+  const inside = texts.slice(top + 1, bottom).map((text) => text.trimStart());
+  const hasCursor = top >= 0 && bottom > (cursorLine ?? top);
+  if (!hasCursor || inside[0]?.startsWith('│ > ') !== true) return undefined;
+  return inside.map((text) => text.slice('│ > '.length, -1).trim()).join('\n');
 }

@@ -4,6 +4,6 @@ import { DENY_CALL, type Steering } from '@aepkit/adapter-kit';
 export const steering: Steering = {
   // No output of a hook ends a turn. A timeout as long as a pause would turn all hooks off.
   pausePoints: { PreToolUse: { deny: DENY_CALL } },
-  // At a permission prompt, it only denies the call. The pause point then denies the next ones.
-  stopKeystroke: 'Escape',
+  // At a permission prompt, the first Esc only denies the call.
+  stopKeys: () => ['Escape'],
 };

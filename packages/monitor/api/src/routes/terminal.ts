@@ -6,13 +6,14 @@ import { CONTENT, type Data, nullable } from '../schema.js';
 import { SESSION_ID } from './parameters.js';
 
 const TERMINAL = Type.Object({
+  program: Type.Enum(['tmux', 'Zellij', 'kitty']),
   name: Type.String(),
   socket: Type.String(),
   pane: Type.String(),
 });
 /**
- * The tmux pane in which an agent runs now. `name` is for people, such as `work:2.0`. `socket` is
- * that of the tmux server, and `pane` is an id such as `%3`.
+ * The pane in which an agent runs now. `name` is for people, such as `work:2.0`. `socket` is where
+ * `program` listens, and `pane` is how it addresses the pane, such as `%3`.
  */
 export type Terminal = Data<typeof TERMINAL>;
 
@@ -26,13 +27,12 @@ export const TERMINAL_ROUTES = routeTable(
   }),
 
   defineRoute('POST /api/sessions/{sessionId}/terminal/focus', {
-    summary:
-      'selects the pane of the agent in tmux. `shown` is false if no terminal is attached to tmux',
+    summary: 'focuses the pane of the agent. `shown` is false if no terminal shows it',
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     response: Type.Object({
       shown: Type.Boolean(),
-      attachCommand: Type.String(),
+      attachCommand: nullable(Type.String()),
     }),
   }),
 );

@@ -32,7 +32,7 @@ const changeCommand = (name: string) =>
     .addOption(
       new Option(
         '--add-on <name>',
-        'Instead of the hooks: status-line shows limits in aepkit, mcp lets the agent search the history, and notes lets a reply wake it outside of tmux',
+        'Instead of the hooks: status-line shows limits in aepkit, mcp lets the agent search the history, and notes lets a reply wake it in any terminal',
       )
         .choices(['status-line', 'mcp', 'notes'] as const)
         .conflicts(['project', 'all', 'hold', 'events']),

@@ -19,7 +19,7 @@ const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'
 export function resumeCommand(context: MonitorContext) {
   const command = sessionCommand('resume')
     .description(
-      "Unpause a session. If it isn't paused, attach to its tmux pane, or print the command that reopens it.",
+      "Unpause a session. If it isn't paused, go to its terminal, or print the command that reopens it.",
     )
     .addOption(
       new Option('--print', 'Only print the command that reopens it').conflicts([...UNPAUSE_FLAGS]),
@@ -77,7 +77,7 @@ async function reopen(
   await context.print(command);
 }
 
-/** Returns false if the agent does not run in tmux. */
+/** Returns false if the agent isn't in a terminal that aepkit can reach. */
 async function goToTerminal(
   context: MonitorContext,
   history: HistoryClient,
@@ -86,7 +86,11 @@ async function goToTerminal(
   const { terminal } = await history.call('GET /api/sessions/{sessionId}/terminal', { sessionId });
   if (terminal === null) return false;
 
-  if (context.stdin.isTTY && context.variable('TMUX') === undefined) {
+  if (
+    terminal.program === 'tmux' &&
+    context.stdin.isTTY &&
+    context.variable('TMUX') === undefined
+  ) {
     const args = ['-S', terminal.socket, 'attach', '-t', terminal.pane];
     const tmux = startProgram('tmux', args, { stdio: 'inherit' });
     await once(tmux, 'exit');
@@ -98,10 +102,12 @@ async function goToTerminal(
     'POST /api/sessions/{sessionId}/terminal/focus',
     { sessionId },
   );
-  if (shown) {
-    context.say(`tmux shows ${oneLine(terminal.name)}.`);
+  const { program } = terminal;
+  const name = oneLine(terminal.name);
+  if (shown || attachCommand === null) {
+    context.say(`${program} shows ${name}.`);
   } else {
-    context.say(`The agent runs in ${oneLine(terminal.name)}. In a terminal outside of tmux, run:`);
+    context.say(`The agent runs in ${name}. In a terminal outside of ${program}, run:`);
     await context.print(escapeText(attachCommand));
   }
   return true;

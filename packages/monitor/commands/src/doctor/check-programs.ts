@@ -7,7 +7,7 @@ import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import type { MonitorContext } from '../context.js';
 
 const SYSTEM_PROGRAMS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
-  linux: ['tmux', 'ps', 'stty', 'id', 'notify-send', 'xdg-open', 'systemctl'],
+  linux: ['tmux', 'zellij', 'ps', 'stty', 'id', 'notify-send', 'xdg-open', 'systemctl'],
   darwin: ['tmux', 'ps', 'stty', 'id', 'osascript', 'launchctl'],
   win32: ['powershell', 'schtasks'],
 };

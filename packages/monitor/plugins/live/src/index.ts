@@ -16,11 +16,11 @@ export const LIVE_PLUGINS = [
   hooksPlugin,
   localAgentsPlugin,
   loginServicePlugin,
-  limitsPlugin,
   terminalPlugin,
   repliesPlugin,
   steeringPlugin,
   guardrailsPlugin,
+  limitsPlugin,
   rulesPlugin,
 ] as const;
 
@@ -38,4 +38,4 @@ export type { SessionName } from './session/session-name.js';
 export type { Sessions } from './session/sessions.js';
 export type { SessionSteps, TraceSteps } from './session/trace-steps.js';
 export type { PauseQuestion, Pauses } from './steering/index.js';
-export type { FindTerminal, SessionPane, TmuxPane } from './terminal/index.js';
+export type { FindTerminal, Pane, SessionPane, Snapshot } from './terminal/index.js';

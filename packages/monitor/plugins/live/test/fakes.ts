@@ -1,4 +1,4 @@
-// Stand-ins for what the hooks plugin, the history and tmux provide.
+// Stand-ins for what the hooks plugin, the history and a terminal provide.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -84,15 +84,17 @@ export function fakeLiveSessions(deps?: Partial<SessionsDeps>) {
   });
 }
 
-/** A tmux pane that passes its commands to `tmux`. */
+/** An empty pane that takes everything. */
 export function fakePane(members: Partial<SessionPane> = {}): SessionPane {
   return {
-    socket: '/tmp/tmux',
-    id: '%1',
-    sessionId: '$1',
-    name: 'work:0.0',
-    tmux: () => Promise.resolve(''),
-    loadBuffer: () => Promise.resolve(),
+    terminal: { program: 'tmux', name: 'work:0.0', socket: '/tmp/tmux', pane: '%1' },
+    attachCommand: 'tmux attach',
+    read: () => Promise.resolve({ lines: [], cursorLine: 0, cursor: '' }),
+    paste: () => Promise.resolve(true),
+    submit: () => Promise.resolve(true),
+    acceptsKeys: () => Promise.resolve(true),
+    press: () => Promise.resolve(),
+    focus: () => Promise.resolve(true),
     readState: () => 'active',
     ...members,
   };

@@ -25,6 +25,8 @@ import { Todos } from './todos.js';
 
 /** Types of events that are not reported as unknown, because they repeat what others say. */
 const IGNORED = /^(?:message\.|session\.(?:created|diff)$|session\.drain)/;
+/** How long a toast stays, in milliseconds. */
+const NOTICE_MS = 30_000;
 
 /** Object that OpenCode 1 passes to a plugin. */
 export interface PluginInput {
@@ -52,6 +54,7 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   const stopOutput = host.onOutput((output) => project.decide(output));
   const stopPrompts = host.onMessage((message) => project.sendPrompt(message));
   const stopSteering = host.onMessage((message) => project.stop(message));
+  const stopNotices = host.onMessage((message) => project.showNotice(message));
   const startTool = host.guard((call: unknown, output: unknown) =>
     project.startTool(call, own(output, 'args')),
   );
@@ -68,6 +71,7 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
       stopOutput();
       stopPrompts();
       stopSteering();
+      stopNotices();
       project.end();
       return host.flush();
     }),
@@ -149,6 +153,13 @@ class Project {
     const body = { ...this.#choices.get(session), parts: [{ type: 'text', text }] };
     const url = `/session/${encodeURIComponent(session)}/prompt_async`;
     return this.#client._client.post({ url, body });
+  }
+
+  /** Shows why aepkit holds a session of this folder. */
+  showNotice({ type, session, text }: PluginMessage): unknown {
+    if (type !== 'notice' || this.#sessions.find(session) === undefined) return undefined;
+    const body = { message: text, variant: 'warning', duration: NOTICE_MS };
+    return this.#client._client.post({ url: '/tui/show-toast', body });
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {

@@ -118,6 +118,7 @@ export class Guardrails implements SessionPart {
     pauses.ask(name, turn.run, {
       subject: GUARDRAIL_SUBJECT,
       prompt,
+      reason: describeGuardrailReason(reason),
       data,
       waitMs: ANSWER_MS,
       onContinue,

@@ -7,6 +7,7 @@ import { HISTORY } from '@aepkit/storage';
 
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
 import type { SessionName } from '../session/session-name.js';
+import { PAUSES } from '../steering/index.js';
 import { GaugeStore } from './gauge-store.js';
 import { SAVED_GAUGES } from './saved-gauges.js';
 import { statusLineRoute } from './status-line.js';
@@ -25,8 +26,10 @@ export const limitsPlugin = definePlugin({
     addToSocket: HOOK_SOCKET,
     notify: optional(NOTIFY),
     prices: optional(PRICES),
+    pauses: optional(PAUSES),
   },
-  async setup(host, _values, { api, history, live, addToSocket, notify, prices = createPrices() }) {
+  async setup(host, _values, services) {
+    const { api, history, live, addToSocket, notify, pauses, prices = createPrices() } = services;
     const saved = await host.state.open(SAVED_GAUGES);
     const store = new GaugeStore(saved.value ?? { agents: [], sessions: [] }, (agent, limit) => {
       void createWarning(agent, limit).then(notify);
@@ -48,7 +51,7 @@ export const limitsPlugin = definePlugin({
     const addIfAllowed = (name: SessionName, gauges: Gauges): void => {
       if (live.find(name)?.allowsNumbers === true) add(name, gauges);
     };
-    addToSocket?.('/status-line/:agent', statusLineRoute(history, addIfAllowed));
+    addToSocket?.('/status-line/:agent', statusLineRoute(history, addIfAllowed, pauses));
 
     api(
       ROUTES['GET /api/limits'],

@@ -10,6 +10,7 @@ import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
+import type { Pauses } from '../steering/index.js';
 
 const MAX_INPUT_BYTES = 65_536;
 /** Only the sessions of this many of the latest open questions are counted. */
@@ -19,6 +20,7 @@ const MAX_QUESTIONS = 50;
 export function statusLineRoute(
   history: HistoryReader,
   onGauges: (name: SessionName, gauges: Gauges) => void,
+  pauses: Pauses | undefined,
 ): RouteHandler {
   const bodies = bodyReader({ maxBodyBytes: MAX_INPUT_BYTES });
   return async (c, caller) => {
@@ -31,6 +33,8 @@ export function statusLineRoute(
 
     const name = { agent, session: report.session };
     onGauges(name, report.gauges);
+    const pause = pauses?.describe(name);
+    if (pause !== undefined) return c.text(pause);
     const count = await countOthersAsking(history, name);
     return c.text(describeAsking(count, c.req.query('dated') !== undefined));
   };

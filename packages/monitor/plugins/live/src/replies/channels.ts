@@ -1,14 +1,13 @@
 // Picks the channel that delivers a reply to an agent, from those that its adapter declares.
-import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
+import type { Replies } from '@aepkit/adapter-kit';
 import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionName } from '../session/session-name.js';
-import type { FindTerminal, SessionPane } from '../terminal/index.js';
 import type { ObstacleCode } from './obstacles.js';
-import { readInput, type SeenInput, typePrompt } from './typing.js';
+import type { Typist } from './typing.js';
 
 const MAX_COMMAND_MS = 20_000;
 /** An id that no command takes for a flag. */
@@ -38,7 +37,7 @@ export interface Recipient {
 /** Dependencies of {@link findChannel}. */
 export interface ChannelDeps {
   readonly session: Pick<LiveSession, 'running' | 'plugin'>;
-  readonly findTerminal: FindTerminal;
+  readonly typist: Typist;
   readonly log: Log;
 }
 
@@ -75,29 +74,10 @@ async function findPromptChannel(
     const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
     return { kind: 'prompt', isSlow: true, send };
   }
-  return terminal === undefined ? 'no-way' : await findTerminalChannel(deps, recipient, terminal);
-}
-
-async function findTerminalChannel(
-  { findTerminal }: ChannelDeps,
-  { name, isWorking }: Recipient,
-  input: TerminalInput,
-): Promise<Channel | ObstacleCode> {
-  const read = async (pane: SessionPane | undefined): Promise<SeenInput | undefined> => {
-    const seen = pane && (await readInput(pane, input).catch(() => undefined));
-    // Only this says that the input line is that of this session, and that no turn has started.
-    return pane?.readState() === 'idle' ? seen : undefined;
-  };
-
-  const pane = await findTerminal(name);
-  if (pane === undefined) return 'no-way';
-  const state = isWorking ? 'empty' : (await read(pane))?.state;
-  if (state !== 'empty') return state === 'filled' ? 'draft' : 'no-input';
-  return {
-    kind: 'prompt',
-    commands: input.commands,
-    send: (text) => typePrompt(text, input, async () => await read(await findTerminal(name))),
-  };
+  if (terminal === undefined) return 'no-way';
+  const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
+  const obstacle = await deps.typist.findObstacle(terminal, recipient.isWorking);
+  return obstacle ?? { kind: 'prompt', commands: terminal.commands, send };
 }
 
 async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {

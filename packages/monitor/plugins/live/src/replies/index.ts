@@ -14,6 +14,7 @@ import { findChannel } from './channels.js';
 import { ReplyQueue } from './queue.js';
 import { fromSaved, SAVED_REPLIES, toSaved } from './saved-replies.js';
 import { readSession } from './sessions.js';
+import { Typist } from './typing.js';
 
 const settings = {
   replies: boolean({
@@ -41,19 +42,21 @@ export const repliesPlugin = definePlugin({
       const running = sessions.all().filter((session) => session.running !== undefined);
       return file.save(toSaved(running.flatMap((session) => session.part(queues).saved ?? [])));
     });
-    const createQueue = (session?: LiveSession): ReplyQueue =>
-      new ReplyQueue({
+    const createQueue = (session?: LiveSession): ReplyQueue => {
+      const typist = new Typist(async () => session && (await findTerminal(session.name)));
+      return new ReplyQueue({
         isOn: () => isOn,
         mayReply: (author) => mayReply(access, author),
         readSession: (sessionId) => readSession(history, sessionId),
         findChannel: async (recipient, kind) =>
           session === undefined
             ? 'elsewhere'
-            : await findChannel({ session, findTerminal, log }, recipient, kind),
+            : await findChannel({ session, typist, log }, recipient, kind),
         lowerPrompt: (text) => session?.running?.lowerPrompt(text),
         save,
         log,
       });
+    };
     const queues = sessions.addPart({ create: createQueue });
     for (const entry of fromSaved(file.value)) sessions.open(entry.name).part(queues).load(entry);
     file.onForget((name) => sessions.forget(name));

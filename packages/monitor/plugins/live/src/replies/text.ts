@@ -10,6 +10,7 @@ const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 const PART_OF_WORD = /(?<=[^\s\p{ASCII}])[\u200c-\u200f]|(?<=\p{Emoji})\p{Variation_Selector}/gu;
 /** A turn has only the beginning of its prompt. */
 const COMPARED_CHARS = 40;
+const COMPARED_END_CHARS = 20;
 
 interface TextContext {
   /** Text of the reply that waits already. */
@@ -42,6 +43,15 @@ export function checkText(given: string, { queued, commands }: TextContext): str
 export function isSamePrompt(prompt: string | null, reply: string | undefined): boolean {
   if (prompt === null) return true;
   return reply !== undefined && squeeze(prompt).includes(squeeze(reply).slice(0, COMPARED_CHARS));
+}
+
+/**
+ * Returns whether the visible part of an input is a reply, or its last lines. A few words could be
+ * the end of a reply by chance, so they don't count.
+ */
+export function isEndOf(reply: string, visible: string): boolean {
+  const [whole, end] = [squeeze(reply), squeeze(visible)];
+  return whole.endsWith(end) && end.length >= Math.min(whole.length, COMPARED_END_CHARS);
 }
 
 function withoutInvisible(text: string): string {

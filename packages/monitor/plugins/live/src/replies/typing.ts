@@ -1,92 +1,145 @@
-// Types a prompt into the tmux pane of an agent. Everything is pasted, also Enter: a key would go
-// to copy mode, or to all synchronized panes.
-import { randomUUID } from 'node:crypto';
-
-import type { InputState, TerminalInput } from '@aepkit/adapter-kit';
+// Types a reply into an agent's terminal, and checks each step on its screen.
+import type { TerminalInput } from '@aepkit/adapter-kit';
 import { delay, systemTimers } from '@aepkit/utils';
 
-import type { TmuxPane } from '../terminal/index.js';
-import { parseLines } from './screen.js';
+import type { SessionPane, Snapshot } from '../terminal/index.js';
+import { isEndOf } from './text.js';
 
-/** This changes if a person types, a dialog opens, or another program takes the pane. */
-const CURSOR = '#{cursor_y}:#{cursor_x}:#{alternate_on}:#{pane_pid}';
-/** A text with more pieces is one paste. A command of tmux can have about 16 KB. */
+/** A text with more pieces is one paste. A tmux command can have about 16 KB. */
 const MAX_PIECES = 100;
-/** How often and how long to poll for the pasted text, before it stays there without Enter. */
 const POLL_INTERVAL_MS = 100;
-const MAX_POLLS = 100;
+/** How long an agent gets to react to a paste or a key, in milliseconds. */
+const REACT_WITHIN_MS = 10_000;
+/** What an agent shows in place of a long paste, such as `[Pasted text #1 +139 lines]`. */
+const PLACEHOLDER = /^\[past[^\]]+\]$/i;
 
-/** The input line of an agent at one moment. */
-export interface SeenInput {
-  readonly pane: TmuxPane;
-  readonly state: InputState;
-  /** The value of {@link CURSOR}. */
-  readonly cursor: string;
+/** The input of an idle agent at one moment. */
+interface SeenInput {
+  readonly pane: SessionPane;
+  readonly screen: Snapshot;
+  /** Its visible text. */
+  readonly text: string;
 }
 
-/** Looks at the input line in a pane. Rejects if tmux fails. */
-export async function readInput(pane: TmuxPane, input: TerminalInput): Promise<SeenInput> {
-  const { id, tmux } = pane;
-  const capture = ['capture-pane', '-p', '-e', '-t', id];
-  const output = await tmux('display-message', '-p', '-t', id, CURSOR, ';', ...capture);
-  const end = output.indexOf('\n');
-  const cursor = output.slice(0, end);
-  const screen = { lines: parseLines(output.slice(end + 1)), cursorLine: parseInt(cursor, 10) };
-  return { pane, cursor, state: input.read(screen) };
-}
+/** Types into the terminal of one session. */
+export class Typist {
+  readonly #findPane: () => Promise<SessionPane | undefined>;
+  /** A reply that was pasted, but neither submitted nor removed. */
+  #leftover: { readonly text: string; readonly isOnePaste: boolean } | undefined;
 
-/**
- * Types a text into an empty input line, and sends it. Returns false if it has typed nothing.
- * Rejects if the text may be in the terminal, but was not sent.
- *
- * @param inspect reads the input line, or returns undefined if the pane no longer shows the idle
- * agent
- */
-export async function typePrompt(
-  text: string,
-  { maxPasteChars }: TerminalInput,
-  inspect: () => Promise<SeenInput | undefined>,
-): Promise<boolean> {
-  const empty = await inspect();
-  if (empty?.state !== 'empty') return false;
-  // After `@name`, Enter would take a completion, and after `\` it would start a new line.
-  if (!(await paste(empty, splitText(`${text} `, maxPasteChars), '-p'))) return false;
-
-  let before: SeenInput | undefined;
-  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
-    await delay(systemTimers, POLL_INTERVAL_MS);
-    const seen = await inspect();
-    if (seen === undefined) break;
-    const isSettled = seen.state === 'filled' && seen.cursor === before?.cursor;
-    if (isSettled && (await paste(seen, ['\r']))) return true;
-    before = seen;
+  constructor(findPane: () => Promise<SessionPane | undefined>) {
+    this.#findPane = findPane;
   }
-  throw new Error('the terminal does not show the pasted reply in its input line');
+
+  /**
+   * Returns why a reply can't be typed, if anything. Never rejects.
+   *
+   * @param isWorking the reply would wait for the turn, so the input doesn't matter yet
+   */
+  async findObstacle(input: TerminalInput, isWorking: boolean) {
+    const pane = await this.#findPane();
+    if (pane === undefined) return 'no-way';
+    if (isWorking) return undefined;
+    const seen = await readInput(pane, input);
+    if (seen === undefined) return 'no-input';
+    return seen.text === '' || this.#isLeftover(seen) ? undefined : 'draft';
+  }
+
+  /**
+   * Pastes a text into the empty input, and submits it. Returns false if the agent certainly hasn't
+   * taken it, and rejects if nobody can tell.
+   */
+  async type(text: string, input: TerminalInput): Promise<boolean> {
+    const empty = await this.#clear(input);
+    if (empty === undefined) return false;
+    // After `@name`, Enter would take a completion, and after `\` it would start a new line.
+    const padded = `${text} `;
+    const pieces = splitText(padded, input.maxPasteChars);
+    const isOnePaste = pieces.length > MAX_PIECES;
+    this.#leftover = { text, isOnePaste };
+    const pasting = empty.pane.paste(isOnePaste ? [padded] : pieces, empty.screen);
+    if (!(await pasting.catch(() => false))) return false;
+
+    if (!(await this.#submit(input))) {
+      await this.#clear(input);
+      return false;
+    }
+    if ((await this.#waitUntilGone(input)) !== 'stuck') {
+      this.#leftover = undefined;
+      return true;
+    }
+    // Enter may be bound to something else. But a frozen agent could still take it later.
+    if ((await this.#clear(input)) !== undefined) return false;
+    throw new Error("the agent hasn't reacted to Enter");
+  }
+
+  /** Presses Enter once the pasted text has stopped changing. Returns false if it never did. */
+  async #submit(input: TerminalInput): Promise<boolean> {
+    let before: SeenInput | undefined;
+    for await (const seen of this.#watch(input)) {
+      if (seen === undefined) break;
+      const isSettled =
+        seen.text !== '' &&
+        seen.text === before?.text &&
+        seen.screen.cursor === before.screen.cursor;
+      if (isSettled && (await seen.pane.submit(seen.screen))) return true;
+      before = seen;
+    }
+    return false;
+  }
+
+  /** Returns the empty input, after removing a leftover. A person's own text is never removed. */
+  async #clear(input: TerminalInput): Promise<SeenInput | undefined> {
+    let seen = await this.#read(input);
+    if (seen !== undefined && this.#isLeftover(seen) && (await seen.pane.acceptsKeys())) {
+      await seen.pane.press(input.clearKeys).catch(() => undefined);
+      const gone = await this.#waitUntilGone(input);
+      seen = gone === 'stuck' ? undefined : gone;
+    }
+    if (seen?.text !== '') return undefined;
+    this.#leftover = undefined;
+    return seen;
+  }
+
+  /** Returns the input once it's empty, or undefined once the agent has left it. */
+  async #waitUntilGone(input: TerminalInput): Promise<SeenInput | undefined | 'stuck'> {
+    for await (const seen of this.#watch(input)) {
+      if (seen === undefined || seen.text === '') return seen;
+    }
+    return 'stuck';
+  }
+
+  async *#watch(input: TerminalInput): AsyncGenerator<SeenInput | undefined> {
+    const deadline = Date.now() + REACT_WITHIN_MS;
+    while (Date.now() < deadline) {
+      await delay(systemTimers, POLL_INTERVAL_MS);
+      yield await this.#read(input);
+    }
+  }
+
+  /** Finds the pane anew, since another program can take it at any time. */
+  async #read(input: TerminalInput): Promise<SeenInput | undefined> {
+    const pane = await this.#findPane();
+    return pane && (await readInput(pane, input));
+  }
+
+  #isLeftover({ text }: SeenInput): boolean {
+    const leftover = this.#leftover;
+    if (leftover === undefined) return false;
+    return isEndOf(leftover.text, text) || (leftover.isOnePaste && PLACEHOLDER.test(text));
+  }
+}
+
+async function readInput(pane: SessionPane, input: TerminalInput): Promise<SeenInput | undefined> {
+  const screen = await pane.read().catch(() => undefined);
+  const text = screen && input.read(screen);
+  // Only the state says that this input belongs to the session, and that no turn has started.
+  if (screen === undefined || text === undefined || pane.readState() !== 'idle') return undefined;
+  return { pane, screen, text };
 }
 
 function splitText(text: string, maxChars: number): readonly string[] {
   // With `u`, a character can have two code units.
   const piece = new RegExp(String.raw`[^\n]{1,${Math.floor(maxChars / 2)}}\n?|\n`, 'gu');
-  const pieces = text.match(piece) ?? [];
-  return pieces.length > MAX_PIECES ? [text] : pieces;
-}
-
-/** Pastes, unless the cursor has moved since it was seen. tmux checks and pastes in one step. */
-async function paste(
-  { pane, cursor }: SeenInput,
-  pieces: readonly string[],
-  flags = '',
-): Promise<boolean> {
-  const prefix = `aepkit-${randomUUID().slice(0, 8)}`;
-  const names = pieces.map((_, index) => `${prefix}-${index}`);
-  for (const [index, piece] of pieces.entries()) await pane.loadBuffer(`${prefix}-${index}`, piece);
-
-  const pasteAll = names.map((name) => `paste-buffer -d -r ${flags} -b ${name} -t ${pane.id}`);
-  const deleteAll = names.map((name) => `delete-buffer -b ${name}`);
-  const output = await pane.tmux(
-    ...['if-shell', '-F', '-t', pane.id, `#{==:${CURSOR},${cursor}}`],
-    [...pasteAll, 'display-message -p pasted'].join(' ; '),
-    deleteAll.join(' ; '),
-  );
-  return output.trim() === 'pasted';
+  return text.match(piece) ?? [];
 }

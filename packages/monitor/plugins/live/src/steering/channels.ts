@@ -1,34 +1,14 @@
 // Picks a stop or pause channel for a session, from those that its adapter declares.
-import { join } from 'node:path';
-
 import type { PausePoint } from '@aepkit/adapter-kit';
-import { type Agent, agentFolder } from '@aepkit/agents';
+import type { Agent } from '@aepkit/agents';
 import { formatTicket } from '@aepkit/hook-client/protocol';
 
 import type { LiveSession } from '../session/live-session.js';
-import type { SessionName } from '../session/session-name.js';
-import {
-  acceptsKeystrokes,
-  type FindTerminal,
-  sendKeystroke,
-  type SessionPane,
-} from '../terminal/index.js';
-import { withServer } from './agent-server.js';
+import type { FindTerminal } from '../terminal/index.js';
+import { findStopChannel, type StopChannel } from './stop-channel.js';
 
 /** The hook name that stands for the pause point of a plugin. */
 const PLUGIN_HOOK = '';
-
-/** A channel that can end a turn. */
-export interface StopChannel {
-  /** `after-call`: at the next pause point. The call that runs now ends first. */
-  readonly when: 'now' | 'after-call';
-  /**
-   * Asks the agent to end a turn. Only its later Events show whether it does. May reject.
-   *
-   * @param isOpen checked at the last moment, because a key or a message cannot name its turn
-   */
-  readonly interrupt: (run: string, isOpen: () => boolean) => Promise<unknown>;
-}
 
 export interface ChannelsDeps {
   readonly agent: Agent | undefined;
@@ -78,57 +58,26 @@ export class Channels {
     await plugin.send({ type: 'gate', ticket: formatTicket({ ...name, hook: PLUGIN_HOOK }) });
   }
 
-  /** Returns the fastest channel that can end the turn. Never rejects. */
+  /** Shows a text in the terminal, if the agent has a plugin that can. */
+  async showNotice(text: string): Promise<void> {
+    if (this.#hasPlugin()) await this.#deps.session.plugin.send({ type: 'notice', text });
+  }
+
+  /** Returns how the turn can be ended. Never rejects. */
   async findStop(): Promise<StopChannel | undefined> {
-    const { agent, session } = this.#deps;
+    const { agent, session, findTerminal } = this.#deps;
     const { name, running, plugin } = session;
     if (agent === undefined || running === undefined) return undefined;
-    if (this.#hasPlugin()) {
-      return {
-        when: 'now',
-        interrupt: async (_run, isOpen) => isOpen() && (await plugin.send({ type: 'stop' })),
-      };
-    }
-
-    const interrupt = (await findServer(agent, name)) ?? (await this.#findKey(agent));
-    if (interrupt !== undefined) return { when: 'now', interrupt };
-    const pausePoints = Object.values(agent.steering?.pausePoints ?? {});
-    if (pausePoints.every(({ stop }) => stop === undefined)) return undefined;
-    return { when: 'after-call', interrupt: () => Promise.resolve() };
-  }
-
-  async #findKey({ steering }: Agent) {
-    const key = steering?.stopKeystroke;
-    if (key === undefined) return undefined;
-    if ((await this.#findPane())?.readState() === undefined) return undefined;
-    return async (_run: string, isOpen: () => boolean): Promise<void> => {
-      // Look again: by now, the pane may run something else. In an idle agent, the key can open a
-      // menu.
-      const pane = await this.#findPane();
-      if (pane?.readState() === 'active' && isOpen()) await sendKeystroke(pane, key);
-    };
-  }
-
-  async #findPane(): Promise<SessionPane | undefined> {
-    const pane = await this.#deps.findTerminal(this.#deps.session.name);
-    return pane !== undefined && (await acceptsKeystrokes(pane)) ? pane : undefined;
+    return await findStopChannel({
+      agent,
+      session: name.session,
+      stopPlugin: this.#hasPlugin() ? () => plugin.send({ type: 'stop' }) : undefined,
+      findPane: () => findTerminal(name),
+    });
   }
 
   #hasPlugin(): boolean {
     const { agent, session } = this.#deps;
     return agent?.steering?.plugin === true && session.plugin.isListening();
   }
-}
-
-/** Returns how to interrupt a session, if the server of its agent runs it. */
-async function findServer({ steering, hookSettings }: Agent, { session }: SessionName) {
-  const server = steering?.server;
-  if (server === undefined) return undefined;
-  const path = join(agentFolder(hookSettings), server.socket);
-  const runs = await withServer(path, (call) => server.runs(call, session)).catch(() => false);
-  if (!runs) return undefined;
-  return (run: string): Promise<unknown> =>
-    withServer(path, async (call) => {
-      return (await server.runs(call, session)) && (await server.stop(call, session, run));
-    });
 }

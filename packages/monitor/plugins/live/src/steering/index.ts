@@ -10,7 +10,7 @@ import { FIND_TERMINAL } from '../terminal/index.js';
 import { Channels } from './channels.js';
 import { steeringCommands } from './commands.js';
 import { commandRoutes } from './routes.js';
-import type { PauseQuestion } from './steered-turn.js';
+import { describePause, type PauseQuestion } from './steered-turn.js';
 import { Steerer } from './steerer.js';
 
 export type { PauseQuestion } from './steered-turn.js';
@@ -24,6 +24,8 @@ export interface Pauses {
    * nothing unless `canAsk` is true. If the run ends first, nobody is asked.
    */
   ask(name: SessionName, run: string, question: PauseQuestion): void;
+  /** Returns why a session is paused, for its terminal. Undefined if it isn't. */
+  describe(name: SessionName): string | undefined;
 }
 
 /** See {@link Pauses}. Collectors that share a database can't ask. */
@@ -58,6 +60,10 @@ export const steeringPlugin = definePlugin({
     };
     host.provide(PAUSES, {
       canAsk,
+      describe(name) {
+        const turn = find(name)?.turn;
+        return turn?.phase === 'paused' ? describePause(turn) : undefined;
+      },
       ask(name, run, question) {
         if (canAsk(name)) find(name)?.pause(run, undefined, question);
       },

@@ -15,6 +15,8 @@ export interface PauseQuestion {
   readonly subject: string;
   /** It is stored at every capture level, so it must have no content. */
   readonly prompt: string;
+  /** A sentence that explains the pause in the agent's terminal. Default: `prompt`. */
+  readonly reason?: string;
   /** Further members of the payload, also without content. */
   readonly data: JsonObject;
   /** Time for an answer in milliseconds. After it, the turn is stopped. */
@@ -40,7 +42,10 @@ export interface Waiter {
 /** A turn that is asked to stop or pause. With the phase `working`, that has ended. */
 export interface SteeredTurn {
   readonly name: SessionName;
-  readonly run: string;
+  /** A stop moves on to a turn that the agent starts by itself. */
+  run: string;
+  /** Whether `run` has ended, while the agent is still busy. */
+  isOver: boolean;
   phase: PhaseName | 'working';
   cause: Cause | undefined;
   readonly waiters: Set<Waiter>;
@@ -61,6 +66,7 @@ export function createTurn(name: SessionName, run: string, question?: PauseQuest
   return {
     name: { agent: name.agent, session: name.session },
     run,
+    isOver: false,
     phase: 'working',
     cause: undefined,
     waiters: new Set(),
@@ -71,6 +77,12 @@ export function createTurn(name: SessionName, run: string, question?: PauseQuest
     request: undefined,
     answer: undefined,
   };
+}
+
+/** Returns what the agent's terminal says while it's paused. */
+export function describePause({ name, question }: Readonly<SteeredTurn>): string {
+  if (question === undefined) return `Paused from aepkit. Run: aep resume ${name.session}`;
+  return `Paused by aepkit: ${question.reason ?? question.prompt} Run: aep inbox`;
 }
 
 /** Returns the Event with the phase of a turn, unless that has ended. */

@@ -13,23 +13,25 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
-import { after, backgroundTimers } from '@aepkit/utils';
+import { after, backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CreateEvents } from '../hooks/ingest.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import type { Channels, StopChannel } from './channels.js';
+import type { Channels } from './channels.js';
 import type { PausePointArrival, PausePoints } from './pause-points.js';
 import {
   type Cause,
   closeRequest,
   createTurn,
+  describePause,
   openRequest,
   type PauseQuestion,
   reportPhase,
   type SteeredTurn,
   type Waiter,
 } from './steered-turn.js';
+import type { StopChannel } from './stop-channel.js';
 
 /** Maximum number of calls of one turn that wait. Further ones are denied. */
 const MAX_WAITERS = 64;
@@ -37,6 +39,11 @@ const MAX_WAITERS = 64;
 const STOP_MARGIN_MS = 15_000;
 /** Time in which an agent that has taken a stop can report the end itself, in milliseconds. */
 const OWN_END_MS = 1500;
+/** Wait before the next attempt to stop, in milliseconds. A quicker Esc would be a double press. */
+const RETRY_STOP_MS = 2000;
+/** How long a stop outlasts its turn at most, and how often it checks the agent meanwhile. */
+const MAX_OUTLAST_MS = 600_000;
+const BUSY_POLL_MS = 250;
 
 const TURN_ENDS = new Set(['run.finished', 'run.failed', 'run.cancelled']);
 
@@ -100,13 +107,19 @@ export class Steerer implements SessionPart, PausePoints {
     turn.phase = 'cancelling';
     turn.cancelTimer();
     void this.#report(turn);
-    // A second key could reach the agent after its turn. So repeat only if the first has failed.
+    // A second stop starts over only once all attempts of the first have failed.
     if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, channel);
   }
 
-  onEvent({ type, run }: AepEvent): void {
+  onEvent({ type, run, data }: AepEvent): void {
     const turn = this.#turn;
-    if (turn === undefined || turn.run !== run || !TURN_ENDS.has(type)) return;
+    if (turn === undefined) return;
+    if (type === 'run.started' && turn.isOver) this.#followStop(turn, run, data?.trigger);
+    if (turn.run !== run || !TURN_ENDS.has(type)) return;
+    if (turn.phase === 'cancelling' && this.#isAgentBusy()) {
+      void this.#outlast(turn);
+      return;
+    }
     // A subagent can outlive a turn that has finished. After Esc, the call must not start.
     const isStopped = type === 'run.cancelled' || turn.phase === 'cancelling';
     void this.#finish(turn, isStopped ? 'stop' : 'go');
@@ -196,6 +209,7 @@ export class Steerer implements SessionPart, PausePoints {
     turn.phase = 'paused';
     turn.expiresAt = Date.now() + ms;
     turn.cancelTimer = after(backgroundTimers, ms, () => void this.#expire(turn));
+    void this.channels.showNotice(describePause(turn));
     void this.#report(turn);
   }
 
@@ -207,18 +221,55 @@ export class Steerer implements SessionPart, PausePoints {
     this.stop(turn.run, channel);
   }
 
-  async #interrupt(turn: SteeredTurn, channel: StopChannel): Promise<void> {
+  /** Makes one attempt after another, until the agent's Events show that the turn has ended. */
+  async #interrupt(turn: SteeredTurn, { attempts }: StopChannel): Promise<void> {
     const { channels, log } = this.#deps;
+    const isOpen = (): boolean => turn.phase === 'cancelling';
+    const warn = (error: unknown): void =>
+      log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
+    const left = [...attempts];
     turn.interruptedAt = Date.now();
     // If an output ends the turn, a key would come too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
       await channels.armPausePoint();
-      const isOpen = (): boolean => turn.phase === 'cancelling';
-      await channel.interrupt(turn.run, isOpen).catch((error: unknown) => {
-        log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
-      });
+      await left.shift()?.(turn.run, isOpen).catch(warn);
     }
     release(turn, 'stop');
+    for (const attempt of left) {
+      await delay(backgroundTimers, RETRY_STOP_MS);
+      if (!isOpen()) return;
+      turn.interruptedAt = Date.now();
+      await attempt(turn.run, isOpen).catch(warn);
+    }
+  }
+
+  /** Keeps a stop in force after its turn, while a subagent works on in the background. */
+  async #outlast(turn: SteeredTurn): Promise<void> {
+    const { run } = turn;
+    const deadline = Date.now() + MAX_OUTLAST_MS;
+    turn.isOver = true;
+    release(turn, 'stop');
+    await this.#report(turn);
+    while (turn.phase === 'cancelling' && turn.run === run) {
+      if (!this.#isAgentBusy() || Date.now() > deadline) return await this.#finish(turn, 'stop');
+      await delay(backgroundTimers, BUSY_POLL_MS);
+    }
+  }
+
+  /** The agent answers a stopped subagent with a turn of its own. Any other turn lifts the stop. */
+  #followStop(turn: SteeredTurn, run: string | undefined, trigger: unknown): void {
+    if (run === undefined || trigger !== 'agent') {
+      void this.#finish(turn, 'stop');
+      return;
+    }
+    turn.run = run;
+    turn.isOver = false;
+    void this.#report(turn);
+  }
+
+  #isAgentBusy(): boolean {
+    const state = this.#session.running?.observe().state;
+    return state === 'busy' || state === 'waiting';
   }
 
   /**

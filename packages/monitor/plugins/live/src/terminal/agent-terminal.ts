@@ -3,40 +3,50 @@ import { readFile, readlink } from 'node:fs/promises';
 
 import { runProgram } from '@aepkit/installation/programs';
 
-/** Longest wait for `ps` or `tmux`, in milliseconds. */
-const MAX_WAIT_MS = 3000;
-/** `TMUX` has the socket of the server, its process id and the number of a session. */
-const TMUX_ON_LINUX = /(?:^|\0)TMUX=(\/[^\0]+),\d+,\d+(?:\0|$)/;
-const TMUX_IN_PS = / TMUX=(\/[^=]+),\d+,\d+(?= |$)/gm;
+import type { ForegroundAgent } from './pane.js';
+
+/** Timeout for `ps` and for each request to a terminal, in milliseconds. */
+export const TIMEOUT_MS = 5000;
 
 /** Runs a program without a shell, and returns its output. Rejects if it fails or hangs. */
 export function run(program: string, args: readonly string[], input?: string): Promise<string> {
-  return runProgram(program, args, { input, timeoutMs: MAX_WAIT_MS });
+  return runProgram(program, args, { input, timeoutMs: TIMEOUT_MS });
 }
 
 /**
- * Returns the socket of the tmux server in which a process has started. Rejects if it has ended.
+ * Returns a reader for the environment that a process started with. Undefined for a process in a
+ * sandbox. Rejects if it has ended.
  */
-export async function findTmuxSocket(pid: number): Promise<string | undefined> {
+export async function readVariables(pid: number): Promise<ForegroundAgent['variable'] | undefined> {
   if (process.platform !== 'linux') {
     const list = (flags: string) => run('ps', [flags, '-o', 'command=', '-p', String(pid)]);
-    return findSocketInPs(await list('-ww'), await list('-wwE'));
+    const [command, withEnvironment] = [await list('-ww'), await list('-wwE')];
+    return (name) => findVariableInPs(name, command, withEnvironment);
   }
   // A tmux server can make its client run commands. So a process in a sandbox must not choose one.
   const namespace = await readlink(`/proc/${pid}/ns/pid`);
   if (namespace !== (await readlink('/proc/self/ns/pid'))) return undefined;
-  return TMUX_ON_LINUX.exec(await readFile(`/proc/${pid}/environ`, 'utf8'))?.[1];
+  const entries = (await readFile(`/proc/${pid}/environ`, 'utf8')).split('\0');
+  return (name) => entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
 /**
- * Returns the socket in the output of `ps -E`, which puts the environment after the command line.
- * A prompt in that line, or the value of another variable, can look like `TMUX=…`, too.
+ * Returns a variable from the output of `ps -E`, which puts the environment after the command line.
+ * A prompt in that line, or the value of another variable, can look like `NAME=…`, too.
  */
-export function findSocketInPs(command: string, withEnvironment: string): string | undefined {
+export function findVariableInPs(
+  name: string,
+  command: string,
+  withEnvironment: string,
+): string | undefined {
   const line = command.trimEnd();
   if (!withEnvironment.startsWith(line)) return undefined;
-  const [only, ...more] = withEnvironment.slice(line.length).matchAll(TMUX_IN_PS);
-  return more.length === 0 ? only?.[1] : undefined;
+  const entries = withEnvironment
+    .slice(line.length)
+    .trimEnd()
+    .split(/ (?=\w+=)/);
+  const [only, ...more] = entries.filter((entry) => entry.startsWith(`${name}=`));
+  return more.length === 0 ? only?.slice(name.length + 1) : undefined;
 }
 
 /**
@@ -48,4 +58,18 @@ export async function findForegroundDevice(pid: number): Promise<string | undefi
   const [state = '', device] = output.trim().split(/\s+/);
   // `+`: in the foreground. `T`: stopped.
   return state.includes('+') && !state.startsWith('T') ? `/dev/${device}` : undefined;
+}
+
+/** Runs `ps`, and returns each number that it prints. Rejects if no process matches. */
+export async function askPs(...args: string[]): Promise<number[]> {
+  return Array.from((await run('ps', args)).matchAll(/\d+/g), Number);
+}
+
+/**
+ * Returns whether the program on a device reads single keys. One that doesn't, such as a script,
+ * would leave them to the shell. Never rejects.
+ */
+export async function readsKeys(device: string): Promise<boolean> {
+  const args = [process.platform === 'linux' ? '-F' : '-f', device, '-a'];
+  return (await run('stty', args).catch(() => '')).includes('-icanon');
 }

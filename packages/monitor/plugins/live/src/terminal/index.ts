@@ -1,21 +1,20 @@
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { resumeCommand } from '@aepkit/agents';
-import { ROUTES, type Terminal } from '@aepkit/api';
+import { ROUTES } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
-import { quoteWord } from '@aepkit/utils';
 
 import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
 import type { SessionName } from '../session/session-name.js';
-import { findPane, focusPane, type TmuxPane } from './tmux-pane.js';
+import { findPane } from './find-pane.js';
+import type { Pane } from './pane.js';
 
-export { sendKeystroke, acceptsKeystrokes } from './keystrokes.js';
-export type { TmuxPane } from './tmux-pane.js';
+export type { Pane, Snapshot } from './pane.js';
 
-/** The tmux pane of a session. */
-export interface SessionPane extends TmuxPane {
+/** The pane of a session, in tmux, Zellij or kitty. */
+export interface SessionPane extends Pane {
   /**
    * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
    * session, and must get no key and no text. Never throws.
@@ -24,7 +23,7 @@ export interface SessionPane extends TmuxPane {
 }
 
 /**
- * Returns the tmux pane of a live session, if the keys of that pane go to its agent now. Each call
+ * Returns the pane of a live session, if the keys of that pane go to its agent now. Each call
  * checks that anew, so call it right before you use the pane. It never rejects.
  */
 export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
@@ -48,16 +47,16 @@ export const terminalPlugin = definePlugin({
     host.provide(FIND_TERMINAL, findTerminal);
 
     // Another sender could use the id of a session of the owner.
-    const findOwnTerminal = async (summary: SessionSummary): Promise<TmuxPane | undefined> =>
+    const findOwnTerminal = async (summary: SessionSummary): Promise<Pane | undefined> =>
       summary.sender === OWNER ? await findTerminal(summary) : undefined;
 
     api(
       ROUTES['GET /api/sessions/{sessionId}/terminal'],
       async ({ sessionId }, caller) => {
         const summary = await findSession(history, sessionId, caller);
-        // Only a caller who can go there learns of the terminal, and starts `tmux`.
+        // Only a caller who can go there learns of the terminal, and starts programs.
         const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
-        const terminal = pane === undefined ? null : viewPane(pane);
+        const terminal = pane?.terminal ?? null;
         return { terminal, resumeCommand: (await findResumeCommand(summary)) ?? null };
       },
       { obeysSenders: true },
@@ -67,13 +66,12 @@ export const terminalPlugin = definePlugin({
       ROUTES['POST /api/sessions/{sessionId}/terminal/focus'],
       async ({ sessionId }, caller) => {
         const pane = await findOwnTerminal(await findSession(history, sessionId, caller));
-        const shown = pane && (await focusPane(pane).catch(() => undefined));
+        const shown = pane && (await pane.focus().catch(() => undefined));
         if (pane === undefined || shown === undefined) {
-          const advice = 'the agent does not run in a pane of tmux now. Use the resume command';
+          const advice = "the agent isn't in tmux, Zellij or kitty now. Use the resume command";
           throw new RouteError(409, 'no-terminal', advice);
         }
-        const attachCommand = `tmux -S ${quoteWord(pane.socket)} attach -t ${pane.id}`;
-        return { shown, attachCommand };
+        return { shown, attachCommand: pane.attachCommand };
       },
       { obeysSenders: true },
     );
@@ -96,8 +94,4 @@ async function findSession(history: HistoryReader, sessionId: number, caller: Pr
 
 function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
   return resumeCommand({ agent, session, sender, folder: activity?.folder ?? null });
-}
-
-function viewPane({ socket, id, name }: TmuxPane): Terminal {
-  return { name, socket, pane: id };
 }

@@ -69,7 +69,7 @@ async function start(settings: Record<string, number>) {
   };
 
   const live = fakeLiveSessions();
-  const pauses = { canAsk: vi.fn(() => true), ask: vi.fn<Pauses['ask']>() };
+  const pauses = { canAsk: vi.fn(() => true), ask: vi.fn<Pauses['ask']>(), describe: vi.fn() };
   const { log, messages } = watchLog();
   const added = vi.fn<Notices['add']>().mockResolvedValue();
   const endpoint = await startPlugins(

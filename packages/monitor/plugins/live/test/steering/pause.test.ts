@@ -171,3 +171,14 @@ it('a collector that stops lets paused agents continue, and pauses no more', asy
   await session.pause();
   expect([session.isArmed(), world.isArmed]).toEqual([false, false]);
 });
+
+it("the agent's terminal is told why it waits, but only while it does", async () => {
+  const { session, plugins } = await startStage('opencode');
+  await session.ask({ reason: 'It costs $5.' });
+  expect(session.describe()).toBeUndefined();
+  await session.arrive();
+  const text = 'Paused by aepkit: It costs $5. Run: aep inbox';
+  expect([session.describe(), plugins.sent.at(-1)]).toMatchObject([text, { type: 'notice', text }]);
+  await session.resume();
+  expect(session.describe()).toBeUndefined();
+});

@@ -138,6 +138,7 @@ export function createStage() {
         await tick();
         return call;
       },
+      describe: () => endpoint.service(PAUSES)?.describe(name),
       canAsk: () => endpoint.service(PAUSES)?.canAsk(name),
       /** Asks whether to continue, as a guardrail does. Returns the spy for "Continue". */
       async ask(changes: Partial<PauseQuestion> = {}) {

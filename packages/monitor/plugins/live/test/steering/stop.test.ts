@@ -1,5 +1,5 @@
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
-import { tick } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
 import { Channels } from '../../src/steering/channels.js';
@@ -113,17 +113,74 @@ it('a command for a new turn replaces the state of one whose end was missed', as
   expect(session.phases()).toEqual(['pausing', 'paused', 'cancelling']);
 });
 
-it('a plugin is told to wait and to stop, and again only if that has not worked', async () => {
+it('a stop is repeated while the turn goes on, and starts over only after that', async () => {
   const { session, plugins, clock } = await startStage('opencode');
   const sent = () => plugins.sent.map(({ type }) => type);
   await session.stop();
   expect(sent()).toEqual(['gate', 'stop']);
-  await clock.advance(CONFIRM_WITHIN_MS - 1);
+  await clock.advance(CONFIRM_WITHIN_MS);
   await session.stop();
-  expect(sent()).toHaveLength(2);
-  await clock.advance(1);
+  expect(sent()).toEqual(['gate', 'stop', 'stop']);
+  await clock.advance(CONFIRM_WITHIN_MS);
   await session.stop();
-  expect(sent()).toEqual(['gate', 'stop', 'gate', 'stop']);
+  expect(sent().slice(3)).toEqual(['gate', 'stop']);
+});
+
+it('each mechanism gets its turn, even after a failure, until the agent has stopped', async () => {
+  const { session, clock } = await startStage();
+  const attempts = [
+    vi.fn(() => Promise.reject(new Error('gone'))),
+    vi.fn(() => session.endTurn()),
+    vi.fn(() => Promise.resolve()),
+  ];
+  using _ = vi.spyOn(Channels.prototype, 'findStop').mockResolvedValue({ when: 'now', attempts });
+  await session.stop();
+  await clock.advance(2000);
+  await attempts[1]?.mock.results[0]?.value;
+  await clock.advance(60_000);
+  expect(attempts.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 0]);
+});
+
+/** Stops a turn that then ends, while a subagent keeps the agent busy. */
+async function stopBesideSubagent() {
+  const stage = await startStage();
+  const { session, live } = stage;
+  const agent = { state: 'busy' as 'busy' | 'idle', since: 0 };
+  const owner = live.set(session.name, { observe: () => agent });
+  await session.stop();
+  await session.endTurn();
+  const startTurn = async (trigger: string) => {
+    session.startTurn();
+    const started = { ...session.name, type: 'run.started', run: session.run, data: { trigger } };
+    owner.onEvents([buildWire(started)]);
+    await tick();
+  };
+  return { ...stage, agent, startTurn };
+}
+
+it('a stop outlasts its turn until the agent is idle', async () => {
+  const { session, agent, clock } = await stopBesideSubagent();
+  await clock.advance(60_000);
+  expect((await session.arrive()).response).toMatchObject(END_TURN);
+  agent.state = 'idle';
+  await clock.advance(1000);
+  expect(session.isArmed()).toBe(false);
+});
+
+it('a stop outlasts its turn for ten minutes at most', async () => {
+  const { session, clock } = await stopBesideSubagent();
+  await clock.advance(601_000);
+  expect(session.isArmed()).toBe(false);
+});
+
+it.for([
+  ['agent', true],
+  ['user', false],
+] as const)('a stop carries over to a turn that the %s starts: %s', async ([trigger, isArmed]) => {
+  const { session, startTurn } = await stopBesideSubagent();
+  await startTurn(trigger);
+  expect(session.isArmed()).toBe(isArmed);
+  expect(session.phases()).toEqual(isArmed ? ['cancelling', 'cancelling'] : ['cancelling']);
 });
 
 it('an interrupt is dropped if the turn ends while it is on its way', async () => {
@@ -160,7 +217,9 @@ it('a paused call is denied if its turn finishes before the interrupt is through
 it('an agent gets no interrupt if the output of a paused hook ends its turn', async () => {
   const { session } = await startStage();
   const interrupt = vi.fn(() => Promise.resolve());
-  using _ = vi.spyOn(Channels.prototype, 'findStop').mockResolvedValue({ when: 'now', interrupt });
+  using _ = vi
+    .spyOn(Channels.prototype, 'findStop')
+    .mockResolvedValue({ when: 'now', attempts: [interrupt] });
   await session.pause();
   const call = await session.arrive();
   await session.stop();

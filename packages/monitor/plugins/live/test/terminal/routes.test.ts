@@ -6,8 +6,8 @@ import { HISTORY } from '@aepkit/storage';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { LIVE_SESSIONS } from '../../src/session/services.js';
+import * as panes from '../../src/terminal/find-pane.js';
 import { FIND_TERMINAL, terminalPlugin } from '../../src/terminal/index.js';
-import * as tmuxPane from '../../src/terminal/tmux-pane.js';
 import { fakeLiveSessions, fakePane, fakeSessions } from '../fakes.js';
 
 const NAME = { agent: 'codex', session: 'own' };
@@ -17,8 +17,8 @@ async function start(sender = OWNER) {
   const summary = { sessionId: 1, ...NAME, sender, activity: { folder: "/srv/it's" } };
   const live = fakeLiveSessions();
   live.set(NAME, { process: 'agent' });
-  const tmux = vi.fn((..._words: string[]) => Promise.resolve(''));
-  const findPane = vi.spyOn(tmuxPane, 'findPane').mockResolvedValue(fakePane({ tmux }));
+  const focusPane = vi.fn(() => Promise.resolve(true));
+  const findPane = vi.spyOn(panes, 'findPane').mockResolvedValue(fakePane({ focus: focusPane }));
   const endpoint = await startPlugins([
     apiPlugin,
     fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
@@ -31,7 +31,7 @@ async function start(sender = OWNER) {
   });
   return {
     live,
-    tmux,
+    focusPane,
     findPane,
     endpoint,
     read: async (as?: Caller) => (await endpoint.call('GET /api/sessions/1/terminal', { as })).body,
@@ -46,7 +46,7 @@ it('the owner gets the pane, a reader only the resume command, and a stranger ne
   expect(await read({ scopes: ['observe'] })).toEqual({ terminal: null, resumeCommand: RESUME });
   expect(findPane).not.toHaveBeenCalled();
   expect(await read()).toEqual({
-    terminal: { name: 'work:0.0', socket: '/tmp/tmux', pane: '%1' },
+    terminal: { program: 'tmux', name: 'work:0.0', socket: '/tmp/tmux', pane: '%1' },
     resumeCommand: RESUME,
   });
 });
@@ -71,23 +71,10 @@ it("another sender's session is as unknown as one that does not exist", async ()
   expect([await read(as), await focus(as)]).toEqual([body, body]);
 });
 
-it.for([
-  ['', false, undefined],
-  ['5 $2 old\n9 $1 here\n', true, undefined],
-  ['5 $2 old\n9 $2 latest\n7 $3 other\n', true, 'latest'],
-] as const)(
-  'with the tmux clients %j, focus shows the pane: %s',
-  async ([clients, shown, switched]) => {
-    const { focus, tmux } = await start();
-    tmux.mockResolvedValue(clients);
-    expect(await focus()).toEqual({ shown, attachCommand: 'tmux -S /tmp/tmux attach -t %1' });
-    expect(tmux.mock.calls.find(([command]) => command === 'switch-client')?.[2]).toBe(switched);
-  },
-);
-
-it('focus fails if tmux does, or if the process of the agent is unknown', async () => {
-  const { focus, tmux, live } = await start();
-  tmux.mockRejectedValueOnce(new Error('no server'));
+it('focus fails if the terminal does, or if the process of the agent is unknown', async () => {
+  const { focus, focusPane, live } = await start();
+  expect(await focus()).toEqual({ shown: true, attachCommand: 'tmux attach' });
+  focusPane.mockRejectedValueOnce(new Error('no server'));
   expect(await focus()).toMatchObject({ error: 'no-terminal' });
   live.set(NAME);
   expect(await focus()).toMatchObject({ error: 'no-terminal' });

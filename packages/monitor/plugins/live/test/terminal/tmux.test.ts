@@ -66,6 +66,7 @@ it('aepkit goes to a pane only while its keys go to the agent (needs tmux and ps
   });
   const readTerminal = async () => (await api.call(TERMINAL, session)).terminal;
   expect(await readTerminal()).toEqual({
+    program: 'tmux',
     name: 'work:0.0',
     socket: dir.file('work'),
     pane: '%0',

@@ -1,9 +1,9 @@
-// Reads the output of `tmux capture-pane -e`: text, and the SGR sequences of ECMA-48 §8.3.117.
+// Parses a captured screen: text, and the SGR sequences of ECMA-48 §8.3.117.
 import type { Cell } from '@aepkit/adapter-kit';
 
 /** An SGR sequence, a hyperlink, or one character. */
 const TOKEN = /\x1b\[([\d;:]*)m|\x1b\][^\x1b]*\x1b\\|(.)/gsu;
-/** One attribute of an SGR sequence. A colour has several numbers. */
+/** One attribute of an SGR sequence. A colour has several numbers, which kitty joins with `:`. */
 const ATTRIBUTE = /[345]8;(?:5;\d+|2;\d+;\d+;\d+)|[\d:]+/g;
 const FOREGROUND = /^(?:3[0-7]|9[0-7]|38\D.*)$/;
 /** The grey of 16 colours, those of 256 colours, and any with equal red, green and blue. */
@@ -39,7 +39,7 @@ export function parseLines(captured: string): Cell[][] {
 
 function applyAttributes(style: Style, attributes: string): Style {
   const changes = (attributes.match(ATTRIBUTE) ?? ['0']).map((attribute) =>
-    FOREGROUND.test(attribute) ? { colour: attribute } : CHANGES[attribute],
+    FOREGROUND.test(attribute) ? { colour: attribute.replace(/:+/g, ';') } : CHANGES[attribute],
   );
   return changes.reduce<Style>((before, change) => ({ ...before, ...change }), style);
 }

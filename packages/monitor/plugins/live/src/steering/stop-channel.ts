@@ -1,0 +1,86 @@
+// The mechanisms that end a turn, and the order in which they're tried.
+import { join } from 'node:path';
+
+import { type Agent, agentFolder } from '@aepkit/agents';
+
+import type { SessionPane } from '../terminal/index.js';
+import { withServer } from './agent-server.js';
+
+/** Attempts with a plugin or a server, before the next mechanism gets its turn. */
+const MESSAGE_ATTEMPTS = 2;
+/** Enough to leave a view or two, stop subagents, and stop the turn that reports their end. */
+const KEY_ATTEMPTS = 8;
+
+/**
+ * Asks the agent to end a turn. Only its later Events show whether it does. May reject.
+ *
+ * @param isOpen checked at the last moment, because a key or a message cannot name its turn
+ */
+export type Interrupt = (run: string, isOpen: () => boolean) => Promise<unknown>;
+
+/** How a turn can be ended. */
+export interface StopChannel {
+  /** `after-call`: at the next pause point. The call that runs now ends first. */
+  readonly when: 'now' | 'after-call';
+  /** What to try, one after another, until the turn has ended. */
+  readonly attempts: readonly Interrupt[];
+}
+
+/** What a session offers to {@link findStopChannel}. */
+export interface StopTarget {
+  readonly agent: Agent;
+  /** The agent's id for the session. */
+  readonly session: string;
+  /** Tells the agent's plugin to stop. Undefined if none listens. */
+  readonly stopPlugin: (() => Promise<unknown>) | undefined;
+  readonly findPane: () => Promise<SessionPane | undefined>;
+}
+
+/** Returns every mechanism that can end the turn, fastest first. Never rejects. */
+export async function findStopChannel(target: StopTarget): Promise<StopChannel | undefined> {
+  const found = await Promise.all([throughServer(target), throughKeys(target)]);
+  const attempts = [...throughPlugin(target), ...found.flat()];
+  if (attempts.length > 0) return { when: 'now', attempts };
+  const pausePoints = Object.values(target.agent.steering?.pausePoints ?? {});
+  const hasOutput = pausePoints.some(({ stop }) => stop !== undefined);
+  return hasOutput ? { when: 'after-call', attempts } : undefined;
+}
+
+function throughPlugin({ stopPlugin }: StopTarget): Interrupt[] {
+  if (stopPlugin === undefined) return [];
+  return repeat(async (_run, isOpen) => isOpen() && (await stopPlugin()));
+}
+
+async function throughServer({ agent, session }: StopTarget): Promise<Interrupt[]> {
+  const server = agent.steering?.server;
+  if (server === undefined) return [];
+  const path = join(agentFolder(agent.hookSettings), server.socket);
+  const runs = await withServer(path, (call) => server.runs(call, session)).catch(() => false);
+  if (!runs) return [];
+  return repeat((run) =>
+    withServer(path, async (call) => {
+      return (await server.runs(call, session)) && (await server.stop(call, session, run));
+    }),
+  );
+}
+
+async function throughKeys({ agent, findPane }: StopTarget): Promise<Interrupt[]> {
+  const stopKeys = agent.steering?.stopKeys;
+  const findReady = async (): Promise<SessionPane | undefined> => {
+    const pane = await findPane();
+    return (await pane?.acceptsKeys()) === true ? pane : undefined;
+  };
+  if (stopKeys === undefined || (await findReady())?.readState() === undefined) return [];
+
+  return Array.from({ length: KEY_ATTEMPTS }, (_, attempt) => async (_run, isOpen) => {
+    // By now, the pane may run something else. And in an idle agent, a key can open a menu.
+    const pane = await findReady();
+    if (pane === undefined) return;
+    const keys = stopKeys(await pane.read(), attempt);
+    if (pane.readState() === 'active' && isOpen()) await pane.press(keys);
+  });
+}
+
+function repeat(interrupt: Interrupt): Interrupt[] {
+  return Array.from({ length: MESSAGE_ATTEMPTS }, () => interrupt);
+}

@@ -1,0 +1,35 @@
+import { isRunning, parseProcess } from '@aepkit/agents/process';
+
+import { findForegroundDevice, readVariables } from './agent-terminal.js';
+import { findKittyWindow } from './kitty.js';
+import type { Pane, PaneFinder } from './pane.js';
+import { findTmuxPane } from './tmux.js';
+import { findZellijPane } from './zellij.js';
+
+/** Terminals can be nested, but only the innermost one owns the agent's device. */
+const FINDERS: readonly PaneFinder[] = [findTmuxPane, findZellijPane, findKittyWindow];
+
+/**
+ * Returns the pane whose keys go to a process now. Undefined if there is none. Never rejects.
+ *
+ * Variables such as `TMUX_PANE` wouldn't do: a background service or an editor inherits them, and
+ * keeps them after another program has taken the pane.
+ *
+ * @param agentProcess result of `findAgentProcess` in `@aepkit/agents/process`
+ */
+export function findPane(agentProcess: string): Promise<Pane | undefined> {
+  return search(agentProcess).catch(() => undefined);
+}
+
+async function search(agentProcess: string): Promise<Pane | undefined> {
+  if (isRunning(agentProcess) !== true) return undefined;
+  const { pid } = parseProcess(agentProcess);
+  const variable = await readVariables(pid);
+  const device = await findForegroundDevice(pid);
+  if (variable === undefined || device === undefined) return undefined;
+  for (const find of FINDERS) {
+    const pane = await find({ pid, device, variable }).catch(() => undefined);
+    if (pane !== undefined) return pane;
+  }
+  return undefined;
+}

@@ -1,0 +1,78 @@
+// Speaks kitty's remote control protocol, if the user has turned it on. Going straight to the
+// socket means that no program of ours obeys whatever listens there, and `ps` never shows a reply.
+import { connect } from 'node:net';
+
+import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
+
+import { askPs, readsKeys, TIMEOUT_MS } from './agent-terminal.js';
+import { type ForegroundAgent, type Pane, type Snapshot, typeAsBytes } from './pane.js';
+import { parseLines } from './screen.js';
+
+const START = '\x1bP@kitty-cmd';
+const END = '\x1b\\';
+/** kitty rejects a client that is newer than itself. This is the oldest that we have tested. */
+const VERSION = [0, 26, 0];
+const MAX_RESPONSE_CHARS = 4_194_304;
+/** A path, or a Linux abstract socket. An agent must not point the collector at a TCP address. */
+const SOCKET = /^unix:([/@].+)$/;
+/** Follows the text: whether the cursor is visible, its row and column from 1, and its shape. */
+const CURSOR = /\x1b\[\?25[hl]\x1b\[(\d+);(\d+)H[^\r\n]*$/;
+
+/** Returns the kitty window whose first process is on the agent's device. */
+export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | undefined> {
+  const socket = SOCKET.exec(agent.variable('KITTY_LISTEN_ON') ?? '')?.[1];
+  if (socket === undefined) return undefined;
+  const onDevice = await askPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
+  const window = elementsOf(tryParseJson(await request(socket, 'ls', {})))
+    .flatMap((each) => elementsOf(own(each, 'tabs')))
+    .flatMap((each) => elementsOf(own(each, 'windows')))
+    .find((each) => onDevice.some((pid) => pid === own(each, 'pid')));
+  if (window === undefined) return undefined;
+
+  // Not by window id: a fake socket could name any window, and then link to the real socket.
+  const match = `pid:${Number(own(window, 'pid'))}`;
+  const name = `window ${Number(own(window, 'id'))}`;
+  return {
+    terminal: { program: 'kitty', name, socket, pane: match },
+    attachCommand: null,
+    async read() {
+      const options = { extent: 'screen', ansi: true, cursor: true, wrap_markers: true };
+      return parseScreen(await request(socket, 'get-text', { match, ...options }));
+    },
+    ...typeAsBytes(async (bytes) => {
+      const data = `base64:${Buffer.from(bytes).toString('base64')}`;
+      await request(socket, 'send-text', { match, data });
+      return true;
+    }),
+    acceptsKeys: () => readsKeys(agent.device),
+    async focus() {
+      await request(socket, 'focus-window', { match });
+      return true;
+    },
+  };
+}
+
+function parseScreen(text: string): Snapshot {
+  const found = CURSOR.exec(text);
+  if (found === null) throw new Error("kitty didn't report the cursor");
+  const [, row, column] = found;
+  const lines = parseLines(text.slice(0, found.index).replace(/\r\n?/g, '\n'));
+  return { lines, cursorLine: Number(row) - 1, cursor: `${row}:${column}` };
+}
+
+/** Sends one command, and returns the text of its response. Rejects if kitty refuses or hangs. */
+async function request(path: string, cmd: string, payload: object): Promise<string> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const socket = connect({ path: path.replace(/^@/, '\0'), signal }).setEncoding('utf8');
+  socket.end(`${START}${JSON.stringify({ cmd, version: VERSION, payload })}${END}`);
+  let text = '';
+  for await (const chunk of socket as AsyncIterable<string>) {
+    text += chunk;
+    if (text.endsWith(END) || text.length > MAX_RESPONSE_CHARS) break;
+  }
+  // kitty answers `send-text` only if it fails.
+  if (cmd === 'send-text' && text === '') return '';
+  const response = tryParseJson(text.slice(START.length, -END.length));
+  if (own(response, 'ok') !== true) throw new Error(`kitty has refused ${cmd}`);
+  return ownString(response, 'data') ?? '';
+}

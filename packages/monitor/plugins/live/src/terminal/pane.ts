@@ -1,0 +1,65 @@
+// What aepkit needs from a terminal. tmux, Zellij and kitty each implement it in their own file.
+import type { Keystroke, Screen } from '@aepkit/adapter-kit';
+import type { Terminal } from '@aepkit/api';
+
+/** A pane in which an agent was in the foreground a moment ago. Don't keep it. */
+export interface Pane {
+  /** How the API describes it. */
+  readonly terminal: Terminal;
+  /** Shell command that attaches a terminal to it. Null if there is no such thing. */
+  readonly attachCommand: string | null;
+  /** Returns what it shows. Rejects if it can't be read, and then must not be typed into. */
+  read(): Promise<Snapshot>;
+  /**
+   * Sends each piece as a bracketed paste. Returns false if nothing was sent, because the pane has
+   * changed since `seen`. Rejects if the terminal fails.
+   */
+  paste(pieces: readonly string[], seen: Snapshot): Promise<boolean>;
+  /** Presses Enter, on the same terms as {@link Pane.paste}. */
+  submit(seen: Snapshot): Promise<boolean>;
+  /** Returns whether keys would reach the program in this pane, and no other. Never rejects. */
+  acceptsKeys(): Promise<boolean>;
+  /** Presses keys. Check {@link Pane.acceptsKeys} first. Rejects if the terminal fails. */
+  press(keys: readonly Keystroke[]): Promise<void>;
+  /** Brings it to the front. Returns false if no terminal shows it. Rejects if that fails. */
+  focus(): Promise<boolean>;
+}
+
+/** A pane's screen at one moment. */
+export interface Snapshot extends Screen {
+  /** An opaque value that changes when the cursor moves. Empty if the terminal doesn't tell. */
+  readonly cursor: string;
+}
+
+/** An agent that is in the foreground of its terminal. */
+export interface ForegroundAgent {
+  readonly pid: number;
+  /** Its terminal device, such as `/dev/pts/3`. */
+  readonly device: string;
+  /** Reads its environment. The agent chooses these values, so they only say where to look. */
+  readonly variable: (name: string) => string | undefined;
+}
+
+/** Returns the agent's pane, after checking that it owns the agent's device. May reject. */
+export type PaneFinder = (agent: ForegroundAgent) => Promise<Pane | undefined>;
+
+/**
+ * Implements typing for a terminal that passes raw bytes on to a pane.
+ *
+ * @param write returns false if it has sent nothing
+ */
+export function typeAsBytes(
+  write: (bytes: string) => Promise<boolean>,
+): Pick<Pane, 'paste' | 'submit' | 'press'> {
+  return {
+    paste: (pieces) => write(pieces.map((piece) => `\x1b[200~${piece}\x1b[201~`).join('')),
+    submit: () => write('\r'),
+    async press(keys) {
+      await write(keys.map(encodeKey).join(''));
+    },
+  };
+}
+
+function encodeKey(key: Keystroke): string {
+  return key === 'Escape' ? '\x1b' : String.fromCharCode(key.charCodeAt('C-'.length) & 0x1f);
+}

@@ -1,0 +1,114 @@
+import { randomUUID } from 'node:crypto';
+
+import { quoteWord } from '@aepkit/utils';
+
+import { readsKeys, run } from './agent-terminal.js';
+import type { ForegroundAgent, Pane, Snapshot } from './pane.js';
+import { parseLines } from './screen.js';
+
+/** `TMUX` has the socket of the server, its process id and the number of a session. */
+const SOCKET = /^(\/.+),\d+,\d+$/;
+const PANE_FORMAT = '#{pane_dead} #{pane_tty} #{pane_id} #{session_id} #S:#I.#P';
+const LIVING_PANE = /^0 (\S+) (%\d+) (\$\d+) (.*)$/gm;
+/** This changes if a person types, a dialog opens, or another program takes the pane. */
+const CURSOR = '#{cursor_y}:#{cursor_x}:#{alternate_on}:#{pane_pid}';
+
+interface Address {
+  readonly socket: string;
+  readonly device: string;
+  /** Such as `%3`. */
+  readonly id: string;
+  /** Id of its tmux session, such as `$1`. */
+  readonly sessionId: string;
+}
+
+/** Returns the tmux pane that has the agent's device. */
+export async function findTmuxPane(agent: ForegroundAgent): Promise<Pane | undefined> {
+  const socket = SOCKET.exec(agent.variable('TMUX') ?? '')?.[1];
+  if (socket === undefined) return undefined;
+  const panes = await tmux(socket, 'list-panes', '-a', '-F', PANE_FORMAT);
+  for (const [, device, id = '', sessionId = '', name = ''] of panes.matchAll(LIVING_PANE)) {
+    if (device === agent.device) return createPane({ socket, device, id, sessionId }, name);
+  }
+  return undefined;
+}
+
+function createPane(address: Address, name: string): Pane {
+  const { socket, id, device } = address;
+  return {
+    terminal: { program: 'tmux', name, socket, pane: id },
+    attachCommand: `tmux -S ${quoteWord(socket)} attach -t ${id}`,
+    read: () => read(address),
+    paste: (pieces, seen) => paste(address, seen, pieces, '-p'),
+    // As a key, Enter would go to copy mode, or to all synchronized panes.
+    submit: (seen) => paste(address, seen, ['\r']),
+    async acceptsKeys() {
+      const format = '#{pane_synchronized}';
+      const answer = await tmux(socket, 'display-message', '-p', '-t', id, format).catch(() => '');
+      return answer.trim() === '0' && (await readsKeys(device));
+    },
+    async press(keys) {
+      // While a person scrolls, tmux itself would take the key. Before 3.2, it lacks this flag.
+      await tmux(socket, 'copy-mode', '-q', '-t', id).catch(() => undefined);
+      await tmux(socket, 'send-keys', '-t', id, ...keys);
+    },
+    focus: () => focus(address),
+  };
+}
+
+function tmux(socket: string, ...words: string[]): Promise<string> {
+  // Without `-u`, tmux replaces other characters than ASCII if the collector has no locale.
+  return run('tmux', ['-u', '-S', socket, ...words]);
+}
+
+async function read({ socket, id }: Address): Promise<Snapshot> {
+  const capture = ['capture-pane', '-p', '-e', '-t', id];
+  const output = await tmux(socket, 'display-message', '-p', '-t', id, CURSOR, ';', ...capture);
+  const end = output.indexOf('\n');
+  const cursor = output.slice(0, end);
+  return { cursor, lines: parseLines(output.slice(end + 1)), cursorLine: parseInt(cursor, 10) };
+}
+
+/** Pastes, unless the cursor has moved since it was seen. tmux checks and pastes in one step. */
+async function paste(
+  { socket, id }: Address,
+  { cursor }: Snapshot,
+  pieces: readonly string[],
+  flags = '',
+): Promise<boolean> {
+  const prefix = `aepkit-${randomUUID().slice(0, 8)}`;
+  const names = pieces.map((_, index) => `${prefix}-${index}`);
+  for (const [index, piece] of pieces.entries()) {
+    // Through standard input, so that `ps` doesn't show the text.
+    await run('tmux', ['-S', socket, 'load-buffer', '-b', `${prefix}-${index}`, '-'], piece);
+  }
+
+  const pasteAll = names.map((name) => `paste-buffer -d -r ${flags} -b ${name} -t ${id}`);
+  const deleteAll = names.map((name) => `delete-buffer -b ${name}`);
+  const output = await tmux(
+    socket,
+    ...['if-shell', '-F', '-t', id, `#{==:${CURSOR},${cursor}}`],
+    [...pasteAll, 'display-message -p pasted'].join(' ; '),
+    deleteAll.join(' ; '),
+  );
+  return output.trim() === 'pasted';
+}
+
+/** If no terminal shows the pane's tmux session, the one that was used last switches to it. */
+async function focus({ socket, id, sessionId }: Address): Promise<boolean> {
+  await tmux(socket, 'select-window', '-t', id, ';', 'select-pane', '-t', id);
+
+  const format = '#{client_activity} #{session_id} #{client_name}';
+  const lines = await tmux(socket, 'list-clients', '-F', format);
+  const clients = Array.from(lines.matchAll(/^(\d+) (\S+) (.+)$/gm), ([, usedAt, shows, name]) => ({
+    usedAt: Number(usedAt),
+    shows,
+    name: name ?? '',
+  }));
+  if (clients.some(({ shows }) => shows === sessionId)) return true;
+
+  const [latest] = clients.sort((a, b) => b.usedAt - a.usedAt);
+  if (latest === undefined) return false;
+  await tmux(socket, 'switch-client', '-c', latest.name, '-t', id);
+  return true;
+}
