@@ -154,7 +154,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     async startAgent({ cwd = project, ...options } = {}) {
       const command = agent.command(options);
       const socket = join(home, `tmux${terminals++}`);
-      t.terminal = await openTerminal({ command, cwd, env: agentEnv, socket, log });
+      const { terminal: host, isSmall } = scenario;
+      t.terminal = await openTerminal({ command, cwd, env: agentEnv, socket, log, host, isSmall });
       trace.follow(t.terminal.pid);
       if (terminals === 1) await agent.greet?.(t.terminal);
       await t.terminal.waitFor(agent.screen.ready);

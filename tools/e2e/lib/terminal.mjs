@@ -2,14 +2,18 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { promisify } from 'node:util';
 
+import { HOSTS } from './hosts.mjs';
 import { findProcesses, signal } from './processes.mjs';
 import { poll, until } from './wait.mjs';
 
 /** Time for a program to react to a key, before the key counts as lost. */
 const KEY_MS = 4000;
 
-/** Starts `command` in a new tmux server. `env` is its whole environment. */
-export async function openTerminal({ command, cwd, env, socket, log }) {
+/**
+ * Starts `command` in a new tmux server, directly or in another `host` of hosts.mjs. `env` is its
+ * whole environment.
+ */
+export async function openTerminal({ command, cwd, env, socket, log, host = 'tmux', isSmall }) {
   /** Runs commands of tmux, each a list of words. */
   async function tmux(...commands) {
     const words = commands.flatMap((each) => [';', ...each]).slice(1);
@@ -18,12 +22,19 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
     return stdout;
   }
 
-  const window = ['-x', '120', '-y', '60', '-c', cwd];
+  const hosted = {
+    capture: () => tmux(['capture-pane', '-p', '-J']),
+    press: (keys) => tmux(['send-keys', ...keys]),
+    paste: (text) => tmux(['set-buffer', '--', text], ['paste-buffer', '-p']),
+    ...HOSTS[host](command, env),
+  };
+  const [columns, rows] = isSmall ? ['80', '24'] : ['120', '60'];
+  const window = ['-x', columns, '-y', rows, '-c', cwd];
   const started = await tmux(
     ['start-server'],
     ['set', '-g', 'remain-on-exit', 'on'],
     ['set', '-s', 'escape-time', '0'],
-    ['new-session', '-d', ...window, '-P', '-F', '#{pane_pid}', ...command],
+    ['new-session', '-d', ...window, '-P', '-F', '#{pane_pid}', ...hosted.command],
   );
   const pid = Number(started);
   let lastScreen = '';
@@ -37,7 +48,7 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
 
     /** The visible text, or the last one that was seen if the terminal is closed. */
     async screen() {
-      lastScreen = await tmux(['capture-pane', '-p', '-J']).catch(() => lastScreen);
+      lastScreen = await hosted.capture().catch(() => lastScreen);
       return lastScreen;
     },
 
@@ -58,7 +69,7 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
 
     /** Presses keys by their names in tmux, such as Enter, Escape or Down. */
     async press(...keys) {
-      await tmux(['send-keys', ...keys]);
+      await hosted.press(keys);
       log(`key ${keys.join(' ')}`);
     },
 
@@ -71,7 +82,7 @@ export async function openTerminal({ command, cwd, env, socket, log }) {
 
     /** Types a text without sending it. It is pasted, so that a later Enter is not part of it. */
     async type(text) {
-      await tmux(['set-buffer', '--', text], ['paste-buffer', '-p']);
+      await hosted.paste(text);
       log(`type ${text}`);
       await terminal.waitFor(text);
     },
