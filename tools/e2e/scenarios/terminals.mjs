@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { writeJson } from '../lib/files.mjs';
 import { latch } from '../lib/model.mjs';
+import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const MAX_REPLY_CHARS = 10_000;
@@ -68,7 +69,9 @@ async function startAudit(t, ...then) {
 }
 
 async function expectAuditStopped(t) {
-  t.finish('build.sh');
+  const isBuilding = async () =>
+    (await findProcesses(t.home)).some(({ words }) => words[1] === 'build.sh');
+  await t.expect("the subagent's command runs", isBuilding, false);
   await t.keeps('at the end', { state: 'your-turn', phase: null });
   t.expectNow('calls after Stop', ['deleted.txt', 'after.txt'].filter(t.exists), []);
 }
@@ -169,7 +172,10 @@ export const scenarios = [
       const hold = latch();
       await startAudit(t, { hold, text: 'Too late.' });
       await steps.reached(hold);
+      await t.terminal.waitFor(/· ↓ to manage/);
       await stop(t);
+      // Claude Code starts another turn, to tell the model that its subagent was stopped.
+      await t.agree('after that turn', { turns: ['cancelled', 'cancelled'] });
       await expectAuditStopped(t);
     },
   },

@@ -27,9 +27,11 @@ export const steering: Steering = {
 
 /** Esc may only leave vim's insert mode or close a view, and never reaches background subagents. */
 function stopKeys(screen: Screen, attempt: number): readonly Keystroke[] {
-  // Away from the input, the chord could hit an external editor.
-  if (readInput(screen) === undefined) return ['Escape'];
-  const hasSubagents = screen.lines.some((cells) => SUBAGENT_HINT.test(toText(cells)));
-  // The hint can be missing, so the chord gets its turn in any case.
-  return attempt % 3 === (hasSubagents ? 0 : 2) ? STOP_SUBAGENTS : ['Escape'];
+  const texts = screen.lines.map(toText);
+  const footer = texts.slice(texts.findLastIndex((text) => text.startsWith('─')) + 1);
+  if (footer.some((text) => SUBAGENT_HINT.test(text))) {
+    return attempt % 2 === 0 ? STOP_SUBAGENTS : ['Escape'];
+  }
+  // The hint can be missing. But away from the input, the chord could hit an editor or a list.
+  return attempt % 3 === 2 && readInput(screen) !== undefined ? STOP_SUBAGENTS : ['Escape'];
 }

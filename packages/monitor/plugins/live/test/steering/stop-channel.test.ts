@@ -59,7 +59,8 @@ it('Claude Code gets Esc twice, and then the chord that stops its subagents', as
 
 it('if Claude Code shows background subagents, they are stopped first', async () => {
   const { find, pressed, terminal } = createTerminal();
-  terminal.screen += '\n  esc to interrupt · ↓ to manage';
+  // While the main agent works, the marker is grey.
+  terminal.screen = `${RULE}\n\x1b[2m❯ \n${RULE}\n  esc to interrupt · ↓ to manage`;
   await attempt(await find(), 2);
   expect(pressed).toEqual(['C-x C-k C-x C-k', 'Escape']);
 });
