@@ -50,7 +50,8 @@ export function isSamePrompt(prompt: string | null, reply: string | undefined): 
  * the end of a reply by chance, so they don't count.
  */
 export function isEndOf(reply: string, visible: string): boolean {
-  const [whole, end] = [squeeze(reply), squeeze(visible)];
+  const whole = squeeze(reply);
+  const end = squeeze(visible);
   return whole.endsWith(end) && end.length >= Math.min(whole.length, COMPARED_END_CHARS);
 }
 

@@ -251,8 +251,8 @@ export class Steerer implements SessionPart, PausePoints {
     release(turn, 'stop');
     await this.#report(turn);
     while (turn.phase === 'cancelling' && turn.run === run) {
-      if (!this.#isAgentBusy() || Date.now() > deadline) return await this.#finish(turn, 'stop');
-      await delay(backgroundTimers, BUSY_POLL_MS);
+      if (this.#isAgentBusy() && Date.now() < deadline) await delay(backgroundTimers, BUSY_POLL_MS);
+      else await this.#finish(turn, 'stop');
     }
   }
 

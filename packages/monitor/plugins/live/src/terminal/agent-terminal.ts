@@ -20,7 +20,8 @@ export function run(program: string, args: readonly string[], input?: string): P
 export async function readVariables(pid: number): Promise<ForegroundAgent['variable'] | undefined> {
   if (process.platform !== 'linux') {
     const list = (flags: string) => run('ps', [flags, '-o', 'command=', '-p', String(pid)]);
-    const [command, withEnvironment] = [await list('-ww'), await list('-wwE')];
+    const command = await list('-ww');
+    const withEnvironment = await list('-wwE');
     return (name) => findVariableInPs(name, command, withEnvironment);
   }
   // A tmux server can make its client run commands. So a process in a sandbox must not choose one.
