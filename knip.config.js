@@ -40,7 +40,6 @@ export default {
   ignoreBinaries: [
     'apt-get',
     'clang',
-    'kitty',
     'mount',
     'nats-server',
     'nsenter',
