@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import type { Emitter, Session } from '@aepkit/emitter';
-import type { AgentKey } from '@aepkit/emitter/agent-key';
+import { type AgentKey, MAX_PREVIEW_BYTES } from '@aepkit/emitter/agent-key';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
@@ -132,6 +132,19 @@ it('a program sends the real text of its question again after the collector has 
   const token = await ownerToken();
   await expect.poll(() => respond(session, { option: 'allow' }, token)).toEqual({ type: 'sent' });
   expect(await decision).toEqual({ outcome: 'answered', option: 'allow' });
+});
+
+it('a program whose real text reaches nobody accepts no option but deny', async () => {
+  const session = await openSession();
+  const options = ['yes', 'deny'].map((id) => ({ id, label: id }));
+  // Too large for a preview.
+  const prompt = `Pay kim@example.com?${' '.repeat(MAX_PREVIEW_BYTES)}`;
+  const decision = session.ask({ kind: 'permission', prompt, options });
+  await emitter.flush();
+  const token = await ownerToken();
+  await respond(session, { option: 'yes' }, token);
+  await respond(session, { option: 'deny' }, token);
+  expect(await decision).toEqual({ outcome: 'answered', option: 'deny' });
 });
 
 /** Returns why an Event of a new session is not delivered. */

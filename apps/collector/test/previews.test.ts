@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
+import type { Question } from '@aepkit/emitter';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import type { JsonObject } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
@@ -155,7 +156,7 @@ async function follow(session: string, agent: Promise<unknown>) {
   };
 }
 
-async function askAsProgram(prompt: string) {
+async function askAsProgram(question: string | Question) {
   vi.stubEnv('AEP_DATA', laptop.data);
   const emitter = createLocalEmitter({ agent: 'refunds' });
   onTestFinished(async () => {
@@ -163,7 +164,7 @@ async function askAsProgram(prompt: string) {
     vi.unstubAllEnvs();
   });
   const session = await emitter.session();
-  return follow(session.name, session.ask(prompt));
+  return follow(session.name, session.ask(question));
 }
 
 it.each([
@@ -186,6 +187,16 @@ it.each([
   await expect.poll(() => read(laptop), PATIENT).not.toContain(text);
   const stored = await Promise.all([laptop, central].map(readHistory));
   expect([...elsewhere, ...stored].join()).not.toMatch(/papaya77|kim@/);
+});
+
+it('a hidden permission can only be denied, whatever its options are called', async () => {
+  const options = ['yes', 'deny'].map((id) => ({ id, label: id }));
+  const asked = await askAsProgram({ kind: 'permission', prompt: 'Pay kim@example.com?', options });
+  const read = async () => (await call(laptop, asked.previewPath)).text();
+  await expect.poll(read, PATIENT).toContain('kim@');
+  expect(await asked.decide({ option: 'yes' }, central)).toMatchObject({ error: 'not-accepted' });
+  await asked.decide({ option: 'yes' });
+  expect(await asked.agent).toMatchObject({ option: 'yes' });
 });
 
 it('no client can allow a command without text, and each can deny it', async () => {

@@ -86,7 +86,7 @@ function decide(
       },
     };
   };
-  if (respond?.answer.option === 'allow' && session.questions.isHidden(respond.request.id)) {
+  if (respond !== undefined && session.questions.isHidden(respond.request.id, respond.answer)) {
     const detail = 'a part of this question is hidden, so it can only be denied';
     return { type: 'rejected', reason: 'refused', detail };
   }

@@ -1,7 +1,7 @@
 // `session.ask`: the questions of a session that its program waits for.
 import type { EffectiveAnswer } from '@aepkit/client/control';
 import type { JsonObject } from '@aepkit/envelope';
-import { type PayloadOf, SHOWN_IN } from '@aepkit/taxonomy';
+import { needsWholeText, type PayloadOf, SHOWN_IN } from '@aepkit/taxonomy';
 import { type EventInfo, REQUEST_ENDS } from '@aepkit/taxonomy/producer';
 import { after, checkDuration, defined, own, systemTimers } from '@aepkit/utils';
 
@@ -20,6 +20,7 @@ interface Hidden {
 
 interface OpenQuestion {
   readonly run: string | undefined;
+  readonly data: Request;
   readonly result: PromiseWithResolvers<Decision>;
   /** Set if its Event doesn't show all of it. */
   readonly hidden: Hidden | undefined;
@@ -58,10 +59,11 @@ export class Questions {
     return this.#open.has(id);
   }
 
-  /** Returns whether nobody may allow a question, because nobody can see all of it now. */
-  isHidden(id: string): boolean {
-    const hidden = this.#open.get(id)?.hidden;
-    return hidden !== undefined && hidden.preview?.isShown !== true;
+  /** Returns whether nobody may give an answer, because nobody can see all of its question now. */
+  isHidden(id: string, { option }: EffectiveAnswer): boolean {
+    const open = this.#open.get(id);
+    if (open?.hidden === undefined) return false;
+    return needsWholeText(open.data, option) && open.hidden.preview?.isShown !== true;
   }
 
   /** Emits a question, and waits until an Event closes it. */
@@ -79,7 +81,7 @@ export class Questions {
       defined({ subject, run, cause, data, members }),
     );
     const result = Promise.withResolvers<Decision>();
-    this.#open.set(id, { run, result, hidden });
+    this.#open.set(id, { run, data, result, hidden });
 
     const dismiss = (): void => this.#close(id, 'dismissed');
     const cancelTimer = after(systemTimers, timeoutMs, () => this.#close(id, 'timeout'));

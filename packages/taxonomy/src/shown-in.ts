@@ -25,3 +25,11 @@ export function shownIn(payload: unknown): ShownIn | undefined {
   if (place === 'prompt') return isRedacted ? 'preview' : place;
   return place === 'preview' ? place : 'terminal';
 }
+
+/**
+ * Returns whether only someone who sees all of a request may choose an option. A program can name
+ * the options of a permission as it likes, so that holds for all of them except `deny`.
+ */
+export function needsWholeText(payload: unknown, option: unknown): boolean {
+  return own(payload, 'kind') === 'permission' ? option !== 'deny' : option === 'allow';
+}

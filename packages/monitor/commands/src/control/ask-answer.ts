@@ -2,7 +2,13 @@ import { checkAnswer } from '@aepkit/client/control';
 import { escapeText } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isAllowing } from '@aepkit/preview';
-import { type Choice, type FormField, parseChoices, parseForm } from '@aepkit/taxonomy';
+import {
+  type Choice,
+  type FormField,
+  needsWholeText,
+  parseChoices,
+  parseForm,
+} from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import { choiceText } from './request-text.js';
@@ -20,7 +26,7 @@ export type AskResult = JsonObject | 'skip' | 'quit';
 /**
  * Asks a person for the answer to a question, until it is valid.
  *
- * @param allowProblem why the option `allow` cannot be chosen. Default: it can
+ * @param allowProblem why it cannot be allowed. Default: it can
  */
 export async function askAnswer(
   event: AepEvent,
@@ -36,8 +42,9 @@ export async function askAnswer(
     if (typeof answer === 'string') return answer;
     const verdict = checkAnswer(event, answer);
     if (verdict.type === 'invalid') dialogue.tell(escapeText(verdict.detail));
-    else if (!isAllowing(verdict.answer.option) || allowProblem === undefined) return answer;
-    else dialogue.tell(allowProblem);
+    else if (!needsWholeText(event.data, verdict.answer.option) || allowProblem === undefined) {
+      return answer;
+    } else dialogue.tell(allowProblem);
   }
 }
 

@@ -9,8 +9,8 @@ import {
 } from '@aepkit/commands';
 import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { findAllowProblem, isAllowing } from '@aepkit/preview';
-import { parseChoices, shownIn } from '@aepkit/taxonomy';
+import { findAllowProblem } from '@aepkit/preview';
+import { needsWholeText, parseChoices, shownIn } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';
@@ -118,7 +118,7 @@ function rejectInvalidAnswer(question: AepEvent, answer: JsonObject): void {
   if (verdict.type === 'valid') {
     // The collector checks this, too. But at `metadata`, its rejection cannot say why.
     const problem = findAllowProblem(shownIn(question.data), true);
-    if (!isAllowing(verdict.answer.option) || problem === undefined) return;
+    if (!needsWholeText(question.data, verdict.answer.option) || problem === undefined) return;
     throw new CliError(problem, EXIT.rejected);
   }
   const offered = parseChoices(question.data?.options).map(({ id }) => id);

@@ -12,8 +12,8 @@ import {
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';
-import { findAllowProblem, isAllowing } from '@aepkit/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { findAllowProblem } from '@aepkit/preview';
+import { needsWholeText, shownIn } from '@aepkit/taxonomy';
 import { RouteError } from '@aepkit/utils/http';
 
 import { findEvent, findSummary } from './views.js';
@@ -60,7 +60,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
   if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
   // The agent's side checks this, too. But at `metadata`, its rejection cannot say why.
   const problem = findAllowProblem(shownIn(request.data), mayReadContent(given.principal));
-  if (isAllowing(verdict.answer.option) && problem !== undefined) {
+  if (needsWholeText(request.data, verdict.answer.option) && problem !== undefined) {
     throw new RouteError(409, 'not-shown', problem);
   }
   if (await hasLookalike(given.history, request)) {

@@ -16,7 +16,8 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { HubError, type Ingress } from '@aepkit/hub';
 import { type Host, RouteError } from '@aepkit/plugin';
-import { isAllowing, type Preview } from '@aepkit/preview';
+import type { Preview } from '@aepkit/preview';
+import { needsWholeText } from '@aepkit/taxonomy';
 import { ignoreErrors, isObject, own } from '@aepkit/utils';
 
 import { checkAllow } from './allow-rights.js';
@@ -45,11 +46,12 @@ export function takeProgramPreviews(
     if (!held.has(key) && held.size >= MAX_HELD_QUESTIONS) {
       throw new RouteError(503, 'overloaded', 'too many questions are waiting. Answer some first');
     }
-    const { promise: result, resolve: release } = Promise.withResolvers<void>();
+    const { promise: result, resolve } = Promise.withResolvers<undefined>();
+    const release = (): void => resolve(undefined);
     const entry = { request, preview, release };
     held.get(key)?.release();
     held.set(key, entry);
-    addAbortListener(signal, () => release());
+    addAbortListener(signal, release);
     void result.then(() => held.get(key) === entry && held.delete(key));
 
     const body = new ReadableStream<Uint8Array>({
@@ -90,7 +92,7 @@ export function takeProgramPreviews(
     const { request } = held.get(requestKey({ ...event, id: event.subject ?? '' })) ?? {};
     if (request === undefined) return;
     const checked = checkAnswer(request, event.data?.answer);
-    if (checked.type === 'invalid' || !isAllowing(checked.answer.option)) return;
+    if (checked.type === 'invalid' || !needsWholeText(request.data, checked.answer.option)) return;
     const detail = checkAllow(request, principal);
     if (detail === undefined) return;
     const refusal = { type: 'refused', code: 'unauthorized', detail } as const;
