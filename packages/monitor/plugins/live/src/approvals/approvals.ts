@@ -10,6 +10,7 @@ import type { PartDefinition } from '../session/live-session.js';
 import type { Sessions } from '../session/sessions.js';
 import {
   digestInput,
+  fitsRequest,
   findHoldingSessions,
   findRequestOfCall,
   markAsHeld,
@@ -111,7 +112,12 @@ export class Approvals {
     if (request === undefined || connection === undefined) return { events };
 
     const preview = record.preview && { preview: record.preview, sender: emitsAs(principal) };
-    const call = { request, input: digestInput(record, request), preview };
+    const call = {
+      request,
+      input: digestInput(record),
+      fits: fitsRequest(record, request),
+      preview,
+    };
     return { events, pending: sessions.open(record).part(this.#holds).wait(call, deadline) };
   }
 

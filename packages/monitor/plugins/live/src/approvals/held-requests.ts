@@ -13,6 +13,7 @@ import {
 import { acceptsRespond } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+import { ownString } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
 import { askAfterLostAnswer } from './approval-events.js';
@@ -23,14 +24,35 @@ const MAX_OPEN_REQUESTS = 1000;
 /** The queries that find requests. */
 export type RequestHistory = Pick<History, 'caughtUp' | 'event' | 'rows' | 'sessions'>;
 
-/** Returns the digest of a call's input. Undefined if the call doesn't match the request. */
-export function digestInput(
-  { events, preview }: HookRecord,
-  request: AepEvent,
-): string | undefined {
+/** Returns the digest of a call's input. */
+export function digestInput(record: HookRecord): string {
+  return hash('sha256', JSON.stringify(record.preview ?? readPrompt(record) ?? null));
+}
+
+/**
+ * Returns whether a call asks what a stored request does. After a restart, it can still contain a
+ * secret that the request has lost, since the collector no longer remembers it.
+ */
+export function fitsRequest(record: HookRecord, request: AepEvent): boolean {
+  const text = readPrompt(record);
+  const stored = ownString(request.data, 'prompt') ?? '';
+  const [start = '', ...others] = stored.split('[REDACTED:secret]');
+  const end = others.pop();
+  if (end === undefined || text?.startsWith(start) !== true) return text === stored;
+
+  let offset = start.length;
+  for (const part of others) {
+    const found = text.indexOf(part, offset);
+    if (found === -1) return false;
+    offset = found + part.length;
+  }
+  return text.slice(offset).endsWith(end);
+}
+
+/** Returns undefined if the call makes no request. */
+function readPrompt({ events }: HookRecord): string | undefined {
   const asked = events.find(({ type }) => type === 'attention.requested');
-  if (asked === undefined || asked.data?.prompt !== request.data?.prompt) return undefined;
-  return hash('sha256', JSON.stringify(preview ?? null));
+  return asked && (ownString(asked.data, 'prompt') ?? '');
 }
 
 /**

@@ -57,6 +57,8 @@ export interface HeldCall {
   readonly request: AepEvent;
   /** Digest of its input. Undefined after a restart, until the call is back. */
   readonly input?: string | undefined;
+  /** Whether it asks what the stored request does. Only the first call has to. */
+  readonly fits?: boolean;
   readonly preview?: HeldPreview | undefined;
 }
 
@@ -96,8 +98,8 @@ export class Holds implements SessionPart {
     const { request, input } = call;
     // Every reader knows the idempotency key of a call. So while a hook command reconnects, an
     // agent could send a harmless input with that key, and the answer would reach the real call.
-    const firstInput = this.#holds.get(request.id)?.input ?? input;
-    if (input === undefined || input !== firstInput) return undefined;
+    const firstInput = this.#holds.get(request.id)?.input;
+    if (firstInput === undefined ? !call.fits : input !== firstInput) return undefined;
 
     const hold = this.#hold(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
     const abandon = (): void => {

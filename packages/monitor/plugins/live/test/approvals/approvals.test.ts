@@ -860,6 +860,20 @@ describe('a hook command that loses its connection', () => {
     });
   });
 
+  it('after a restart, a call with the key of a waiting one must fit its stored text', async () => {
+    const run = (command: string): object => asks({ tool_input: { command } });
+    await bench(
+      async (fixture) => {
+        const { key } = await fixture.hold(run('TOKEN=a make && TOKEN=b make test'));
+        fixture.restart();
+        for (const other of ['ls', 'TOKEN=a ls TOKEN=b make test', 'TOKEN=a make && TOKEN=b ls']) {
+          expect((await fixture.hold(run(other), { key })).pending).toBeUndefined();
+        }
+      },
+      { ceiling: 'redacted' },
+    );
+  });
+
   it('a call with the same key in another session does not end a wait', async () => {
     await bench(async (fixture) => {
       const { request, key, answer } = await fixture.hold();
