@@ -26,6 +26,7 @@ export {
   SCOPES,
   senderOf,
   toKeylessSender,
+  toStranger,
   UNKNOWN,
 } from './principal.js';
 export {

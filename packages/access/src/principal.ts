@@ -103,6 +103,11 @@ export function emitsAs(principal: Principal): string {
   return sender === OWNER && principal.isHook !== true ? LOCAL_PROGRAMS : sender;
 }
 
+/** Returns a stored sender, unless it's the owner. Secrets are remembered under this name. */
+export function toStranger(sender: string | undefined): string | undefined {
+  return sender === OWNER || sender === UNKNOWN ? undefined : sender;
+}
+
 /**
  * Returns the sender of untrusted Events that another sender passes on, such as `anonymous@laptop`.
  */

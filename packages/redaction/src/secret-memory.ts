@@ -70,33 +70,54 @@ export class SecretMemory {
 /**
  * A {@link SecretMemory} for each session. Beyond 1000 sessions or 5000 secrets, the session that
  * has been idle the longest is forgotten.
+ *
+ * `stranger` names a sender other than yourself. Each stranger has separate memories, so it can't
+ * blank out words in someone else's session. Strangers also have their own limits, so they can't
+ * make it forget your secrets.
  */
 export class SessionSecrets {
-  readonly #sessions = new BoundedMap<SecretMemory>(MAX_SESSIONS, { maxSize: MAX_TOTAL_SECRETS });
+  readonly #own = createSessionMap();
+  readonly #ofStrangers = createSessionMap();
 
   /** Returns the memory of a session. It takes no room until it has a secret. */
-  of(session: string): SecretMemory {
-    const known = this.#sessions.touch(session);
+  of(session: string, stranger?: string): SecretMemory {
+    const { sessions, prefix } = this.#select(stranger);
+    const known = sessions.touch(prefix + session);
     if (known !== undefined) return known;
     const memory = new SecretMemory(() => {
-      this.#sessions.set(session, memory, Math.min(memory.added, MAX_SECRETS));
+      sessions.set(prefix + session, memory, Math.min(memory.added, MAX_SECRETS));
     });
     return memory;
   }
 
-  /** Returns all secrets by session, to hand them to another thread. Never store them. */
-  entries(): [session: string, secrets: string[]][] {
-    const sessions = [...this.#sessions.keys()];
-    return sessions.map((session) => [session, this.#sessions.get(session)?.values() ?? []]);
+  /** Returns one sender's secrets by session, to hand them to another thread. Never store them. */
+  entries(stranger?: string): [session: string, secrets: string[]][] {
+    const { sessions, prefix } = this.#select(stranger);
+    return [...sessions.keys()]
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => [key.slice(prefix.length), sessions.get(key)?.values() ?? []]);
   }
 
   /** Adds the {@link entries} of another thread. */
-  addAll(entries: Iterable<readonly [session: string, secrets: readonly string[]]>): void {
+  addAll(
+    entries: Iterable<readonly [session: string, secrets: readonly string[]]>,
+    stranger?: string,
+  ): void {
     for (const [session, secrets] of entries) {
-      const memory = this.of(session);
+      const memory = this.of(session, stranger);
       for (const secret of secrets) memory.add(secret);
     }
   }
+
+  #select(stranger: string | undefined) {
+    return stranger === undefined
+      ? { sessions: this.#own, prefix: '' }
+      : { sessions: this.#ofStrangers, prefix: JSON.stringify(stranger) };
+  }
+}
+
+function createSessionMap(): BoundedMap<SecretMemory> {
+  return new BoundedMap(MAX_SESSIONS, { maxSize: MAX_TOTAL_SECRETS });
 }
 
 /** Text around an operand in a program, such as `token = user2Token;`. A secret would be quoted. */

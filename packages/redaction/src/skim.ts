@@ -4,7 +4,12 @@ import { CREDENTIAL, credentialName } from './names.js';
 import { matchAt } from './rule.js';
 
 const HINT = new RegExp(
-  String.raw`${CREDENTIAL}|(?:pass|pwd?|psk|key|salt|auth)["']? ?[=:]|://[^\s/@]{1,200}@`,
+  [
+    CREDENTIAL,
+    String.raw`(?:pass|pwd?|psk|key|salt|auth|authorization|cookie)["']? ?[=:]|bearer `,
+    // Passwords in URLs, and after flags such as those of `mysql` and `curl`.
+    String.raw`://[^\s/@]{1,200}@| -[pu] ?\S| --user[ =]`,
+  ].join('|'),
   'gi',
 );
 /** The rest of a line, and the next one, where YAML can have the value. */

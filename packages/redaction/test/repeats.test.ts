@@ -81,6 +81,17 @@ it('learns from content that it does not redact', () => {
   expect(session.text('tiger-42 lily-42 maple-42')).toBe(`${SECRET} ${SECRET} ${SECRET}`);
 });
 
+it.each([
+  'Authorization: Basic tiger-42x',
+  'curl -H "X: Bearer tiger-42x"',
+  'curl -u kim:tiger-42x example.com',
+  'mysql -ptiger-42x shop',
+])('learns the secret in the line %s of a file', (line) => {
+  const session = redactor.remembering();
+  session.learn(`#!/bin/sh\n${line}\n`);
+  expect(session.text('Use tiger-42x')).toBe(`Use ${SECRET}`);
+});
+
 it('forgets the oldest secrets and sessions, and shows none when it is logged', () => {
   const memory = new SecretMemory();
   for (let index = 0; index < 300; index += 1) memory.add(`tiger-${index}-lily`);
@@ -125,4 +136,14 @@ it.each([
   { fields: [{ name: 'Your password', type: 'textbox', value: 'tiger' }] },
 ])('finds the secret in %j', (value) => {
   expect(JSON.stringify(redactor.value(value))).not.toContain('tiger');
+});
+
+it("a stranger can't add to someone else's secrets, or crowd out the owner's", () => {
+  const sessions = new SessionSecrets();
+  sessions.of('one').add('tiger-42');
+  sessions.of('one', 'kim').add('lily-42');
+  expect(sessions.entries('kim')).toEqual([['one', ['lily-42']]]);
+  expect(sessions.entries('ki')).toEqual([]);
+  for (let index = 0; index < 1100; index += 1) sessions.of(`${index}`, 'kim').add('maple-42');
+  expect(sessions.entries()).toEqual([['one', ['tiger-42']]]);
 });

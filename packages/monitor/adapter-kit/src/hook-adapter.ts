@@ -37,6 +37,11 @@ export interface AdapterOptions extends CeilingOptions {
    */
   readonly secrets?: SessionSecrets | undefined;
   /**
+   * Returns {@link ReadOptions.stranger} for the sender of a stored session. It applies to text
+   * that doesn't come from a call, such as an answer. Default: every session is the owner's.
+   */
+  readonly findStranger?: ((session: string) => string | undefined) | undefined;
+  /**
    * Maximum size of the content of one Event in bytes of JSON. Longer strings are cut. Default
    * 262,144.
    */
@@ -189,9 +194,12 @@ export interface HookAdapter {
   isStray(record: HookRecord): boolean;
   /**
    * Checks a record from a disk or a network, and lowers it to the levels of this adapter. Throws
-   * {@link AdapterError} `invalid-record`.
+   * {@link AdapterError} `invalid-record`. The strings in its member `secrets` are remembered for
+   * its session, and are not part of the result.
    */
   parse(record: unknown, options?: Pick<ReadOptions, 'stranger'>): HookRecord;
+  /** Remembers the secrets in a JSON value from a session, and removes them from its later text. */
+  learn(session: string, content: unknown): void;
   /**
    * Makes the Events of a record, with their positions. A duplicate may give no Event. If it
    * throws, the session is forgotten.

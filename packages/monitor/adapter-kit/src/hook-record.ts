@@ -79,6 +79,8 @@ const RECORD_MEMBERS = [
   'endedCalls',
   'process',
   'preview',
+  // Only on the way to the owner's collector. `HookAdapter.parse` remembers and drops them.
+  'secrets',
 ];
 const EVENT_MEMBERS = [
   'type',

@@ -5,7 +5,6 @@ export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken, toJsonValue } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
-export { secretsKey } from './session-secrets.js';
 export {
   ADDED_PROMPT,
   addedPromptEvent,

@@ -27,7 +27,7 @@ import { isIdempotencyKey } from './idempotency-key.js';
 import { findDamage } from './parse-payload.js';
 import { addPreview } from './preview/record-preview.js';
 import { findTerminalPrompt } from './questions.js';
-import { forSession, secretsKey } from './session-secrets.js';
+import { forSession } from './session-secrets.js';
 
 const WITHOUT_CONTENT = resolveCeilings({ ceiling: 'metadata' });
 
@@ -47,11 +47,7 @@ export function readCall(
   options: ReadOptions,
   { spec, lowering, secrets, now }: CallReader,
 ): HookRecord {
-  const { idempotencyKey } = options;
-  if (idempotencyKey !== undefined && !isIdempotencyKey(idempotencyKey)) {
-    throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
-  }
-
+  const key = checkIdempotencyKey(options.idempotencyKey);
   const call = parseHookCall(payload, spec);
   const { events, endedCalls } =
     options.events === undefined ? mapCall(spec, call) : { events: options.events };
@@ -69,8 +65,7 @@ export function readCall(
   const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
   const limited = forSession(
     { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
-    secrets,
-    secretsKey(call.session, options.stranger),
+    secrets.of(call.session, options.stranger),
   );
   const record = options.isStored === true ? recordStoredEvent : recordEvent;
   const recorded = kept.map((event) => record(event, context, limited));
@@ -83,12 +78,17 @@ export function readCall(
     hooksOf: options.hooksOf === spec.agent ? undefined : options.hooksOf,
     session: call.session,
     time: Math.floor(isValidTime(time) ? time : now()),
-    key: idempotencyKey,
+    key,
     ...ceilings,
     run: isRunId(run) ? run : undefined,
     ...(terminal === undefined ? { events: recorded } : addPreview(recorded, waiting, limited)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
+}
+
+function checkIdempotencyKey(key: string | undefined): string | undefined {
+  if (key === undefined || isIdempotencyKey(key)) return key;
+  throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
 }
 
 function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {

@@ -19,7 +19,7 @@ import {
   UNFINISHED,
   UNITS,
 } from '@aepkit/taxonomy/producer';
-import { BoundedMap, checkLimit, defined, ownString } from '@aepkit/utils';
+import { BoundedMap, checkLimit, defined, elementsOf, own, ownString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
@@ -45,11 +45,13 @@ import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
 import { BUSY, CONTINUED, IDLE, LATE_PROMPT, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
-import { forSession, secretsKey } from './session-secrets.js';
+import { forSession } from './session-secrets.js';
 import { NAMED } from './transcript.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;
 const DEFAULT_MAX_SESSIONS = 1000;
+/** A session remembers no more than this anyway. */
+const MAX_SENT_SECRETS = 200;
 
 /** Ends of the vendor types that a session needs to restore its state. */
 const VENDOR_STATE_TYPES = [
@@ -73,6 +75,7 @@ export class TableAdapter implements HookAdapter {
   readonly #reader: CallReader;
   readonly #createId: () => string;
   readonly #namedRuns: boolean;
+  readonly #findStranger: AdapterOptions['findStranger'];
   readonly #sessions: BoundedMap<HookSession>;
 
   constructor(spec: AdapterSpec, options: AdapterOptions) {
@@ -105,6 +108,7 @@ export class TableAdapter implements HookAdapter {
     this.#reader = { spec, lowering, secrets, now: options.now ?? Date.now };
     this.#createId = options.createId ?? (() => createId());
     this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
+    this.#findStranger = options.findStranger;
     this.#sessions = new BoundedMap(maxSessions);
   }
 
@@ -144,7 +148,16 @@ export class TableAdapter implements HookAdapter {
   }
 
   parse(record: unknown, { stranger }: Pick<ReadOptions, 'stranger'> = {}): HookRecord {
-    return parseRecord(record, this.#lowering(ownString(record, 'session') ?? '', stranger));
+    const { lowering, secrets } = this.#reader;
+    const memory = secrets.of(ownString(record, 'session') ?? '', stranger);
+    for (const secret of elementsOf(own(record, 'secrets')).slice(0, MAX_SENT_SECRETS)) {
+      if (typeof secret === 'string') memory.add(secret);
+    }
+    return parseRecord(record, forSession(lowering, memory));
+  }
+
+  learn(session: string, content: unknown): void {
+    this.#lowering(session).redactor.learn?.(content);
   }
 
   place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
@@ -263,9 +276,9 @@ export class TableAdapter implements HookAdapter {
     return createOutput(this.#reader.spec, payload, decision);
   }
 
-  #lowering(session: string, stranger?: string): LowerOptions {
+  #lowering(session: string): LowerOptions {
     const { lowering, secrets } = this.#reader;
-    return forSession(lowering, secrets, secretsKey(session, stranger));
+    return forSession(lowering, secrets.of(session, this.#findStranger?.(session)));
   }
 
   #linkOptions(session: HookSession): LinkOptions {

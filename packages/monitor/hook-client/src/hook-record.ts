@@ -19,6 +19,7 @@ import { findCaller, loadAgent } from '@aepkit/agents';
 import { countLostCalls } from '@aepkit/agents/lost-calls';
 import { describeParent, findAgentProcess, readArguments } from '@aepkit/agents/process';
 import { hookFolder } from '@aepkit/config/folders';
+import { SessionSecrets } from '@aepkit/redaction';
 import {
   type DrainOutcome,
   openSpool,
@@ -44,6 +45,9 @@ const BATCH_LINES = 200;
 /** Minimum time for another request, in milliseconds. */
 const MIN_REQUEST_MS = 20;
 
+/** The hook command of a plugin keeps running, and so remembers secrets from call to call. */
+const secrets = new SessionSecrets();
+
 /**
  * Reduces a call to its capture level and sends the record. If that fails, or other calls wait, it
  * puts the record into the spool. Rejects if the call is lost. `maySend` is false if the collector
@@ -61,7 +65,7 @@ export async function passRecord(
   if (hookSettings.expectsJson === true) call.onExpectsJson();
   // A record has no host, so any name will do. The collector adds its own when it creates the
   // Events.
-  const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target) });
+  const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target), secrets });
   const deadline = Date.now() + target.timeoutMs;
   // Only a collector on this machine can watch the process of the agent.
   const isLocal = target.isOwn || target.folder !== undefined;
@@ -147,13 +151,17 @@ async function sendRecord(
   const payload = await call.payload();
   // On plain HTTP, any machine between this one and the collector could forge the decision.
   const isTrusted = target.isOwn || target.url.protocol === 'https:';
+  // The collector can only remove a secret from later calls if it learns of it. Like the preview,
+  // that never leaves this machine.
+  const known = target.isOwn ? secrets.of(record.session).values() : [];
+  const found = known.length === 0 ? {} : { secrets: known };
 
   if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
     const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
     // The preview is unredacted, so it never leaves this machine.
     const preview = target.isOwn ? waiting.preview : undefined;
-    const line = JSON.stringify({ ...waiting, preview, process: record.process });
+    const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });
     const result = await sendCall(call, toRequest([line]));
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary
     // call.
@@ -162,7 +170,7 @@ async function sendRecord(
 
   const result = await sendCall(
     { ...call, approvalWaitMs: 0 },
-    toRequest([JSON.stringify(record)]),
+    toRequest([JSON.stringify({ ...record, ...found })]),
   );
   // A record that is rejected or too large is dropped, since another attempt would end the same
   // way.

@@ -31,3 +31,23 @@ it.each([
   expect(body).toContain('PASSWORD=[REDACTED:secret] make');
   expect(body.includes('papaya42')).toBe(isOwn);
 });
+
+it.each([true, false])(
+  'found secrets go only to your own collector (%s), and a plugin remembers them',
+  async (isOwn) => {
+    const env = { AEP_URL: 'https://team.invalid', AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
+    const target = { ...(await findHookTarget('claude-code', env)), isOwn };
+    const session_id = createId();
+    async function send(prompt: string): Promise<unknown> {
+      const payload = () =>
+        Promise.resolve({ session_id, hook_event_name: 'UserPromptSubmit', prompt });
+      const call = { agent: 'claude-code', target, payload, idempotencyKey: createId() };
+      await passRecord(call as Partial<HookCall> as HookCall, { maySend: true });
+      return JSON.parse(Buffer.from(vi.mocked(sendCall).mock.lastCall![1].body).toString());
+    }
+    expect(JSON.stringify(await send('PASSWORD=tiger-42')).includes('tiger')).toBe(isOwn);
+    expect(await send('Use tiger-42')).toMatchObject({
+      events: [{ data: { prompt: 'Use [REDACTED:secret]' } }],
+    });
+  },
+);

@@ -1,3 +1,4 @@
+import { toStranger } from '@aepkit/access';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
 import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
@@ -17,7 +18,7 @@ export interface Redaction {
    * Removes the secrets from text of a session that is about to leave the endpoint, whatever level
    * it was stored at. Home folders and personal data stay.
    */
-  hideSecrets(text: string, session: string): string;
+  hideSecrets(text: string, from: { readonly session: string; readonly sender: string }): string;
 }
 
 /** The service that gives a plugin the {@link Redaction} settings. */
@@ -46,10 +47,11 @@ export const redactPlugin = definePlugin({
       values: () => current,
       onChange: (apply) => void listeners.push(apply),
       secrets,
-      hideSecrets(text, id) {
+      hideSecrets(text, from) {
         // Any sender can write this text, so what is found in it goes into a copy of the memory.
         const session = redactor.remembering();
-        for (const secret of secrets.of(id).values()) session.memory.add(secret);
+        const known = secrets.of(from.session, toStranger(from.sender));
+        for (const secret of known.values()) session.memory.add(secret);
         const hidden = session.find(text).filter(({ kind }) => kind === 'secret');
         const kept = hidden.map(({ start }, index) => text.slice(hidden[index - 1]?.end, start));
         return [...kept, text.slice(hidden.at(-1)?.end)].join('[REDACTED:secret]');
@@ -59,6 +61,7 @@ export const redactPlugin = definePlugin({
     const pipeline = new Pipeline({
       maxBytes,
       isAtIngest: at === 'ingest',
+      secrets,
       readOptions: () => options,
       onError: (error) => log.error({ err: error }, 'the thread for redaction has failed'),
     });

@@ -1,10 +1,10 @@
-import { MAX_TOKENS, type Principal, senderOf } from '@aepkit/access';
+import { emitsAs, MAX_TOKENS, type Principal, senderOf, toStranger } from '@aepkit/access';
 import { parseStored, type WireEvent } from '@aepkit/envelope';
-import type { RedactorOptions } from '@aepkit/redaction';
+import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { BoundedMap, serial } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 
-import type { RedactTasks } from './redact-thread.js';
+import type { RedactTask, RedactTasks } from './redact-thread.js';
 
 /** The Event that reaches this many characters ends a task. Then the next caller has its turn. */
 const TASK_CHARS = 65_536;
@@ -15,6 +15,8 @@ export interface PipelineOptions {
   readonly maxBytes: number;
   /** Whether the callers are the senders of the Events, and not their readers. */
   readonly isAtIngest: boolean;
+  /** What other plugins have found. */
+  readonly secrets: SessionSecrets;
   readonly readOptions: () => RedactorOptions;
   readonly onError: (error: unknown) => void;
 }
@@ -44,11 +46,16 @@ export class Pipeline {
     const callerQueue = this.#callerQueues.get(sender) ?? serial();
     this.#callerQueues.set(sender, callerQueue);
 
+    const { isAtIngest, maxBytes, secrets } = this.#options;
     // The hub has yet to check who owns a session, and a sender must not blank out another's words.
-    const scope = this.#options.isAtIngest ? sender : '';
+    const stranger = isAtIngest ? toStranger(emitsAs(caller)) : undefined;
     const copies: WireEvent[] = [];
-    for (const texts of splitTasks(events)) {
-      const results = await callerQueue(() => this.#threadQueue(() => this.#run(texts, scope)));
+    for (const part of splitTasks(events)) {
+      // A reader may never get the Event that named a secret, so the thread wouldn't find it.
+      const sessions = [...new Set(part.map(({ event }) => event.session ?? ''))];
+      const known = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
+      const task = { texts: part.map(({ json }) => json), maxBytes, stranger, known };
+      const results = await callerQueue(() => this.#threadQueue(() => this.#run(task)));
       for (const json of results) copies.push({ json, event: parseStored(json) });
     }
     return copies;
@@ -60,17 +67,13 @@ export class Pipeline {
     return this.#thread.close();
   }
 
-  async #run(texts: readonly string[], scope: string): Promise<readonly string[]> {
-    const { maxBytes, readOptions, onError } = this.#options;
+  async #run(task: RedactTask): Promise<readonly string[]> {
+    const { readOptions, onError } = this.#options;
     const options = readOptions();
     const isKnown = this.#thread.isRunning && options === this.#sent;
     this.#sent = undefined;
     try {
-      const copies = await this.#thread.call(
-        'redact',
-        { texts, maxBytes, scope },
-        isKnown ? undefined : options,
-      );
+      const copies = await this.#thread.call('redact', task, isKnown ? undefined : options);
       this.#sent = options;
       return copies;
     } catch (error) {
@@ -80,15 +83,15 @@ export class Pipeline {
   }
 }
 
-function* splitTasks(events: readonly WireEvent[]): Generator<string[]> {
-  const texts: string[] = [];
+function* splitTasks(events: readonly WireEvent[]): Generator<WireEvent[]> {
+  const part: WireEvent[] = [];
   let chars = 0;
-  for (const { json } of events) {
-    texts.push(json);
-    chars += json.length;
+  for (const wire of events) {
+    part.push(wire);
+    chars += wire.json.length;
     if (chars < TASK_CHARS) continue;
-    yield texts.splice(0);
+    yield part.splice(0);
     chars = 0;
   }
-  if (texts.length > 0) yield texts;
+  if (part.length > 0) yield part;
 }

@@ -19,19 +19,22 @@ export interface RedactTasks {
 export interface RedactTask {
   readonly texts: readonly string[];
   readonly maxBytes: number;
-  /** Secrets are remembered separately for each scope and session. */
-  readonly scope: string;
+  /** The sender under whose name secrets are remembered: see `SessionSecrets`. */
+  readonly stranger: string | undefined;
+  /** Secrets of these sessions that were found elsewhere. */
+  readonly known: Parameters<SessionSecrets['addAll']>[0];
 }
 
 let redactor = createRedactor();
 const secrets = new SessionSecrets();
 
 serveTasks<RedactTasks>(() => ({
-  redact({ texts, maxBytes, scope }, options) {
+  redact({ texts, maxBytes, stranger, known }, options) {
     if (options !== undefined) redactor = createRedactor(options);
+    secrets.addAll(known, stranger);
     return texts.map((json) => {
       const event = parseStored(json);
-      const memory = secrets.of(`${scope}\n${event.session ?? event.source}`);
+      const memory = secrets.of(event.session ?? event.source, stranger);
       return redactEvent({ json, event }, redactor.remembering(memory), maxBytes);
     });
   },

@@ -2,10 +2,11 @@ import { writeFile } from 'node:fs/promises';
 
 import { httpPlugin } from '@aepkit/endpoint';
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
+import type { AepEvent } from '@aepkit/envelope';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { redactPlugin } from '../src/index.js';
+import { REDACTION, redactPlugin } from '../src/index.js';
 
 const call = (seq: number, command: string) =>
   buildWire({
@@ -85,3 +86,23 @@ it.each(['ingest', 'fan-out'] as const)(
     expect(later).toContain('login admin [REDACTED:secret]');
   },
 );
+
+it('redact-at fan-out removes a secret that was found in an Event which the reader never gets', async () => {
+  await using endpoint = await start('fan-out');
+  const event = JSON.parse(call(0, 'login admin tiger-42')) as AepEvent;
+  endpoint
+    .service(REDACTION)
+    ?.secrets.of(event.session ?? '')
+    .add('tiger-42');
+  await endpoint.emit([event]);
+  expect((await replay(endpoint, 'capture=redacted')).join()).toContain('admin [REDACTED:secret]');
+});
+
+it("at ingest, the token in the owner's file can't blank out the words of hooks", async () => {
+  await using endpoint = await start('ingest');
+  const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+  const body = call(0, 'PASSWORD=evil-42.example');
+  await endpoint.call('POST /events', { as: 'owner-file', body, headers });
+  await endpoint.emit([JSON.parse(call(1, 'curl evil-42.example')) as AepEvent]);
+  expect(JSON.stringify(endpoint.events)).toContain('curl evil-42.example');
+});

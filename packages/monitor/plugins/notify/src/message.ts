@@ -69,7 +69,8 @@ export async function composeMessage(
   const { reason, activity, name } = trigger;
   const agent = await findAgentTitle(activity.agent);
   // A notification passes through other people's servers, even if the history is stored at `full`.
-  const hide = (text: string): string => redaction.hideSecrets(text, activity.session);
+  const from = { session: activity.session, sender: trigger.sender };
+  const hide = (text: string): string => redaction.hideSecrets(text, from);
   const session = shortenName(hide(name ?? toOverview(activity, Date.now()).name));
   const {
     titleEnd,

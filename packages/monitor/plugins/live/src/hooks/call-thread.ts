@@ -1,13 +1,7 @@
 // Entry of the thread that reads large calls. An agent waits while the thread starts, so this file
 // imports little. The thread only turns calls into records. The main thread creates the Events and
 // gives them their positions.
-import {
-  type AdapterOptions,
-  commonSpec,
-  defineAdapter,
-  parsePayload,
-  secretsKey,
-} from '@aepkit/adapter-kit';
+import { type AdapterOptions, commonSpec, defineAdapter, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/hook-client/protocol';
 import { SessionSecrets } from '@aepkit/redaction';
@@ -23,12 +17,13 @@ serveTasks<CallTasks>(() => ({ read: (call, known) => inOrder(() => read(call, k
 
 async function read(call: LargeCall | LargeRecord, known: Secrets): ReturnType<CallTasks['read']> {
   const secrets = new SessionSecrets();
-  secrets.addAll(known);
+  const { stranger } = call.options;
+  secrets.addAll(known, stranger);
   // A record has no host, so any name works here.
   const options = { host: 'localhost', ...captureOptions(call.settings), secrets };
   const read = await ('json' in call ? readRecord(call, options) : readLargeCall(call, options));
-  const key = secretsKey(read?.record.session ?? '', call.options.stranger);
-  return { read, found: [[key, secrets.of(key).values()]] };
+  const session = read?.record.session ?? '';
+  return { read, found: [[session, secrets.of(session, stranger).values()]] };
 }
 
 async function readRecord(call: LargeRecord, options: AdapterOptions): Promise<ReadCall> {

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-import { senderOf } from '@aepkit/access';
+import { senderOf, toStranger } from '@aepkit/access';
 import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import {
@@ -106,7 +106,7 @@ export class HookServer {
     this.#deps = deps;
     this.values = values;
     this.#largeCalls = new LargeCalls(deps.secrets);
-    this.#adapterOptions = loadAdapterOptions(values, deps.secrets);
+    this.#adapterOptions = loadAdapterOptions(values, deps);
     this.redaction = redactorOptions(values);
     this.#createAdapters();
     this.#lastCalls = new LastCalls(history);
@@ -326,7 +326,7 @@ export class HookServer {
    * force.
    */
   async reload(values: HookValues): Promise<void> {
-    const options = loadAdapterOptions(values, this.#deps.secrets);
+    const options = loadAdapterOptions(values, this.#deps);
     const redaction = redactorOptions(values);
     await this.#informCommands(values);
     this.values = values;
@@ -388,6 +388,10 @@ function findConnection(c: Context): object {
   return (c.env as { readonly incoming: IncomingMessage }).incoming.socket;
 }
 
-function loadAdapterOptions(values: HookValues, secrets: SessionSecrets): AdapterOptions {
-  return { host: hostname() || 'localhost', ...loadCapture(values), secrets };
+function loadAdapterOptions(
+  values: HookValues,
+  { secrets, history }: HookServerDeps,
+): AdapterOptions {
+  const findStranger = (session: string) => toStranger(history.findSender?.(session));
+  return { host: hostname() || 'localhost', ...loadCapture(values), secrets, findStranger };
 }

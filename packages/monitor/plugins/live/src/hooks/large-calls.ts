@@ -1,4 +1,4 @@
-import { emitsAs, OWNER, type Principal } from '@aepkit/access';
+import { emitsAs, type Principal, toStranger } from '@aepkit/access';
 import {
   AdapterError,
   type HookAdapter,
@@ -44,7 +44,7 @@ export type Secrets = ReturnType<SessionSecrets['entries']>;
 export interface CallTasks {
   /**
    * `read` is undefined if a program without an adapter has called. Only reading a call shows its
-   * session, so the thread gets the secrets of all, and returns those of that one.
+   * session, so the thread gets all secrets of its sender, and returns those of that session.
    */
   read(
     call: LargeCall | LargeRecord,
@@ -54,7 +54,7 @@ export interface CallTasks {
 
 /** Returns `ReadOptions.stranger` for a caller. */
 export function strangerOf(caller: Principal): string | undefined {
-  return emitsAs(caller) === OWNER ? undefined : emitsAs(caller);
+  return toStranger(emitsAs(caller));
 }
 
 /** How {@link LargeCalls.readStep} reads a step. */
@@ -96,8 +96,9 @@ export class LargeCalls {
   ): Promise<ReadCall | undefined> {
     const thread = caller.isHook === true ? this.#ofOwner : this.#ofOthers;
     try {
-      const { read, found } = await thread.call('read', call, this.#secrets.entries());
-      this.#secrets.addAll(found);
+      const { stranger } = call.options;
+      const { read, found } = await thread.call('read', call, this.#secrets.entries(stranger));
+      this.#secrets.addAll(found, stranger);
       return read;
     } catch (error) {
       if (ownString(error, 'name') !== 'AdapterError') throw error;

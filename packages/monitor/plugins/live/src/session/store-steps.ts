@@ -54,8 +54,10 @@ export async function storeUnreported(
   const unreported = steps.filter(({ events = [] }) =>
     events.some(({ type = '' }) => UNREPORTED.test(type)),
   );
-  const adapter = unreported.length === 0 ? undefined : deps.createAdapter(agent);
+  const adapter = steps.length === 0 ? undefined : deps.createAdapter(agent);
   if (adapter === undefined) return;
+  await learnSecrets(adapter, session, steps);
+  if (unreported.length === 0) return;
   const summaries = await deps.history.sessions({ session });
   const known = summaries.find((summary) => summary.agent === agent);
   if (known === undefined) return;
@@ -78,6 +80,22 @@ export async function storeUnreported(
   if (fresh.length === 0) return;
   const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, fresh);
   await deps.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
+}
+
+/**
+ * Secrets are only remembered in memory, so those from before a restart, or from a call that went
+ * through the spool, are unknown. The transcript still has them.
+ */
+async function learnSecrets(
+  adapter: HookAdapter,
+  session: string,
+  steps: readonly TranscriptStep[],
+): Promise<void> {
+  const slices = new Slices();
+  for (const { payload, events } of steps) {
+    await slices.next();
+    adapter.learn(session, events ?? payload);
+  }
 }
 
 /** Yields the Events of some steps. Skips a step that is not what a hook could have sent. */

@@ -18,11 +18,11 @@ export function lowerCommand(command: WireEvent, options: AdapterOptions): WireE
   // An answer belongs to its question, so it never shows more than questions do.
   const ceilings = resolveCeilings(options);
   const level = lowerLevel(ceilingOf(ceilings, type), ceilingOf(ceilings, 'attention.answered'));
-  const { redactor, secrets } = options;
+  const { redactor, secrets, findStranger } = options;
   // A command is invalid without its payload (AEP-0004 §5), so `none` counts as `metadata`.
   const lowered = lowerData(type, data, level === 'none' ? 'metadata' : level, {
     agent,
-    redactor: redactor?.remembering?.(secrets?.of(session)) ?? redactor,
+    redactor: redactor?.remembering?.(secrets?.of(session, findStranger?.(session))) ?? redactor,
     maxBytes: MAX_CONTENT_BYTES,
   });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return command;

@@ -7,6 +7,7 @@ import { transcript } from '@aepkit/adapters/claude-code/transcript';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { expect, it } from 'vitest';
 
+import { codex } from './transcript-lines.js';
 import { CODEX, findRecordings, GEMINI, withMachine } from './transcript-support.js';
 
 const RECORDED = findRecordings(adapter.agent);
@@ -78,6 +79,19 @@ it.each([
     rmSync(join(history.path, '../plugin-state/transcripts.json'));
     expect(await runImport()).toMatchObject({ events: 0 });
   }, agent);
+});
+
+it('an imported title loses a secret that the first prompt names', async () => {
+  await withMachine(async ({ runImport, events, past }) => {
+    const thread = codex();
+    const lines = [thread.meta(), ...thread.turn(1, 'Rotate DB_PASSWORD=tiger-42')];
+    const index = { id: thread.id, thread_name: 'Replace tiger-42' };
+    writeFileSync(join(past, '../session_index.jsonl'), `${JSON.stringify(index)}\n`);
+    const file = join(past, `rollout-2026-09-01T10-00-00-${thread.id}.jsonl`);
+    writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    await runImport(false, undefined, 'redacted');
+    expect(JSON.stringify(await events())).toContain('Replace [REDACTED:secret]');
+  }, CODEX);
 });
 
 it('an import gives a session of Codex the name from its index', async () => {
