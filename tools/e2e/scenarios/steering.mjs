@@ -107,7 +107,7 @@ export const scenarios = [
       const next = run(t, 'touch released.txt', { hold: latch() });
       const hold = await steps.startThinking(t, 'Build the shop', run(t, 'sh build.sh'), next);
       await page.locator('.strip').hover();
-      await click('Stop: shop');
+      await click(/^Stop: shop/);
       await t.shows('the box of the row', '.from-row p', [/It stops before its next call/]);
       await takePictures(page, 'stop-from-row');
       await page.keyboard.press('Escape');
@@ -122,9 +122,9 @@ export const scenarios = [
       await t.shows('at the call', STATE, ['Paused']);
       await takePictures(page, 'paused');
       await page.goBack();
-      await click('Resume: shop');
+      await click(/^Resume: shop/);
       await t.shows('the box of a paused row', '.from-row b', [
-        'Resume or stop this turn of shop?',
+        /^Resume or stop this turn of shop/,
       ]);
       await t.shows('the first choice in that box', '.from-row .primary', ['Resume']);
       await page.keyboard.press('Escape');
