@@ -118,6 +118,7 @@ export class HookSession extends SessionState {
   /** Open calls that the main agent has made, as opposed to a subagent. */
   readonly #ownCalls = new WeakSet<OpenCall>();
   readonly #asked = new WeakMap<OpenRequest, RequestFacts>();
+  readonly #startedAt = new WeakMap<OpenCall, number>();
   /** Start of each call that began while nothing asked. The next request empties it. */
   #calledAt = new WeakMap<OpenCall, number>();
   /** The command that has asked for the end of a run. */
@@ -194,6 +195,7 @@ export class HookSession extends SessionState {
   #trackCall({ id, data }: AepEvent, time: number): void {
     const call = this.calls.get(id);
     if (call === undefined) return;
+    this.#startedAt.set(call, time);
     if (this.openRequests.size === 0) this.#calledAt.set(call, time);
     if (data !== undefined && data.subagent === undefined) this.#ownCalls.add(call);
   }
@@ -205,6 +207,11 @@ export class HookSession extends SessionState {
     const call = this.calls.get((isAnswer ? this.openRequests.get(subject)?.call : cause) ?? '');
     const reason = ownString(data?.answer, 'text') ?? data?.reason;
     if (call !== undefined) this.denials.set(call, reason !== undefined);
+  }
+
+  /** Returns when an open call has started, in milliseconds since 1970. */
+  startOf(call: OpenCall): number {
+    return this.#startedAt.get(call) ?? 0;
   }
 
   #trackRequest({ id, data, cause = '' }: AepEvent, askedAt: number): void {

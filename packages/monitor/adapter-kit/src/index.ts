@@ -116,4 +116,12 @@ export { parseAllowRules } from './allow-rules.js';
 export { checkLimits, checkPercent, ownNumber } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
 export { DENY_CALL, END_TURN, MAX_PAUSE_S, STEERING, STOP_REASON } from './steering.js';
-export type { AgentServer, CallServer, PausePoint, PauseVerdict, Steering } from './steering.js';
+export type {
+  AgentServer,
+  CallServer,
+  PromptState,
+  ServerConnection,
+  ServerPrompt,
+  ServerPrompts,
+} from './agent-server.js';
+export type { PausePoint, PauseVerdict, Steering } from './steering.js';

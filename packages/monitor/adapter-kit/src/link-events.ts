@@ -168,6 +168,8 @@ export class Linker {
       this.#answerPermission(event);
     } else if (type === 'attention.answered' || type === 'attention.resolved') {
       this.requests.answerForm(event);
+    } else if (type.endsWith(`.${TOOL_STATUS}`) && event.tool !== undefined) {
+      this.#setStatus(event);
     } else if (type === 'delegation.subagent.stopped') {
       this.#writer.emit(event, {
         run: this.#writer.findRun(event),
@@ -443,6 +445,7 @@ export class Linker {
    */
   #answerPermission(event: RecordedEvent): void {
     const call = this.#writer.findCall(event);
+    if (call !== undefined && this.#isLaterCall(call, event)) return;
     const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.requests.findAbout(event, call);
     if (option === 'deny') {
@@ -481,6 +484,28 @@ export class Linker {
   #abandon(call: OpenCall): void {
     this.#session.abandonedCalls.add(call);
     if (!call.unfinished) this.#markUnfinished(call);
+  }
+
+  /** Ends a call whose outcome a transcript has, but not its id. */
+  #setStatus(event: RecordedEvent): void {
+    const call = this.#writer.findCall(event);
+    const status = ownString(event.data, 'status');
+    if (call === undefined || call.unfinished || status === undefined) return;
+    if (this.#isLaterCall(call, event)) return;
+    const { id, name, callId, run } = call;
+    const data = { tool: defined({ name, call_id: callId }), status };
+    this.#writer.emitInferred(this.#writer.vendorType(TOOL_STATUS), data, {
+      subject: name,
+      run,
+      cause: id,
+    });
+    this.#abandon(call);
+  }
+
+  /** A transcript is read again after a restart. By then, the agent may have repeated a call. */
+  #isLaterCall(call: OpenCall, { tool }: RecordedEvent): boolean {
+    const isGuessed = tool?.call === undefined && call.callId !== undefined;
+    return isGuessed && this.#session.startOf(call) > this.#record.time;
   }
 
   #markAllUnfinished(): void {

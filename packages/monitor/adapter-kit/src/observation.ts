@@ -16,6 +16,10 @@ export interface Observation {
   readonly refusal?: string | undefined;
   /** Commands that run now. Each `value` is the id of a tool call. Undefined: not known. */
   readonly commands?: readonly RunningCommand[] | undefined;
+  /** With `busy`: whether the agent has ended its turn, and only its subagents work. */
+  readonly hasBackgroundWork?: boolean | undefined;
+  /** Whether the agent decides its permission prompts itself, so that they ask nobody. */
+  readonly isReviewed?: boolean | undefined;
   /** Name that the person or the agent has given to the session. */
   readonly name?: string | undefined;
 }
@@ -34,6 +38,10 @@ export interface TranscriptTurn {
   readonly since: number;
   /** Why the agent refused its prompt, if it did. */
   readonly refusal?: string;
+  /** Ids of the subagents that work, if the transcript tells. */
+  readonly subagents?: readonly string[];
+  /** Whether the agent's own review decides the permission prompts of the turn. Default false. */
+  readonly isReviewed?: boolean;
 }
 
 /** Sources that the collector can read for an adapter. No method throws. */

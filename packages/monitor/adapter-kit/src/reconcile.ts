@@ -156,7 +156,7 @@ function isConfirmed(observation: Observation, stopped: Stopped): boolean {
   const { run, proposedEnd, session, now } = stopped;
   // The agent is idle for a moment before it takes a queued prompt, or the notice of a subagent.
   if (state === 'idle' && since >= proposedEnd.time) return hasSettled(observation, now);
-  if (proposedEnd.hasBackgroundWork) return false;
+  if (proposedEnd.hasBackgroundWork || observation.hasBackgroundWork === true) return false;
 
   // From here on, the hook is believed unless a source contradicts it.
   const ageMs = now - proposedEnd.time;

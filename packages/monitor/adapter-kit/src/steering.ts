@@ -2,6 +2,7 @@
 // channels, and `@aepkit/plugin-live` uses them.
 import type { JsonObject } from '@aepkit/envelope';
 
+import type { AgentServer } from './agent-server.js';
 import type { Keystroke, Screen } from './replies.js';
 
 /** Longest time that an agent waits at a pause point, in seconds: 30 minutes. */
@@ -43,19 +44,6 @@ export interface PausePoint {
   /** For an agent that has no output for `stop`: output that denies the call. */
   readonly deny?: JsonObject;
 }
-
-/** A server that speaks JSON-RPC over a WebSocket on a Unix socket. */
-export interface AgentServer {
-  /** Path of the socket, relative to the folder with the settings of the agent. */
-  readonly socket: string;
-  /** Opens the connection, and returns whether this server runs a session. */
-  readonly runs: (call: CallServer, session: string) => Promise<boolean>;
-  /** Ends a turn. It is called after `runs`, on the same connection. */
-  readonly stop: (call: CallServer, session: string, run: string) => Promise<unknown>;
-}
-
-/** Sends a request, and returns its result. Rejects after an error, or if none comes in time. */
-export type CallServer = (method: string, params: JsonObject) => Promise<unknown>;
 
 /** Whether an agent makes the call that waits at a pause point. */
 export type PauseVerdict = 'go' | 'stop';

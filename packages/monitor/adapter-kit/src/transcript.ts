@@ -109,6 +109,8 @@ export interface TranscriptReader {
   subagents?(): SubagentFiles | undefined;
   /** The latest turn, if the agent marks the start and the end of each one. */
   readonly turn?: TranscriptTurn | undefined;
+  /** If the file is that of a subagent: its id, and its own latest turn. */
+  readonly subagentTurn?: (TranscriptTurn & { readonly id: string }) | undefined;
   /** Whether the file has a single turn, after which the session continues in the file before. */
   readonly isDetour?: boolean;
   /** The latest limits and context, if the agent writes them. New figures are a new object. */

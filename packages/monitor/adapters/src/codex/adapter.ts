@@ -14,7 +14,7 @@ import {
   own,
   permissionOutput,
   permissionRequest,
-  questionFields,
+  promptEvent,
   type Replies,
   stopEvent,
   type ToolCall,
@@ -22,6 +22,7 @@ import {
 } from '@aepkit/adapter-kit';
 
 import { permissions } from './permissions.js';
+import { askQuestions, closeQuestions, toPlainPrompt } from './questions.js';
 import { isScript } from './steering.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
@@ -29,19 +30,21 @@ export const AGENT = 'codex';
 
 /** Limits of what aepkit sees of Codex. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
-  recordedVersion: '0.171.0',
+  recordedVersion: '0.177.3',
   partly: {
     turns:
       'A session appears with its first prompt. ' +
       'Codex keeps it open for about a minute after /new, and with its shared server after /quit. ' +
       'After /fork, it stays open until you quit.',
     outcomes: 'Only the transcript shows that a command has failed.',
-    answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
+    answers:
+      'Commands and edits can be answered in aepkit while Codex uses its shared server, as it does by default. ' +
+      'For other prompts, or without that server, install the hooks with --hold.',
   },
   missing: {},
   signals: {
     transcript:
-      'tokens, errors, the model, the real end of a turn, turns for a goal, commands that you run with !',
+      'tokens, errors, the model, the real end of a turn, turns for a goal, automatic review, commands that you run with !',
     commands: 'that you have allowed or denied a command in the terminal',
   },
 };
@@ -164,18 +167,16 @@ export const adapter: AdapterDefinition = defineAdapter({
         cwd: call.text('cwd'),
       },
     }),
-    ...commonHooks(
-      AGENT,
-      'SessionEnd',
-      'UserPromptSubmit',
-      'SubagentStart',
-      'SubagentStop',
-      'PostCompact',
-    ),
+    ...commonHooks(AGENT, 'SessionEnd'),
+    UserPromptSubmit: (call) => {
+      const prompt = call.text('prompt');
+      return [...closeQuestions(prompt), promptEvent(toPlainPrompt(prompt))];
+    },
+    ...commonHooks(AGENT, 'SubagentStart', 'SubagentStop', 'PostCompact'),
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
     Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PreToolUse: (call) => [{ type: 'tool.requested', tool: readTool(call) }, ...ask(call)],
+    PreToolUse: (call) => [{ type: 'tool.requested', tool: readTool(call) }, ...askQuestions(call)],
     PostToolUse: (call) => ({
       type: 'tool.completed',
       tool: readTool(call),
@@ -207,23 +208,15 @@ function subagent(call: HookCall): string | undefined {
     : call.identifier('agent_id');
 }
 
+/** Hooks join a namespace of Codex's own tools and a name: `collaborationspawn_agent`. */
+const NAMESPACE = /^(?:collaboration|clock)(?=[a-z])/;
+
 /** Returns the tool of a call. A patch loses the blanks around it, as in its permission prompt. */
 function readTool(call: HookCall): ToolCall {
-  const tool = commonTool(call);
+  const reported = commonTool(call);
+  const tool = { ...reported, name: reported.name.replace(NAMESPACE, '') };
   const patch = tool.name === 'apply_patch' ? firstString(tool.input, 'command') : undefined;
   return patch === undefined ? tool : { ...tool, input: { command: patch.trim() } };
-}
-
-/** No hook reports the questions of this tool. The terminal shows them until the call ends. */
-const QUESTION_TOOL = 'request_user_input';
-
-/** Returns the request for the questions of a call, if it has any. */
-function ask(call: HookCall): readonly HookEvent[] {
-  const tool = commonTool(call);
-  const fields = tool.name === QUESTION_TOOL ? questionFields(call.object('tool_input')) : [];
-  if (fields.length === 0) return [];
-  const prompt = fields.map((field) => firstString(field, 'label')).join('\n');
-  return [{ type: 'attention.requested', tool, data: { kind: 'form', prompt, fields } }];
 }
 
 /** How to show the inputs of the agent's tools. */

@@ -10,7 +10,14 @@ export const observe: Observe = (sources) => {
   const { turn } = sources;
   const seen = { name: readName(sources), commands: sources.findCommands('CODEX_TOOL_CALL_ID') };
   if (turn === undefined) return { ...UNKNOWN, ...seen };
-  return { state: turn.isOpen ? 'busy' : 'idle', since: turn.since, ...seen };
+  const { isOpen, since, isReviewed, subagents = [] } = turn;
+  if (isOpen) return { state: 'busy', since, isReviewed, ...seen };
+  // After a crash, the transcript never says that a subagent has ended. But its lock is gone.
+  const isLoaded = (id: string): boolean =>
+    /^[\w-]+$/.test(id) && sources.readFile(`thread-writer-locks/${id}.lock`) !== undefined;
+  if (!subagents.some(isLoaded)) return { state: 'idle', since, ...seen };
+  // The end of the turn has answered no request of a subagent, so it must not count as a change.
+  return { state: 'busy', since: 0, hasBackgroundWork: true, isReviewed, ...seen };
 };
 
 /** Codex adds a line to its index each time that a session gets a name. */

@@ -1,21 +1,13 @@
-import { DENY_CALL, own, type Steering } from '@aepkit/adapter-kit';
-import { elementsOf } from '@aepkit/utils';
+import { DENY_CALL, type Steering } from '@aepkit/adapter-kit';
+
+import { server } from './server.js';
 
 /** How Codex can be stopped and paused. Read by the collector. */
 export const steering: Steering = {
   // No output of a hook ends a turn.
   pausePoints: { PreToolUse: { pauses: true, deny: DENY_CALL } },
   stopKeys: () => ['Escape'],
-  // By default, turns run in this shared server, and not in the terminal.
-  server: {
-    socket: 'app-server-control/app-server-control.sock',
-    async runs(call, session) {
-      await call('initialize', { clientInfo: { name: 'aepkit', version: '1' } });
-      const threads = await call('thread/loaded/list', {});
-      return elementsOf(own(threads, 'data')).includes(session);
-    },
-    stop: (call, threadId, turnId) => call('turn/interrupt', { threadId, turnId }),
-  },
+  server,
 };
 
 /** The flags that can come before a subcommand, and whose value is the next word. */

@@ -2,15 +2,18 @@
 import {
   type HookEvent,
   own,
+  ownCount,
   ownString,
   permissionAnswer,
   type StepParts,
+  type ToolCall,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
+import { parseItem } from './transcript-items.js';
 import {
   type CallOutcome,
   isRejection,
@@ -18,9 +21,12 @@ import {
   parseStatus,
   type ToolUse,
 } from './transcript-line.js';
+import { Scripts, type UnrecordedCall } from './transcript-scripts.js';
 
 /** Maximum number of calls without a result that are remembered. */
 const MAX_OPEN = 1000;
+/** Start of the id of each call that a script makes. Hooks have the same id. */
+const INNER_CALL = 'exec-';
 
 /** The thread that makes the calls. */
 export interface Caller {
@@ -31,8 +37,21 @@ export interface Caller {
   step(hook: string, parts: StepParts): TranscriptStep;
 }
 
+/** A call, and its name among the steps of its turn. */
+interface Call {
+  readonly key: string;
+  readonly tool: ToolCall;
+}
+
+interface Result {
+  readonly status: string;
+  readonly output: JsonValue;
+  readonly ms?: number | undefined;
+}
+
 /** The tool calls of one thread. */
 export class ToolCalls {
+  readonly scripts: Scripts = new Scripts();
   readonly #caller: Caller;
   readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
   /** Ids of the commands whose result has left open how they end. */
@@ -42,87 +61,122 @@ export class ToolCalls {
     this.#caller = caller;
   }
 
+  /** Returns the tool of an open call. */
+  findTool(id: string): string | undefined {
+    return this.#open.get(id)?.name;
+  }
+
   /** Reports the start of a call. */
-  start(id: string, call: ToolUse, time: number): TranscriptStep {
-    this.#open.set(id, call);
-    // The mapping of the hook can open a request, but nobody can answer a past question.
-    const event: HookEvent = { type: 'tool.requested', tool: { ...call, call: id } };
-    const members = this.#describe(id, call);
-    return this.#caller.step('PreToolUse', { id: `call ${this.#name(id)}`, time, members, event });
+  start(id: string, use: ToolUse, time: number): readonly TranscriptStep[] {
+    if (this.scripts.take(id, use, time)) return [];
+    this.#open.set(id, use);
+    return [this.#reportStart(withId(id, use), time)];
   }
 
   /** Reports a search of the web. The model runs it itself, so it has one line, and no id. */
   search(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'id') ?? `search-${time}`;
     const start = this.start(id, { name: 'web_search', input: own(item, 'action') ?? null }, time);
-    this.noteOutcome(id, item, time);
-    return [start, ...this.end(id, null, time)];
+    this.#noteOutcome(id, parseOutcome(item), time);
+    return [...start, ...this.end(id, null, time)];
+  }
+
+  /** Reads the event that has the item of a call. */
+  readItem(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const item = own(event, 'item');
+    const id = ownString(item, 'id') ?? '';
+    const outcome = parseOutcome(item);
+    const inner = id.startsWith(INNER_CALL) ? parseItem(item) : undefined;
+    if (inner === undefined) return this.#noteOutcome(id, outcome, time);
+
+    const { status = 'unknown', ms } = outcome;
+    const isAwaited = this.scripts.noteItem(inner.call, status);
+    const call = withId(id, inner.call);
+    const stated = ownCount(event, 'started_at_ms');
+    const startedAt = stated > 0 ? Math.min(time, stated) : time - (ms ?? 0);
+    return [
+      this.#reportStart(call, Math.max(0, startedAt)),
+      ...this.#reportEnd(call, { status, ms, output: inner.output }, time),
+      // No hook reports the end of a command that has outlasted its script, or Esc.
+      ...(status === 'success' && !isAwaited ? [this.#reportStatus(call, status, time)] : []),
+    ];
+  }
+
+  /** Reports the result of an open call, or what the end of a script shows. */
+  end(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    if (output === undefined) return [];
+    const use = this.#open.get(id);
+    if (use === undefined) {
+      return this.scripts.end(id, output).flatMap((call) => this.#reportUnrecorded(call, time));
+    }
+    this.#open.delete(id);
+    const status = isRejection(output) ? 'declined' : (use.ended?.status ?? parseStatus(output));
+    if (status === 'unknown' && use.name === 'Bash') this.#unclear.set(id, true);
+    return this.#reportEnd(withId(id, use), { status, output, ms: use.ended?.ms }, time);
   }
 
   /**
    * Notes how a call has ended, from an item that comes before its result. A command that runs on
    * in the background or after Esc has its result first. Then this reports its status.
    */
-  noteOutcome(id: string, item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const outcome = parseOutcome(item);
-    const call = this.#open.get(id);
-    if (call !== undefined) call.ended = outcome;
+  #noteOutcome(id: string, outcome: CallOutcome, time: number): readonly TranscriptStep[] {
+    const use = this.#open.get(id);
+    if (use !== undefined) use.ended = outcome;
 
     const { status } = outcome;
     if (this.#unclear.get(id) !== true || (status !== 'success' && status !== 'error')) return [];
     this.#unclear.delete(id);
-    return [this.#reportStatus({ id, name: 'Bash', status }, time)];
+    return [this.#reportStatus(withId(id, { name: 'Bash', input: null }), status, time)];
   }
 
-  /** Reports the result of an open call. */
-  end(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const call = this.#open.get(id);
-    if (call === undefined || output === undefined) return [];
-    this.#open.delete(id);
-    const status = call.ended?.status ?? parseStatus(output);
-    const { name, input } = call;
-    const runAndCall = this.#name(id);
-    if (isRejection(output)) {
-      const event = permissionAnswer({ name, input, call: id }, 'deny');
+  #reportUnrecorded(unrecorded: UnrecordedCall, time: number): readonly TranscriptStep[] {
+    const { key, name, input, startedAt } = unrecorded;
+    const call = { key, tool: { name, input } };
+    return [this.#reportStart(call, startedAt), ...this.#reportEnd(call, unrecorded, time)];
+  }
+
+  #reportStart({ key, tool }: Call, time: number): TranscriptStep {
+    // The mapping of the hook can open a request, but nobody can answer a past question.
+    const event: HookEvent = { type: 'tool.requested', tool };
+    const members = this.#describe(tool);
+    return this.#caller.step('PreToolUse', { id: `call ${this.#name(key)}`, time, members, event });
+  }
+
+  #reportEnd(call: Call, { status, output, ms }: Result, time: number): readonly TranscriptStep[] {
+    const { tool } = call;
+    const runAndCall = this.#name(call.key);
+    if (status === 'declined') {
+      const event = permissionAnswer(tool, 'deny');
       return [this.#caller.step('PermissionReply', { id: `denial ${runAndCall}`, time, event })];
     }
-    // A denied call has no result. `Stop` ends it, as with hooks.
-    if (status === 'declined') return [];
 
     const result = this.#caller.step('PostToolUse', {
       id: `result ${runAndCall}`,
       time,
-      members: { ...this.#describe(id, call), tool_response: output },
-      event: {
-        type: 'tool.completed',
-        tool: { name, input, call: id },
-        data: { result: output, status, duration_ms: call.ended?.ms },
-      },
+      members: { ...this.#describe(tool), tool_response: output },
+      event: { type: 'tool.completed', tool, data: { result: output, status, duration_ms: ms } },
     });
-    if (status === 'unknown' && name === 'Bash') this.#unclear.set(id, true);
-    if (status !== 'error') return [result];
-
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own.
-    return [result, this.#reportStatus({ id, name, status }, time)];
+    return status === 'error' ? [result, this.#reportStatus(call, status, time)] : [result];
   }
 
-  #reportStatus(
-    { id, name, status }: Readonly<Record<'id' | 'name' | 'status', string>>,
-    time: number,
-  ): TranscriptStep {
-    const event: HookEvent = {
-      type: `x.${AGENT}.tool.status`,
-      subject: name,
-      data: { tool: { name, call_id: id }, status },
-    };
-    return this.#caller.step('Status', { id: `status ${this.#name(id)}`, time, event });
+  #reportStatus({ key, tool }: Call, status: string, time: number): TranscriptStep {
+    const { name, call } = tool;
+    const type = `x.${AGENT}.tool.status` as const;
+    const id = `status ${this.#name(key)}`;
+    // Without an id, only the adapter that has the open calls of the hooks can find the call.
+    if (call === undefined) {
+      return this.#caller.step('CallStatus', { id, time, event: { type, tool, data: { status } } });
+    }
+    const data = { tool: { name, call_id: call }, status };
+    return this.#caller.step('Status', { id, time, event: { type, subject: name, data } });
   }
 
   /** Returns the members that both hooks of a tool call have. */
-  #describe(id: string, { name, input }: ToolUse): object {
+  #describe({ call, name, input }: ToolCall): object {
     return {
-      tool_use_id: id,
+      tool_use_id: call,
       agent_id: this.#caller.subagent,
       root_turn_id: this.#caller.run,
       tool_name: name,
@@ -130,7 +184,11 @@ export class ToolCalls {
     };
   }
 
-  #name(id: string): string {
-    return `${String(this.#caller.run)} ${id}`;
+  #name(key: string): string {
+    return `${String(this.#caller.run)} ${key}`;
   }
+}
+
+function withId(id: string, { name, input }: ToolUse): Call {
+  return { key: id, tool: { name, input, call: id } };
 }

@@ -35,14 +35,20 @@ export function parseToolUse(item: JsonValue | undefined): ToolUse | undefined {
   }
   const input =
     type === 'function_call' ? parseIfJson(own(item, 'arguments')) : (own(item, 'input') ?? null);
+  return toToolUse(withServer(name, ownString(item, 'namespace')), input);
+}
+
+/** Returns a call of the model with the name and input that hooks report. */
+export function toToolUse(name: string, input: JsonValue): ToolUse {
   if (SHELLS.has(name)) {
     return {
       name: 'Bash',
       input: { command: unwrapCommand(own(input, 'cmd') ?? own(input, 'command')) },
     };
   }
-  if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
-  return { name: withServer(name, ownString(item, 'namespace')), input };
+  if (name !== 'apply_patch') return { name, input };
+  const patch = own(input, 'input') ?? input;
+  return { name, input: { command: typeof patch === 'string' ? patch.trim() : patch } };
 }
 
 /**
@@ -63,7 +69,7 @@ export function parseReasoning(item: JsonValue | undefined): string {
 }
 
 /** Hooks report the command without the shell that runs it: `ls` for `["bash", "-lc", "ls"]`. */
-function unwrapCommand(command: JsonValue | undefined): string {
+export function unwrapCommand(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
   const words = command.filter((word) => typeof word === 'string');
   const [program = '', flag = '', script = ''] = words;
@@ -108,11 +114,13 @@ export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' 
   return Number(code) === 0 ? 'success' : 'error';
 }
 
-/** Returns whether Codex has answered a call with its refusal to start the command. */
+/** How Codex tells the model that a person, a hook or its own review has refused a call. */
+const REJECTION =
+  /^(?:\w+ failed: CreateProcess \{ message: "Rejected\(|(?:Command|Tool call) blocked by PreToolUse hook)/;
+
+/** Returns whether an output is the refusal to run a call. */
 export function isRejection(output: JsonValue): boolean {
-  return (
-    typeof output === 'string' && /^\w+ failed: CreateProcess \{ message: "Rejected\(/.test(output)
-  );
+  return typeof output === 'string' && REJECTION.test(output);
 }
 
 /** Arguments and some outputs are JSON in a string. Any other string stays as it is. */

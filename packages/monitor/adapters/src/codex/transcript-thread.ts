@@ -25,7 +25,9 @@ import { BoundedMap } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 import { parseGauges } from './gauges.js';
+import { toPlainPrompt } from './questions.js';
 import { type Caller, ToolCalls } from './transcript-calls.js';
+import { toFileChange } from './transcript-items.js';
 import type { Line } from './transcript-legacy.js';
 import { parseReasoning, parseToolUse } from './transcript-line.js';
 import { TokenCounter } from './transcript-tokens.js';
@@ -48,6 +50,7 @@ const IGNORED = new Set([
   'ghost_snapshot',
   'turn_ended',
   'inter_agent_communication',
+  'inter_agent_communication_metadata',
 ]);
 
 /** Description of a thread, from its first line. */
@@ -59,6 +62,10 @@ export interface ThreadHeader {
   readonly time: number;
   readonly cwd?: string | undefined;
   readonly branch?: string | undefined;
+  /** Whether Codex writes an item for each command. */
+  readonly hasItems: boolean;
+  /** Whether the thread is Codex's automatic review, of which only the tokens count. */
+  readonly isReviewer: boolean;
 }
 
 /** Reads the turns and messages of one thread. */
@@ -67,12 +74,18 @@ export class Thread implements Caller {
   /** Ids of the subagents that it has started. */
   readonly subagents: BoundedMap<true> = new BoundedMap<true>(MAX_SUBAGENTS);
   run: string | undefined;
-  turn: TranscriptTurn | undefined;
   gauges: Gauges | undefined;
   readonly #header: ThreadHeader;
   readonly #session: string;
   readonly #calls = new ToolCalls(this);
   readonly #tokens: TokenCounter;
+  /** The subagents that work now. Only the tools of the namespace `collaboration` tell. */
+  readonly #working = new BoundedMap<true>(MAX_SUBAGENTS);
+  #turn: TranscriptTurn | undefined;
+  /** Whether the automatic review decides the permission prompts of the turn. */
+  #isReviewed = false;
+  /** The end of the turn, while it waits for subagents. */
+  #heldEnd: readonly TranscriptStep[] = [];
   #cwd: string | undefined;
   /** The latest name. If it comes before the first prompt, it waits for that. */
   #title: TranscriptStep | undefined;
@@ -96,6 +109,12 @@ export class Thread implements Caller {
     this.subagent = header.subagent;
     this.#cwd = header.cwd;
     this.#tokens = new TokenCounter(header.subagent ?? header.session);
+    this.#calls.scripts.hasCommandItems = header.hasItems;
+  }
+
+  get turn(): TranscriptTurn | undefined {
+    const subagents = [...this.#working.keys()];
+    return this.#turn && { ...this.#turn, subagents, isReviewed: this.#isReviewed };
   }
 
   /** Returns undefined for a line of an unknown form. */
@@ -105,6 +124,7 @@ export class Thread implements Caller {
         return this.#readEvent(payload, time);
       case 'turn_context':
         this.#cwd ??= ownString(payload, 'cwd');
+        this.#isReviewed = hasAutomaticReview(payload);
         return this.#changeModel(ownString(payload, 'model'), time);
       case 'response_item':
         return [
@@ -131,6 +151,7 @@ export class Thread implements Caller {
    * the next prompt cancels it.
    */
   end(): readonly TranscriptStep[] {
+    if (this.#heldEnd.length > 0) return this.#releaseEnd();
     return this.#lastMessage === undefined
       ? []
       : this.#endTurn(this.#lastMessage.time, 'Stop', createTurnEnd(this.#lastMessage.text));
@@ -139,7 +160,9 @@ export class Thread implements Caller {
   /** Forgets a copied line. Only its totals and settings matter: this thread adds to them. */
   forgetCopy(): void {
     this.gauges = undefined;
-    this.turn = undefined;
+    this.#turn = undefined;
+    this.#heldEnd = [];
+    for (const id of [...this.#working.keys()]) this.#working.delete(id);
     this.run = undefined;
     this.#isTurnOpen = false;
     this.#isNamed = false;
@@ -158,13 +181,15 @@ export class Thread implements Caller {
       case 'thread_settings_applied': {
         const settings = own(event, 'thread_settings');
         this.#tokens.readTier(settings);
+        // A change may apply only to the next turn. In doubt, a person is asked.
+        this.#isReviewed &&= hasAutomaticReview(settings);
         return this.#changeModel(ownString(settings, 'model'), time);
       }
       case 'thread_name_updated':
         return this.#rename(ownString(event, 'thread_name'), time);
       case 'task_started':
       case 'turn_started':
-        this.turn = { isOpen: true, since: time };
+        this.#turn = { isOpen: true, since: time };
         return this.#startTurn(event);
       case 'thread_goal_updated':
         this.#goal = ownString(own(event, 'goal'), 'objective');
@@ -174,16 +199,18 @@ export class Thread implements Caller {
       case 'agent_message':
         return this.#rememberMessage(ownString(event, 'message'), time);
       case 'item_completed':
-        return this.#itemCompleted(own(event, 'item'), time);
+        return this.#itemCompleted(event, time);
+      case 'patch_apply_end':
+        return this.#calls.readItem({ item: toFileChange(event) }, time);
       case 'token_count':
         this.gauges = parseGauges(event, time);
         return this.#reportTokens(this.#tokens.readTotals(own(event, 'info'), time));
       case 'turn_aborted':
-        this.turn = { isOpen: false, since: time };
+        this.#turn = { isOpen: false, since: time };
         return [...this.#reportLastMessage(), ...this.#endTurn(time, 'Interrupt')];
       case 'task_complete':
       case 'turn_complete':
-        this.turn = { isOpen: false, since: time };
+        this.#turn = { isOpen: false, since: time };
         return this.#finishTurn(event, time);
       default:
         return [];
@@ -224,25 +251,27 @@ export class Thread implements Caller {
     if (call === undefined) {
       return this.#calls.end(id, own(item, 'output') ?? own(item, 'tools'), time);
     }
-    return [...this.#prepareCall(time), this.#calls.start(id, call, time)];
+    return [...this.#prepareCall(time), ...this.#calls.start(id, call, time)];
   }
 
   /** Codex can start a turn without a prompt, for example to work on a goal. */
   #prepareCall(time: number): readonly TranscriptStep[] {
     const said = this.#reportLastMessage();
     const needsTurn = this.#lacksPrompt || this.#prompts === 0;
-    return needsTurn ? [...this.#readPrompt(undefined, this.turn?.since ?? time), ...said] : said;
+    return needsTurn ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...said] : said;
   }
 
-  #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #itemCompleted(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const item = own(event, 'item');
     const type = ownString(item, 'type');
     const text = objects(own(item, 'content'))
       .map((part) => ownString(part, 'text') ?? '')
       .join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
+    if (type === 'SubAgentActivity') return this.#followSubagent(item, time);
     if (type === 'AgentMessage') {
       const steps = this.#rememberMessage(text, time);
-      const isAnswer = ownString(item, 'phase') !== 'commentary';
+      const isAnswer = own(item, 'phase') !== 'commentary' && own(item, 'delivery') !== 'async';
       return isAnswer ? steps : [...steps, ...this.#reportLastMessage()];
     }
     if (type === 'Plan') {
@@ -251,7 +280,28 @@ export class Thread implements Caller {
     for (const subagent of [own(item, 'receiver_thread_ids')].flat()) {
       if (typeof subagent === 'string') this.subagents.set(subagent, true);
     }
-    return this.#calls.noteOutcome(ownString(item, 'id') ?? '', item, time);
+    return this.#calls.readItem(event, time);
+  }
+
+  /** A subagent can outlast the turn that has started it. That turn then ends with it. */
+  #followSubagent(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const id = ownString(item, 'agent_thread_id');
+    if (id === undefined) return [];
+    this.subagents.set(id, true);
+    const kind = ownString(item, 'kind');
+    const tool = this.#calls.findTool(ownString(item, 'id') ?? '');
+    if (kind === 'started' || tool === 'followup_task') this.#working.set(id, true);
+    else if (kind !== 'interacted') this.#working.delete(id);
+
+    if (this.#working.size > 0 || this.#turn?.isOpen !== false) return [];
+    this.#turn = { isOpen: false, since: time };
+    return this.#releaseEnd().map((step) => ({ ...step, time }));
+  }
+
+  #releaseEnd(): readonly TranscriptStep[] {
+    const steps = this.#heldEnd;
+    this.#heldEnd = [];
+    return steps;
   }
 
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
@@ -281,10 +331,11 @@ export class Thread implements Caller {
 
   /** @param event start of the turn, if no hook reports it */
   #readPrompt(
-    prompt: string | undefined,
+    text: string | undefined,
     time: number,
     event?: HookEvent,
   ): readonly TranscriptStep[] {
+    const prompt = toPlainPrompt(text);
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
     if (this.subagent !== undefined) return [];
     if (this.#isTurnOpen && this.#isNamed) {
@@ -346,6 +397,7 @@ export class Thread implements Caller {
   /** Of a subagent, only the report counts. */
   #reportMessage(message: Omit<AgentMessage, 'id'>, time: number): readonly TranscriptStep[] {
     if (!hasText(message) || message.subagent !== this.subagent) return [];
+    if (this.#header.isReviewer) return [];
     const run = [this.run, this.subagent].filter(Boolean).join('.');
     const count = run === this.#messages.run ? this.#messages.count + 1 : 1;
     this.#messages = { run, count };
@@ -364,6 +416,10 @@ export class Thread implements Caller {
     // A failed turn has no answer, so its last text is a message.
     const said = message === undefined ? [] : this.#reportLastMessage();
     const steps = this.#endTurn(time, 'Stop', createTurnEnd(summary, message));
+    if (message === undefined && this.#working.size > 0) {
+      this.#heldEnd = steps;
+      return [];
+    }
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
     return [
@@ -384,6 +440,15 @@ export class Thread implements Caller {
     this.#isTurnOpen = false;
     return [this.step(hook, { id: `end ${String(this.run)}`, time, event })];
   }
+}
+
+/** With other policies, Codex asks a person in spite of the setting. */
+function hasAutomaticReview(settings: JsonValue | undefined): boolean {
+  const policy = own(settings, 'approval_policy');
+  const isReviewable = policy === 'on-request' || own(policy, 'granular') !== undefined;
+  // `guardian_subagent` is the former name.
+  const reviewer = ownString(settings, 'approvals_reviewer') ?? '';
+  return isReviewable && ['auto_review', 'guardian_subagent'].includes(reviewer);
 }
 
 /**

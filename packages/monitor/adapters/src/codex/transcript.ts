@@ -36,8 +36,8 @@ export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
   // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
-  // No hook reports that a call was denied either, or that a turn for a goal starts.
-  missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'UnannouncedPrompt'],
+  // No hook reports that a call was denied or could not start, or that a turn for a goal starts.
+  missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'CallStatus', 'UnannouncedPrompt'],
   rewoundFiles: (session) => ({ folder: '../../..', ids: [`${session}_`] }),
   createReader: (path = '') => new Reader(THREAD_OF_FILE.exec(path)?.[1]),
 };
@@ -69,6 +69,11 @@ class Reader implements TranscriptReader {
   get turn(): TranscriptTurn | undefined {
     const thread = this.#open?.thread;
     return thread?.subagent === undefined ? thread?.turn : undefined;
+  }
+
+  get subagentTurn(): TranscriptReader['subagentTurn'] {
+    const { subagent: id, turn } = this.#open?.thread ?? {};
+    return id === undefined || turn === undefined ? undefined : { ...turn, id };
   }
 
   get gauges(): Gauges | undefined {
@@ -146,6 +151,8 @@ class Reader implements TranscriptReader {
       time,
       cwd: ownString(meta, 'cwd'),
       branch: ownString(own(meta, 'git'), 'branch'),
+      hasItems: hasCommandItems(meta),
+      isReviewer: ownString(own(own(meta, 'source'), 'subagent'), 'other') === 'guardian',
     });
     const copyFinder = new CopyFinder(id, ownCount(meta, 'subagent_history_start_ordinal'));
     const isOneShot = ownString(meta, 'source') === 'exec';
@@ -158,6 +165,12 @@ function parseLine(line: JsonValue | undefined): Line | undefined {
   const time = ownTime(line);
   if (type === undefined || !(time >= 0)) return undefined;
   return { type, payload: own(line, 'payload'), time, ordinal: own(line, 'ordinal') };
+}
+
+/** `codex migrate-rollouts` changes the mode of an older file, but can't add what that lacks. */
+function hasCommandItems(meta: JsonValue | undefined): boolean {
+  const isOld = /^0\.14[4-6]\./.test(ownString(meta, 'cli_version') ?? '');
+  return ownString(meta, 'history_mode') === 'paginated' && !isOld;
 }
 
 /** Returns the session of a thread. Up to version 0.139, a subagent names only its parent. */

@@ -211,7 +211,7 @@ it.each([
   expect(
     steps.map(({ payload, events }) => events?.[0]?.data?.summary ?? payload.hook_event_name),
   ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'AddedPrompt', 'It ate.', ...end]);
-  expect(reader.turn).toEqual({ isOpen: false, since: 5 });
+  expect(reader.turn).toMatchObject({ isOpen: false, since: 5 });
 });
 
 /** Returns the steps of a session that has started its first turn, and then has these lines. */

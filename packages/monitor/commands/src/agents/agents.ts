@@ -193,8 +193,12 @@ async function adviseOnUrl(context: MonitorContext, title: string): Promise<void
 }
 
 async function adviseOnHold(context: MonitorContext, agent: string, title: string): Promise<void> {
-  const { adapter } = await loadAgent(agent);
-  if (adapter.questions.PermissionRequest === 'afterwards') {
+  const { adapter, steering } = await loadAgent(agent);
+  if (steering?.server?.prompts !== undefined) {
+    context.say(
+      `${title}'s permission prompts for commands and edits can be answered in aepkit and in its terminal. If you run it without its shared server, that takes: aep agents connect ${agent} --hold 60`,
+    );
+  } else if (adapter.questions.PermissionRequest === 'afterwards') {
     context.say(
       `${title} asks for permission in its terminal. To answer in aepkit first, run: aep agents connect ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
     );

@@ -43,6 +43,7 @@ export interface ApprovalResult {
 
 /** A permission prompt that waits for a decision. */
 export interface PendingApproval {
+  readonly request: AepEvent;
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
   /**
@@ -106,7 +107,7 @@ export class Holds implements SessionPart {
       if (!this.#isWaiting(hold)) return;
       this.#hold({ request, input }, 'detached', Date.now() + RECONNECT_MS, this.#closeAbandoned);
     };
-    return { result: hold.result.promise, abandon };
+    return { request, result: hold.result.promise, abandon };
   }
 
   findPreview(request: string): HeldPreview | undefined {

@@ -29,6 +29,7 @@ import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
 
 import { Approvals } from '../approvals/approvals.js';
+import { ServerPrompts, type ServerPromptsDeps } from '../approvals/server-prompts.js';
 import { Reconciler } from '../session/reconciler.js';
 import { Sessions } from '../session/sessions.js';
 import { lowerCommand } from '../session/stored-commands.js';
@@ -212,6 +213,18 @@ export class HookServer {
     this.#approvalTimes = approvalTimes(values.hold, [...adapters.keys()]);
     const times = this.#approvalTimes;
     this.approvals = new Approvals({ sessions, hookIngest, history, times, instance: id, log });
+    const promptDeps: ServerPromptsDeps = {
+      agents,
+      adapters,
+      approvals: this.approvals,
+      hookIngest,
+      catchUp: (session) => this.#reconciler.catchUp(session),
+      ignored: deps.host.ignored,
+      log,
+    };
+    const serverPrompts = sessions.addPart({
+      create: (session) => new ServerPrompts(session, promptDeps),
+    });
     this.#proofs = createHookProofs(
       () => access.tokenHashes(),
       () => this.values['public-url'],
@@ -226,6 +239,7 @@ export class HookServer {
       spools: this.#spools,
       approvals: this.approvals,
       sessions,
+      serverPrompts,
       largeCalls: this.#largeCalls,
       reconciler: this.#reconciler,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),

@@ -5,7 +5,7 @@ import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
-import { isCapture } from '@aepkit/envelope';
+import { type Capture, isCapture } from '@aepkit/envelope';
 import {
   type CaptureSettings,
   EXPECTS_JSON_HEADER,
@@ -20,6 +20,8 @@ import type { Context } from 'hono';
 
 import type { Approvals, StoredCall } from '../approvals/approvals.js';
 import type { ApprovalResult, PendingApproval } from '../approvals/holds.js';
+import { type Hint, type ServerPrompts, withoutRequest } from '../approvals/server-prompts.js';
+import type { PartDefinition } from '../session/live-session.js';
 import type { Reconciler } from '../session/reconciler.js';
 import type { Sessions } from '../session/sessions.js';
 import type { PausePointId } from '../steering/pause-points.js';
@@ -51,6 +53,7 @@ export interface HookRouteDeps {
   readonly spools: HookSpools;
   readonly approvals: Approvals;
   readonly sessions: Sessions;
+  readonly serverPrompts: PartDefinition<ServerPrompts>;
   readonly largeCalls: LargeCalls;
   readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setPaths'>;
   /** Called for a call that is lost, because it cannot be read. */
@@ -76,6 +79,7 @@ export function hookRoute({
   spools,
   approvals,
   sessions,
+  serverPrompts,
   largeCalls,
   reconciler,
   onUnreadable,
@@ -109,6 +113,10 @@ export function hookRoute({
     return response;
   };
 
+  /** Only the owner's hooks have a server and a transcript on this machine. */
+  const takeOver = async (record: HookRecord, hint: Hint, { isHook }: Principal) =>
+    isHook === true && (await sessions.get(record)?.part(serverPrompts).takeOver(hint)) === true;
+
   const takePayload: TakeBody = async (request, bytes) => {
     const { c, principal } = request;
     const hooksOf = request.adapter.agent;
@@ -124,14 +132,11 @@ export function hookRoute({
     const waitMs = Number(c.req.header(WAIT_HEADER));
     const deadline = mayWait ? findDeadline(adapter, principal, waitMs) : undefined;
 
-    const level = c.req.header('aep-capture');
-    // An unknown level counts as `none`, so that a mistake never shows more.
-    const ceiling = level === undefined || isCapture(level) ? level : 'none';
     const options = {
       idempotencyKey: c.req.header(IDEMPOTENCY_KEY_HEADER),
       hooksOf,
       stranger: strangerOf(principal),
-      ceiling,
+      ceiling: readCeiling(c),
       isWaiting: deadline !== undefined,
       expiresAt: deadline,
     };
@@ -142,10 +147,15 @@ export function hookRoute({
         )
       : readPayload(adapter, payload, options);
     if (read === undefined) return { events: [] };
-    const record = await withProcess(read.record, request);
+    const hint = { hook: read.record.hook, payload, isHeld: deadline !== undefined };
+    const isTakenOver = mayWait && (await takeOver(read.record, hint, principal));
+    const record = await withProcess(
+      isTakenOver ? withoutRequest(read.record) : read.record,
+      request,
+    );
 
     const taken: StoredCall =
-      deadline === undefined
+      deadline === undefined || isTakenOver
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await approvals.take(record, deadline, principal);
     // The paths are read with the rights of the owner, so no other sender may choose them.
@@ -245,6 +255,12 @@ export function hookRoute({
     const { outcome, decision } = await waitForDecision(c, taken.pending);
     return json({ accepted, held: outcome, decision }, 200);
   };
+}
+
+/** An unknown level counts as `none`, so that a mistake never shows more. */
+function readCeiling(c: Context): Capture | undefined {
+  const level = c.req.header('aep-capture');
+  return level === undefined || isCapture(level) ? level : 'none';
 }
 
 function readPlace(record: unknown): PausePointId {

@@ -75,7 +75,17 @@ export class LiveTranscript {
 
   /** The latest turn, if the agent marks turns. */
   get turn(): TranscriptTurn | undefined {
-    return this.#main?.reader.turn;
+    const turn = this.#main?.reader.turn;
+    if (turn?.subagents === undefined || turn.subagents.length === 0) return turn;
+    // If a person interrupts a subagent, only its own file says so.
+    const ended = [...this.#subagents.values()]
+      .flatMap(({ reader }) => reader.subagentTurn ?? [])
+      .filter(({ isOpen }) => !isOpen);
+    return {
+      ...turn,
+      since: turn.isOpen ? turn.since : Math.max(turn.since, ...ended.map(({ since }) => since)),
+      subagents: turn.subagents.filter((id) => !ended.some((each) => each.id === id)),
+    };
   }
 
   /** Returns the latest limits and context, if they are new since the last call. */
@@ -128,8 +138,16 @@ export class LiveTranscript {
     }
     yield* this.#peek(main, showsDialog);
     if (main.reader.isDetour === true && !isWorking) this.#main = this.#previous ?? main;
+    yield* this.#followSubagents(main, isWorking);
+  }
 
-    if (!this.#hasGrown) return;
+  async *#followSubagents(main: Cursor, isWorking: boolean): AsyncGenerator<NewSteps> {
+    // The main file stands still while only subagents work.
+    const working = main.reader.turn?.subagents ?? [];
+    const known = working.length === 0 ? [] : [...this.#subagents.values()];
+    for (const cursor of known) yield* this.#readSubagent(cursor);
+    const isUnread = (id: string) => known.every(({ reader }) => reader.subagentTurn?.id !== id);
+    if (!this.#hasGrown && !(isWorking && working.some(isUnread))) return;
     if (isWorking && performance.now() - this.#searchedAt < SUBAGENTS_MS) return;
     this.#hasGrown = false;
     this.#searchedAt = performance.now();
@@ -143,6 +161,17 @@ export class LiveTranscript {
     if (missedCalls.length > 0 && !this.#mayHoldSteps) yield { steps: [], missedCalls };
   }
 
+  /** The end of a subagent's turn is not that of the session, so only its calls count. */
+  async *#readSubagent(cursor: Cursor): AsyncGenerator<NewSteps> {
+    const file = cursor.findChange();
+    if (file === undefined) return;
+    const isAboutCall = (step: TranscriptStep): boolean => step.events?.[0]?.tool !== undefined;
+    for await (const steps of cursor.readSteps(file)) {
+      const missedCalls = steps.filter((step) => this.#isMissedCall(step) && isAboutCall(step));
+      yield { steps, missedCalls };
+    }
+  }
+
   #isMissedCall({ payload }: TranscriptStep): boolean {
     return this.#format.missedHooks?.some((hook) => hook === payload.hook_event_name) === true;
   }
@@ -151,10 +180,7 @@ export class LiveTranscript {
     // Subagents can have subagents. The loop also visits the cursors that it adds to the map.
     const cursors = new Map([[main.path, main]]);
     for (const cursor of cursors.values()) {
-      const file = cursor === main ? undefined : cursor.findChange();
-      if (file !== undefined) {
-        for await (const steps of cursor.readSteps(file)) yield { steps, missedCalls: [] };
-      }
+      if (cursor !== main) yield* this.#readSubagent(cursor);
 
       const place = cursor.reader.subagents?.();
       if (place === undefined) continue;

@@ -104,14 +104,19 @@ export class Reconciler {
       if (tracker === undefined || tracker.polling !== undefined) return [];
       // Hook calls that wait on disk are older than what is seen now.
       flushed ??= this.#deps.flushSpools();
-      tracker.polling = flushed
-        .then(() => this.#poll(session, tracker))
-        .finally(() => (tracker.polling = undefined));
-      return [tracker.polling];
+      return [this.#startPoll(session, tracker, flushed)];
     });
     if (polls.length === 0) return;
     await Promise.all(polls);
     if (!this.#closing.signal.aborted) await this.#save();
+  }
+
+  /** Resolves when a session has had a poll that began after this call. Never rejects. */
+  async catchUp(session: LiveSession): Promise<void> {
+    const { tracker } = session;
+    if (tracker === undefined) return;
+    await tracker.polling;
+    await (tracker.polling ?? this.#startPoll(session, tracker, Promise.resolve()));
   }
 
   /** Follows the session of a hook call that was stored. */
@@ -215,6 +220,15 @@ export class Reconciler {
 
   #isWorking({ saved: { agent, session } }: Tracker): boolean {
     return this.#deps.adapters.get(agent)?.runStartedAt(session) !== undefined;
+  }
+
+  #startPoll(session: LiveSession, tracker: Tracker, ready: Promise<void>): Promise<void> {
+    tracker.polling = ready
+      .then(() => this.#poll(session, tracker))
+      .finally(() => {
+        tracker.polling = undefined;
+      });
+    return tracker.polling;
   }
 
   async #poll(session: LiveSession, tracker: Tracker): Promise<void> {

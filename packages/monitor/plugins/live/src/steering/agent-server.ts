@@ -1,50 +1,81 @@
 // A client for the server of an agent: JSON-RPC over a WebSocket on a Unix socket.
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { Readable } from 'node:stream';
 
-import type { CallServer } from '@aepkit/adapter-kit';
+import type { CallServer, ServerConnection } from '@aepkit/adapter-kit';
 import { own, tryParseJson } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
-/** Longest life of a connection, in milliseconds. */
-const MAX_CONNECTION_MS = 5000;
-const MAX_MESSAGE_BYTES = 1_048_576;
+/** Timeout for the handshake and for each response, in milliseconds. */
+const TIMEOUT_MS = 5000;
+/** A response can have a whole turn, with the output of its commands. */
+const MAX_MESSAGE_BYTES = 16_777_216;
+/** Maximum number of the server's messages that wait for their reader. */
+const MAX_UNREAD = 10_000;
 
-/** Connects to a server for the time of `use`. Rejects if that fails, or takes too long. */
-export async function withServer<T>(
-  path: string,
-  use: (call: CallServer) => Promise<T>,
-): Promise<T> {
+export interface OpenConnection extends ServerConnection {
+  readonly close: () => void;
+}
+
+/** Connects to a server. Rejects if that fails, or takes too long. */
+export async function connectToServer(path: string): Promise<OpenConnection> {
   const socket = new WebSocket('ws://localhost/', {
     // An address with `ws+unix:` cannot have every path.
     createConnection: () => connect(path),
+    handshakeTimeout: TIMEOUT_MS,
     maxPayload: MAX_MESSAGE_BYTES,
     perMessageDeflate: false,
   });
-  const timer = setTimeout(() => socket.terminate(), MAX_CONNECTION_MS);
-  const responses = new Map<unknown, (message: unknown) => void>();
-  const ended = new Promise<never>((_, reject) => {
-    socket.on('error', reject).on('close', () => reject(new Error('the connection has ended')));
+  const close = (): void => socket.terminate();
+  const waiting = new Map<unknown, PromiseWithResolvers<unknown>>();
+  const messages = new Readable({ objectMode: true, read: () => undefined });
+  const ended = new Error('the connection has ended');
+  // Both report an error again to whoever waits on them.
+  for (const emitter of [socket, messages]) emitter.on('error', () => undefined);
+  socket.on('close', () => {
+    messages.destroy(ended);
+    for (const { reject } of waiting.values()) reject(ended);
   });
   socket.on('message', (data: Buffer) => {
     const message = tryParseJson(data.toString());
     // The requests of the server have ids, too.
-    if (own(message, 'method') === undefined) responses.get(own(message, 'id'))?.(message);
+    if (own(message, 'method') === undefined) waiting.get(own(message, 'id'))?.resolve(message);
+    else if (messages.readableLength < MAX_UNREAD) messages.push(message);
+    else close();
   });
 
+  let calls = 0;
   const call: CallServer = async (method, params) => {
-    const id = responses.size;
-    const response = new Promise((resolve) => responses.set(id, resolve));
+    if (socket.readyState !== WebSocket.OPEN) throw ended;
+    calls += 1;
+    const id = calls;
+    const response = Promise.withResolvers<unknown>();
+    waiting.set(id, response);
+    const timer = setTimeout(close, TIMEOUT_MS);
     socket.send(JSON.stringify({ id, method, params }));
-    const message = await response;
+    const message = await response.promise.finally(() => {
+      clearTimeout(timer);
+      waiting.delete(id);
+    });
     if (own(message, 'error') !== undefined) throw new Error(`the server has rejected ${method}`);
     return own(message, 'result');
   };
 
-  try {
-    return await Promise.race([ended, once(socket, 'open').then(() => use(call))]);
-  } finally {
-    clearTimeout(timer);
-    socket.terminate();
-  }
+  await once(socket, 'open');
+  return {
+    call,
+    respond: (id, result) => socket.send(JSON.stringify({ id, result })),
+    messages,
+    close,
+  };
+}
+
+/** Connects to a server for the time of `use`. */
+export async function withServer<T>(
+  path: string,
+  use: (call: CallServer) => Promise<T>,
+): Promise<T> {
+  const { call, close } = await connectToServer(path);
+  return await use(call).finally(close);
 }

@@ -55,7 +55,7 @@ export class StoredSession {
   readonly #session: string;
   /**
    * Ids of the Events that hooks reported, by {@link toMeaning}. The key `run {name}` shows that
-   * hooks reported any Event of that run.
+   * hooks reported any Event of that run, and `calls {name}` a call with an id.
    */
   readonly #reported = new Map<string, string>();
   /**
@@ -193,6 +193,7 @@ export class StoredSession {
     const meaning = toMeaning(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
     this.#noteFailureWithoutStart(event);
+    this.#noteCallWithId(event);
     if (run === undefined) return;
     // A call without an id counts at its start. It also counts at an end without a cause: the start
     // was missed, or the input changed after the start.
@@ -213,6 +214,10 @@ export class StoredSession {
       // with a ULID.
       if (isIdempotencyKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
+  }
+
+  #noteCallWithId({ id, run = '', data }: AepEvent): void {
+    if (ownString(data?.tool, 'call_id') !== undefined) this.#reported.set(`calls ${run}`, id);
   }
 
   /** Such a failure counts as a call, so a later start would be a second one. */
@@ -280,7 +285,9 @@ export class StoredSession {
    */
   #matchNamelessCall(event: AepEvent, run: string): boolean {
     const calls = this.#namelessCalls.get(run);
-    if (calls === undefined) return false;
+    // The transcript can lack the id that hooks gave to a call, as for some scripts of Codex.
+    const lacksId = ownString(event.data?.tool, 'call_id') === undefined;
+    if (calls === undefined) return lacksId && this.#reported.has(`calls ${run}`);
     if (event.type !== 'tool.requested') return !this.#missedCalls.has(event.cause ?? '');
     const input = toCallSignature(event);
     if (input === undefined || calls.includes(undefined)) return true;

@@ -94,6 +94,24 @@ it('an imported title loses a secret that the first prompt names', async () => {
   }, CODEX);
 });
 
+it('an import adds no calls that hooks have reported, although the transcript lacks their ids', async () => {
+  await withMachine(async ({ hook, runImport, past, events }) => {
+    const text = readFileSync(join(findRecordings('codex'), '../code-mode/0.146.0.jsonl'), 'utf8');
+    const [, session_id] = /"session_id":"(.+?)"/.exec(text) ?? [];
+    const [, turn_id] = /"turn_id":"(.+?)"/.exec(text) ?? [];
+    writeFileSync(join(past, 'rollout-code-mode.jsonl'), text);
+    const call = { tool_name: 'Bash', tool_use_id: 'exec-1', tool_input: { command: 'echo one' } };
+    for (const hook_event_name of ['SessionStart', 'UserPromptSubmit', 'PreToolUse', 'Stop']) {
+      await hook({ session_id, turn_id, hook_event_name, ...call }, Date.parse('2026-10-01'));
+    }
+    await runImport();
+    const calls = (await events()).filter(
+      ({ session, type }) => session === session_id && type === 'tool.requested',
+    );
+    expect(calls.map(({ subject }) => subject)).toEqual(['Bash', 'apply_patch']);
+  }, CODEX);
+});
+
 it('an import gives a session of Codex the name from its index', async () => {
   await withMachine(async ({ runImport, history, past }) => {
     const session = 'c0000000-0000-7000-8000-00000000000c';

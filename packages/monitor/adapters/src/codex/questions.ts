@@ -1,0 +1,69 @@
+// Codex has two tools for questions, and no hook for either. The terminal shows those of
+// `request_user_input` until the call ends. Those of `request_user_input_async` stay while the
+// agent works on, until each gets its answer as a prompt, or the turn ends.
+import {
+  commonTool,
+  firstString,
+  type HookCall,
+  type HookEvent,
+  objects,
+  own,
+  ownString,
+  parseEmbedded,
+  questionFields,
+} from '@aepkit/adapter-kit';
+import { elementsOf } from '@aepkit/utils';
+
+/** Further questions and answers of one call are left out. */
+const MAX_QUESTIONS = 10;
+const REPLY = /^<send_user_message_question_reply>\n(.*)\n<\/send_user_message_question_reply>\s*$/;
+
+/** Returns the requests for the questions of a call, if it has any. */
+export function askQuestions(call: HookCall): readonly HookEvent[] {
+  const tool = commonTool(call);
+  if (tool.name === 'request_user_input_async') {
+    const questions = objects(own(tool.input, 'questions')).slice(0, MAX_QUESTIONS);
+    return questions.map((question, index) => askLater(question, toSubject(tool.call, index)));
+  }
+  const fields =
+    tool.name === 'request_user_input' ? questionFields(call.object('tool_input')) : [];
+  if (fields.length === 0) return [];
+  const prompt = fields.map((field) => firstString(field, 'label')).join('\n');
+  return [{ type: 'attention.requested', tool, data: { kind: 'form', prompt, fields } }];
+}
+
+/** The request is not linked to its call, because that ends at once. */
+function askLater(question: unknown, subject: string): HookEvent {
+  const prompt = ownString(question, 'title') ?? '';
+  const labels = elementsOf(own(question, 'options')).filter((label) => typeof label === 'string');
+  const options = labels.map((label) => ({ label }));
+  const fields = questionFields({ questions: [{ question: prompt, options }] });
+  return { type: 'attention.requested', subject, data: { kind: 'form', prompt, fields } };
+}
+
+/** Returns the Events that close the questions which a prompt answers. */
+export function closeQuestions(prompt: string | undefined): readonly HookEvent[] {
+  return parseReplies(prompt).map((reply) => {
+    const [, call, index] = elementsOf(parseEmbedded(ownString(reply, 'questionItemId') ?? ''));
+    const subject = toSubject(call, index);
+    return { type: 'attention.answered', subject, data: { answer: {}, via: 'oob' } };
+  });
+}
+
+/** Returns a prompt as the terminal shows it. Answers to questions come as JSON. */
+export function toPlainPrompt(prompt: string | undefined): string | undefined {
+  const answers = parseReplies(prompt).map(
+    (reply) => `Re: ${ownString(reply, 'question') ?? ''}\n${ownString(reply, 'answer') ?? ''}`,
+  );
+  return answers.length === 0 ? prompt : answers.join('\n\n').toWellFormed();
+}
+
+function parseReplies(prompt = ''): readonly unknown[] {
+  const json = REPLY.exec(prompt)?.[1];
+  return json === undefined ? [] : objects(parseEmbedded(json)).slice(0, MAX_QUESTIONS);
+}
+
+function toSubject(call: unknown, index: unknown): string {
+  const id = typeof call === 'string' ? call.replace(/\W/g, '').slice(-6) : '';
+  return `question-${id}-${typeof index === 'number' ? index : 0}`;
+}

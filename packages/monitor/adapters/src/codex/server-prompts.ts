@@ -1,0 +1,98 @@
+// Turns a permission prompt of the shared server into the hook call that would ask the same.
+import {
+  type CallServer,
+  objects,
+  own,
+  ownCount,
+  ownString,
+  type ServerPrompt,
+} from '@aepkit/adapter-kit';
+import { defined, elementsOf } from '@aepkit/utils';
+
+import { type FileChange, formatPatch } from './patches.js';
+
+/** Larger prompts are left to their hook call, which is read in a thread. */
+const MAX_CHARS = 131_072;
+
+/** With any of these, Yes means more, or something else, than one run of what the prompt shows. */
+const EXTRAS = ['approvalId', 'networkApprovalContext', 'grantRoot'];
+
+/** A quoted or bare part of a word, or the space between two words. */
+const WORD_PART = /'([^']*)'|"((?:[^"\\]|\\[^])*)"|([^ '"\\]+)| /gy;
+/** The model chooses its shell. Any other program stays in the command, for the person to see. */
+const SYSTEM_SHELL = /^(?:\/usr(?:\/local)?|\/opt\/homebrew)?\/bin\/(?:ba|z|da)?sh$/;
+
+/** Returns undefined for a prompt that we can't show in full, or can't answer with a plain Yes. */
+export async function readPrompt(
+  request: unknown,
+  session: string,
+  call: CallServer,
+): Promise<Omit<ServerPrompt, 'answer'> | undefined> {
+  const params = own(request, 'params');
+  const thread = ownString(params, 'threadId');
+  const item = ownString(params, 'itemId');
+  const time = ownCount(params, 'startedAtMs');
+  if (thread === undefined || item === undefined || time === 0) return undefined;
+  if (!isPlain(params)) return undefined;
+
+  const isPatch = own(request, 'method') === 'item/fileChange/requestApproval';
+  const command = isPatch ? await readPatch(call, thread, item) : readCommand(params);
+  if (command === undefined || command.length > MAX_CHARS) return undefined;
+  const payload = defined({
+    session_id: session,
+    hook_event_name: 'PermissionRequest',
+    agent_id: thread === session ? undefined : thread,
+    turn_id: ownString(params, 'turnId'),
+    cwd: ownString(params, 'cwd'),
+    tool_name: isPatch ? 'apply_patch' : 'Bash',
+    tool_use_id: item,
+    tool_input: defined({ command, description: ownString(params, 'reason') }),
+  });
+  return { id: `${thread} ${item} ${time}`, time, payload };
+}
+
+function isPlain(params: unknown): boolean {
+  const decisions = own(params, 'availableDecisions') ?? ['accept'];
+  return (
+    (own(params, 'kind') ?? 'command') === 'command' &&
+    elementsOf(decisions).includes('accept') &&
+    EXTRAS.every((name) => (own(params, name) ?? null) === null)
+  );
+}
+
+/** The server quotes the words of a command for a shell: `/bin/bash -c 'touch one'`. */
+function readCommand(params: unknown): string | undefined {
+  const line = ownString(params, 'command');
+  if (line === undefined || line.length > MAX_CHARS) return undefined;
+  const words = [''];
+  let length = 0;
+  for (const [part, single, double, bare] of line.matchAll(WORD_PART)) {
+    length += part.length;
+    const text = single ?? double?.replace(/\\([$`"\\])/g, '$1') ?? bare;
+    words.push(text === undefined ? '' : `${words.pop() ?? ''}${text}`);
+  }
+  const [shell = '', flag = '', script, ...more] = words;
+  const isScript = SYSTEM_SHELL.test(shell) && /^-l?c$/.test(flag) && more.length === 0;
+  return isScript && length === line.length ? script : line;
+}
+
+/** The prompt only names its item. Joining the thread again returns the turn that has it. */
+async function readPatch(call: CallServer, threadId: string, id: string) {
+  const initialTurnsPage = { limit: 1, itemsView: 'full' };
+  const joined = await call('thread/resume', { threadId, excludeTurns: true, initialTurnsPage });
+  const item = objects(own(own(joined, 'initialTurnsPage'), 'data'))
+    .flatMap((turn) => objects(own(turn, 'items')))
+    .find((each) => own(each, 'id') === id);
+  const changes = elementsOf(own(item, 'changes')).map(readChange);
+  const isWhole = changes.every((change) => change !== undefined);
+  return isWhole && changes.length > 0 ? formatPatch(changes) : undefined;
+}
+
+function readChange(change: unknown): FileChange | undefined {
+  const path = ownString(change, 'path');
+  const text = ownString(change, 'diff');
+  const kind = own(change, 'kind');
+  const type = ['add', 'delete', 'update'].find((each) => each === own(kind, 'type'));
+  if (path === undefined || text === undefined || type === undefined) return undefined;
+  return { path, type, text, movedTo: ownString(kind, 'move_path') };
+}

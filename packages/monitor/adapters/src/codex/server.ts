@@ -1,0 +1,179 @@
+// By default, Codex runs its turns in a shared server, of which the terminal is one client. Any
+// client that joins a thread gets its permission prompts, and the first answer counts.
+import {
+  type AgentServer,
+  type CallServer,
+  type Decision,
+  own,
+  ownString,
+  type PromptState,
+  type ServerConnection,
+  type ServerPrompt,
+} from '@aepkit/adapter-kit';
+import { elementsOf } from '@aepkit/utils';
+
+import { readPrompt } from './server-prompts.js';
+
+/** Maximum number of threads, and of prompts, that are followed for one session. */
+const MAX_FOLLOWED = 256;
+const STATUSES: readonly unknown[] = ['notLoaded', 'idle', 'systemError', 'active'];
+
+/** The shared server of Codex. */
+export const server: AgentServer = {
+  socket: 'app-server-control/app-server-control.sock',
+  async runs(call, session) {
+    // Without the experimental API, joining a thread returns either no turn or all of them.
+    const capabilities = { experimentalApi: true };
+    await call('initialize', { clientInfo: { name: 'aepkit', version: '1' }, capabilities });
+    return (await listThreads(call)).includes(session);
+  },
+  async stop(call, session, run) {
+    // The turn may be over, while its subagents work on.
+    await Promise.allSettled([
+      call('turn/interrupt', { threadId: session, turnId: run }),
+      stopSubagents(call, session),
+    ]);
+  },
+  prompts: {
+    canAnswer: (payload) => ['Bash', 'apply_patch'].includes(ownString(payload, 'tool_name') ?? ''),
+    watch: (connection, session) => new PromptWatch(connection, session).run(),
+  },
+};
+
+async function listThreads(call: CallServer): Promise<readonly string[]> {
+  const ids = elementsOf(own(await call('thread/loaded/list', {}), 'data'));
+  return ids.filter((id) => typeof id === 'string');
+}
+
+/** Returns the status of a thread, if that is the session or one of its subagents. */
+async function readStatus(call: CallServer, threadId: string, session: string): Promise<unknown> {
+  // A thread of another session may be gone by now.
+  const result = await call('thread/read', { threadId }).catch((error: unknown) => {
+    if (threadId === session) throw error;
+  });
+  const thread = own(result, 'thread');
+  if (own(thread, 'sessionId') === session) return own(thread, 'status') ?? null;
+  // Without that member, the prompts of subagents would go unnoticed.
+  if (threadId === session) throw new TypeError('a thread has an unknown format');
+  return undefined;
+}
+
+async function stopSubagents(call: CallServer, session: string): Promise<void> {
+  const others = (await listThreads(call)).filter((id) => id !== session).slice(0, MAX_FOLLOWED);
+  const stop = async (threadId: string): Promise<void> => {
+    if (own(await readStatus(call, threadId, session), 'type') !== 'active') return;
+    const page = await call('thread/turns/list', { threadId, limit: 1, itemsView: 'notLoaded' });
+    const turnId = ownString(elementsOf(own(page, 'data'))[0], 'id');
+    if (turnId !== undefined) await call('turn/interrupt', { threadId, turnId });
+  };
+  await Promise.allSettled(others.map(stop));
+}
+
+/** Follows the permission prompts of a session and its subagents. */
+class PromptWatch {
+  readonly #connection: ServerConnection;
+  readonly #session: string;
+  /** By each thread that works: whether it waits for a permission. */
+  readonly #active = new Map<string, boolean>();
+  /** By the id of the server's request. */
+  readonly #prompts = new Map<unknown, ServerPrompt & { readonly thread: string }>();
+  /** Ids of the open requests. The server sends them again each time that we join their thread. */
+  readonly #seen = new Set<unknown>();
+
+  constructor(connection: ServerConnection, session: string) {
+    this.#connection = connection;
+    this.#session = session;
+  }
+
+  async *run(): AsyncGenerator<PromptState> {
+    const { call, messages } = this.#connection;
+    const threads = (await listThreads(call)).slice(0, MAX_FOLLOWED);
+    await Promise.all([...new Set([this.#session, ...threads])].map((id) => this.#addThread(id)));
+    if (this.#active.size === 0) return;
+    yield this.#state();
+    for await (const message of messages) {
+      if (await this.#take(message)) yield this.#state();
+      if (this.#active.size === 0) return;
+    }
+  }
+
+  #state(): PromptState {
+    const isWaiting = [...this.#active.values()].includes(true);
+    return { isWaiting, prompts: [...this.#prompts.values()] };
+  }
+
+  /** Returns whether a message may have changed the state. */
+  async #take(message: unknown): Promise<boolean> {
+    const params = own(message, 'params');
+    const thread = ownString(params, 'threadId') ?? '';
+    switch (own(message, 'method')) {
+      case 'thread/status/changed':
+        // Every client hears of the status of every thread.
+        if (this.#active.has(thread)) await this.#setStatus(thread, own(params, 'status'));
+        else await this.#addThread(thread);
+        return true;
+      case 'item/commandExecution/requestApproval':
+      case 'item/fileChange/requestApproval':
+        await this.#addPrompt(thread, message);
+        return true;
+      case 'serverRequest/resolved':
+        this.#seen.delete(own(params, 'requestId'));
+        return this.#prompts.delete(own(params, 'requestId'));
+      default:
+        return false;
+    }
+  }
+
+  async #addThread(thread: string): Promise<void> {
+    const status = await readStatus(this.#connection.call, thread, this.#session);
+    if (status !== undefined) await this.#setStatus(thread, status);
+  }
+
+  async #setStatus(thread: string, status: unknown): Promise<void> {
+    const type = own(status, 'type');
+    const flags = own(status, 'activeFlags');
+    if (!STATUSES.includes(type) || (type === 'active' && !Array.isArray(flags))) {
+      throw new TypeError('the status of a thread has an unknown format');
+    }
+    const isWaiting = elementsOf(flags).includes('waitingOnApproval');
+    if (type === 'active') this.#active.set(thread, isWaiting);
+    else this.#active.delete(thread);
+
+    // Joining a thread makes the server send its open prompts.
+    if (isWaiting) {
+      await this.#connection.call('thread/resume', { threadId: thread, excludeTurns: true });
+    }
+    if (type === 'active') return;
+    for (const [id, prompt] of this.#prompts) {
+      if (prompt.thread === thread) this.#prompts.delete(id);
+    }
+  }
+
+  async #addPrompt(thread: string, request: unknown): Promise<void> {
+    const id = own(request, 'id');
+    if (typeof id !== 'number' && typeof id !== 'string') return;
+    if (this.#seen.has(id) || this.#seen.size >= MAX_FOLLOWED) return;
+    this.#seen.add(id);
+    const { call, respond } = this.#connection;
+    const prompt = await readPrompt(request, this.#session, call);
+    if (prompt === undefined) return;
+
+    const answer = async ({ behavior, message = '' }: Decision): Promise<void> => {
+      if (behavior === 'deny' && message !== '') await explainDenial(call, request, message);
+      respond(id, { decision: behavior === 'allow' ? 'accept' : 'decline' });
+    };
+    this.#prompts.set(id, { ...prompt, thread, answer });
+  }
+}
+
+/** An answer has no place for a reason. Sent first, this reaches the model with the denial. */
+async function explainDenial(call: CallServer, request: unknown, reason: string): Promise<void> {
+  const params = own(request, 'params');
+  const steer = {
+    threadId: ownString(params, 'threadId') ?? '',
+    expectedTurnId: ownString(params, 'turnId') ?? '',
+    input: [{ type: 'text', text: `Denied in aepkit: ${reason}` }],
+  };
+  // A subagent may take no input. The denial counts all the same.
+  await call('turn/steer', steer).catch(() => undefined);
+}
