@@ -7,7 +7,8 @@
 //   thinking  what it thinks before that
 //   calls     [{ name, input }]. `input` can be a function of the request's text.
 //             For OpenAI, a string as `input` makes the call of a custom tool (apply_patch).
-//             There, the tool of an MCP server has a `namespace`.
+//             There, the tool of an MCP server has a `namespace`. If Codex offers a tool only
+//             inside its `exec` tool (code mode), the call becomes a script.
 //   hold      a latch(): the answer waits until the scenario opens it
 //   error     { status, type, message } instead of an answer
 //   failsOnce the first request for this step gets an error, after which agents try again
@@ -20,6 +21,9 @@ import { text as readText } from 'node:stream/consumers';
 
 /** Use this as the prompt of a script that answers the agent's request for a summary. */
 export const COMPACTION = Symbol('compaction');
+
+/** The prompt of a script for Codex's automatic review. Each review takes its next step. */
+export const REVIEWS = Symbol('review');
 
 const COMPACTION_REQUEST =
   /detailed summary of (the|this) conversation|CHECKPOINT COMPACTION|anchored summary|summarize the conversation above|Create a handoff summary/i;
@@ -56,13 +60,10 @@ export async function startModel() {
     if (!api) return sendJson(response, request.method === 'HEAD' ? 200 : 404, {});
 
     const body = JSON.parse(raw);
-    const isSideRequest = !body.tools?.length || body.text?.format !== undefined;
+    const isSideRequest = api.tools(body).length === 0 || body.text?.format !== undefined;
     if (!isSideRequest) requests.push(raw);
-    const step = nextStep(
-      scripts,
-      api.conversation(body),
-      isSideRequest ? titleFor(raw) : undefined,
-    );
+    const title = isSideRequest ? titleFor(raw) : undefined;
+    const step = nextReview(scripts, body) ?? nextStep(scripts, api.conversation(body), title);
     if (step.hold) {
       step.hold.isReached = true;
       await step.hold.opened;
@@ -80,10 +81,7 @@ export async function startModel() {
       const error = { status: 429, type: api.limitError, message: 'The limit is reached.' };
       return sendError(response, { ...error, resets_at: resets.fiveHours }, headers);
     }
-    const calls = (step.calls ?? []).map(({ input, ...tool }) => ({
-      ...tool,
-      input: typeof input === 'function' ? input(raw) : input,
-    }));
+    const calls = readCalls(step, raw);
     const usage = { ...USAGE, ...step.usage };
     api.send(response, headers, { ...step, calls, usage }, body, newId);
   }
@@ -108,6 +106,18 @@ export async function startModel() {
   };
 }
 
+function readCalls({ calls = [] }, request) {
+  return calls.map(({ input, ...tool }) => ({
+    ...tool,
+    input: typeof input === 'function' ? input(request) : input,
+  }));
+}
+
+function nextReview(scripts, { text }) {
+  const isReview = text?.format?.schema?.properties?.risk_level !== undefined;
+  return isReview ? scripts.get(REVIEWS)?.shift() : undefined;
+}
+
 /** Agents ask for the title of a session in a request without tools. */
 function titleFor(request) {
   return /You are a title generator|Reply with a title for it/.test(request)
@@ -122,7 +132,7 @@ function nextStep(scripts, conversation, title) {
     return scripts.get(COMPACTION)?.[0] ?? { text: '<summary>Some work was done.</summary>' };
   }
   if (title !== undefined) return { text: title, usage: { input: 0, output: 0 } };
-  const prompts = [...scripts.keys()].filter((prompt) => prompt !== COMPACTION);
+  const prompts = [...scripts.keys()].filter((prompt) => typeof prompt === 'string');
   let steps = [];
   let answers = 0;
   for (const [index, { isModel, text }] of conversation.entries()) {
@@ -140,6 +150,8 @@ function nextStep(scripts, conversation, title) {
 const anthropic = {
   path: '/v1/messages',
   limitError: 'rate_limit_error',
+
+  tools: ({ tools = [] }) => tools,
 
   conversation: ({ messages }) =>
     messages.map(({ role, content }) => ({ isModel: role === 'assistant', text: textOf(content) })),
@@ -206,6 +218,12 @@ const openai = {
   path: '/responses',
   limitError: 'usage_limit_reached',
 
+  tools: ({ tools, input }) =>
+    [
+      ...(tools ?? []),
+      ...input.flatMap((item) => (item.type === 'additional_tools' ? item.tools : [])),
+    ].flatMap((tool) => tool.tools ?? tool),
+
   conversation: ({ input }) =>
     input.map(({ type = '', role, content }) => ({
       isModel: role === 'assistant' || type === 'reasoning' || type.endsWith('_call'),
@@ -232,7 +250,7 @@ const openai = {
       const phase = calls.length > 0 ? 'commentary' : 'final_answer';
       output.push({ type: 'message', id: newId('msg'), role: 'assistant', phase, content });
     }
-    for (const { input, ...tool } of calls) {
+    for (const { input, ...tool } of calls.map((call) => inCodeMode(call, openai.tools(body)))) {
       const call = { id: newId('fc'), call_id: newId('call'), ...tool, status: 'completed' };
       if (typeof input === 'string') output.push({ type: 'custom_tool_call', ...call, input });
       else output.push({ type: 'function_call', ...call, arguments: JSON.stringify(input) });
@@ -256,12 +274,23 @@ const openai = {
   },
 };
 
+/** Wraps a call in a script if the request offers `exec`, but not the tool itself. */
+function inCodeMode(call, tools) {
+  const offers = (wanted) => tools.some(({ name }) => name === wanted);
+  if (!offers('exec') || offers(call.name)) return call;
+  const name = [call.namespace, call.name].filter(Boolean).join('__');
+  // After 30 seconds, Codex would otherwise ask the model whether to keep waiting.
+  const pragma = '// @exec: {"yield_time_ms": 600000}';
+  const script = `text(await tools.${name}(${JSON.stringify(call.input)}));`;
+  return { name: 'exec', input: `${pragma}\n${script}` };
+}
+
 const APIS = [anthropic, openai];
 
 /** The text of a message, without the results of tools. */
 function textOf(content) {
   if (typeof content === 'string') return content;
-  return (content ?? []).map((block) => block.text ?? '').join('');
+  return (content ?? []).map((block) => block.text ?? block.encrypted_content ?? '').join('');
 }
 
 function sendJson(response, status, value, headers = {}) {

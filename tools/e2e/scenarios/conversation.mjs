@@ -103,6 +103,7 @@ export const scenarios = [
     isTrusted: true,
     prepare(t) {
       enableTasks(t);
+      if (t.agent.name === 'codex') t.agent.addSetting(t.home, 'tools.update_plan.enabled = true');
       t.write('cart.js', CART);
       const git = (...words) => execFileSync('git', words, { cwd: t.path('.'), stdio: 'ignore' });
       git('init', '--initial-branch', 'main');

@@ -16,7 +16,7 @@ export const scenarios = [
   },
   {
     name: 'esc-during-call',
-    agents: ['claude', 'codex', 'opencode', 'opencode2', 'kilo', 'kimi'],
+    agents: ['claude', 'codex', 'codex-gpt-5.5', 'opencode', 'opencode2', 'kilo', 'kimi'],
     expects: 'Esc during a command cancels the turn.',
     async run(t) {
       await steps.startBuilding(t);

@@ -36,7 +36,7 @@ export const scenarios = [
   },
   {
     name: 'two-calls-ask',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'codex-shared'],
     answersFromElsewhere: true,
     expects: 'Each of two parallel calls gets its own answer.',
     async run(t) {

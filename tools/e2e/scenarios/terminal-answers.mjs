@@ -15,7 +15,7 @@ const OPEN_REASON = {
 export const scenarios = [
   {
     name: 'no-at-prompt',
-    agents: ['claude', 'codex', 'opencode', 'opencode2', 'kilo'],
+    agents: ['claude', 'codex', 'codex-shared', 'codex-gpt-5.5', 'opencode', 'opencode2', 'kilo'],
     expects: '"No" in the terminal closes the question, and cancels the turn.',
     async run(t) {
       await steps.startAsking(t);

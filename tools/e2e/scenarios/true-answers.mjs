@@ -106,7 +106,7 @@ export const scenarios = [
   },
   {
     name: 'answers-confirmed-before-the-turn-ends',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'codex-gpt-5.5'],
     answersFromElsewhere: true,
     expects: 'A Deny and an Allow are both confirmed before the turn ends.',
     async run(t) {
@@ -125,7 +125,7 @@ export const scenarios = [
   },
   {
     name: 'button-works-after-a-crash',
-    agents: ['claude', 'codex'],
+    agents: ['claude', 'codex', 'codex-shared'],
     answersFromElsewhere: true,
     settings: BUTTONS,
     expects:

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { write } from '../files.mjs';
@@ -10,23 +10,22 @@ export const codex = {
   name: 'codex',
   aepName: 'codex',
   package: '@openai/codex',
-  version: '0.171.0',
+  version: '0.177.3',
   hooksFile: '.codex/hooks.json',
-  // Codex can be answered from elsewhere only while its own prompt is held back.
+  // Without its shared server, Codex takes answers only while its own prompt is held back.
   flagsForAnswers: ['--hold', '120'],
   program: /codex$/,
+  modelSettings: [],
 
   configure({ home, project, modelUrl }) {
     write(
       join(home, '.codex/config.toml'),
       [
-        // With gpt-6-sol, model.mjs takes the requests of a turn for side requests.
-        'model = "gpt-5.5"',
-        'notice.model_migrations."gpt-5.5" = "gpt-6-sol"',
+        ...this.modelSettings,
         'model_provider = "mock"',
         'check_for_update_on_startup = false',
         'analytics.enabled = false',
-        'tools.update_plan.enabled = true',
+        // Animations only cost processor time, and these features only fetch from the network.
         'tui.animations = false',
         'tui.screen_reader_detection_done = true',
         '[features]',
@@ -50,15 +49,18 @@ export const codex = {
     return { MOCK_API_KEY: 'test-key', HTTPS_PROXY: modelUrl };
   },
 
+  /** Adds a top-level setting, which has to come before the first table. */
+  addSetting(home, line) {
+    const file = join(home, '.codex/config.toml');
+    write(file, `${line}\n${readFileSync(file, 'utf8')}`);
+  },
+
   // Without --no-daemon, turns run in a shared server, which outlives the terminal.
   command: ({ resume, isTrusted }) => [
     ...(resume ? ['codex', 'resume', resume] : ['codex']),
     '--no-daemon',
     '--dangerously-bypass-hook-trust',
-    '--ask-for-approval',
-    'on-request',
-    '--sandbox',
-    isTrusted ? 'danger-full-access' : 'workspace-write',
+    ...(isTrusted ? ['--sandbox', 'danger-full-access'] : []),
   ],
 
   oneShot: ['codex', 'exec', '--skip-git-repo-check', '--dangerously-bypass-hook-trust'],
@@ -69,9 +71,14 @@ export const codex = {
     const reason = { sandbox_permissions: 'require_escalated', justification: 'May I?' };
     return { name, input: { ...input, ...reason } };
   },
+  delegate: (message, name = 'audit') => ({
+    name: 'spawn_agent',
+    namespace: 'collaboration',
+    input: { task_name: name, message, fork_turns: 'none' },
+  }),
 
   screen: {
-    ready: /gpt-5\.5 .*·/i,
+    ready: /gpt-\S+ .*·/i,
     busy: /esc to interrupt/i,
     asks: /Would you like to /,
     waits: /Would you like to |Running/,
@@ -84,10 +91,18 @@ export const codex = {
   quit: '/quit',
 };
 
+/** Codex with the last model that calls its tools directly. All later ones use code mode. */
+export const olderModelCodex = {
+  ...codex,
+  name: 'codex-gpt-5.5',
+  modelSettings: ['model = "gpt-5.5"', 'notice.model_migrations."gpt-5.5" = "gpt-6-sol"'],
+};
+
 /** Codex with its default: turns and hooks run in a shared server, which outlives the terminal. */
 export const sharedCodex = {
   ...codex,
   name: 'codex-shared',
+  flagsForAnswers: [],
   command: ({ resume }) => (resume ? ['codex', 'resume', resume] : ['codex']),
 
   // The flag that skips this question does not reach the server.

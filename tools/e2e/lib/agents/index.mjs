@@ -12,6 +12,7 @@
 //   configure        writes settings that answer the questions of a first start. Returns variables
 //   command          returns its command line
 //   run, runAsking   return the call of a shell command that needs no permission, or needs it
+//   delegate         optional: returns the call that starts a subagent
 //   screen           patterns for what its terminal shows
 //   keys             `yes` and `no` return the key for the open dialog. `interrupt` is Esc.
 //                    `confirmNo` is optional, for a second dialog after "No"
@@ -20,10 +21,19 @@
 //   addRecorder      for `--trace`, if it has plugins in place of `hooksFile`
 //   quit             the command that ends it
 import { claude } from './claude.mjs';
-import { codex, sharedCodex } from './codex.mjs';
+import { codex, olderModelCodex, sharedCodex } from './codex.mjs';
 import { kilo } from './kilo.mjs';
 import { kimi } from './kimi.mjs';
 import { opencode, opencode2 } from './opencode.mjs';
 
 /** The agents that scenarios can name. */
-export const AGENTS = [claude, codex, sharedCodex, opencode, opencode2, kilo, kimi];
+export const AGENTS = [
+  claude,
+  codex,
+  sharedCodex,
+  olderModelCodex,
+  opencode,
+  opencode2,
+  kilo,
+  kimi,
+];
