@@ -68,7 +68,8 @@ function findShellDiffs(result: JsonValue | undefined): readonly FileDiff[] {
   const list = (name: string): readonly JsonValue[] =>
     elementsOf(memberAt(result, SHELL_DIFF, name)).slice(0, MAX_PARTS);
   const files = new Map(list('files').map((file) => [memberAt(file, 'filePath'), file]));
-  const [created, deleted] = [new Set(list('createdFiles')), new Set(list('deletedFiles'))];
+  const created = new Set(list('createdFiles'));
+  const deleted = new Set(list('deletedFiles'));
 
   const paths = [...new Set([...files.keys(), ...list('changedFiles')])].slice(0, MAX_PARTS);
   return paths.flatMap((path): FileDiff[] => {

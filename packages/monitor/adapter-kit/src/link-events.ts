@@ -305,15 +305,19 @@ export class Linker {
 
   #endRun(event: RecordedEvent): void {
     if (this.#mayEndSubagent(event)) return;
-    const open = this.#session.run;
-    const run = this.#writer.exactRun() ?? open?.id ?? this.#writer.namedRunUnlessEnded();
-    if (run === undefined && this.#record.run === undefined) {
-      this.#session.earlyEnd = { event, time: this.#record.time };
-    }
+    const run =
+      this.#writer.exactRun() ?? this.#session.run?.id ?? this.#writer.namedRunUnlessEnded();
     if (run === undefined || this.#session.hasEnded(run)) {
+      const { run: named, time } = this.#record;
+      if (named === undefined) this.#session.earlyEnd = { event, time };
       this.#addLateAnswer(event);
-      return;
+    } else {
+      this.#endKnownRun(event, run);
     }
+  }
+
+  #endKnownRun(event: RecordedEvent, run: string): void {
+    const open = this.#session.run;
     // Esc has ended work outside of any run, such as a shell command of the person.
     if (event.type === 'run.cancelled' && !this.#session.hasMentioned(run)) return;
     const isOpen = open?.id === run;
@@ -470,10 +474,10 @@ export class Linker {
     const isByRule = event.data?.by === BY_RULE;
     if (request !== undefined) {
       const attributes = { run: call?.run, capture };
+      const isForm = request.memory.kind === 'form';
       if (isByRule) this.requests.closeAsNotRun(request, 'auto');
       // A denied form has no answer, and so must not confirm the values that were sent.
-      else if (request.memory.kind === 'form')
-        this.requests.dismiss(request, 'dismissed', call?.run);
+      else if (isForm) this.requests.dismiss(request, 'dismissed', call?.run);
       else this.requests.settle(request, answerTo(request, 'deny', reason), attributes);
     }
     if (call === undefined) return;

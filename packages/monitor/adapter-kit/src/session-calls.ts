@@ -208,8 +208,9 @@ export class SessionCalls {
   ): void {
     if (outcome === 'completed') this.reportCall(id, 'PostToolUse', { tool_response: output });
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
-    if (outcome === 'denied')
+    if (outcome === 'denied') {
       this.reportCall(id, 'PermissionReply', { allowed: false, reason: output });
+    }
     if (this.#subagent === undefined) this.#isCalling = false;
     this.#calls.delete(id ?? '');
     // Moves the time of the ending forward, so that a cancelled turn ends with its last call.

@@ -9,6 +9,7 @@ import {
   type TranscriptStep,
   type TranscriptTurn,
 } from '@aepkit/adapter-kit';
+import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { findPromptRefusal, isTitle } from './transcript-line.js';
@@ -95,10 +96,14 @@ class Reader implements TranscriptReader {
     // A missing time is NaN.
     if (!(time >= 0)) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
+    this.#noteRefusal(line, time);
+    return this.#findSession(id).read(line, time);
+  }
+
+  #noteRefusal(line: JsonObject, time: number): void {
     const refusal = findPromptRefusal(line);
     if (refusal !== undefined) this.turn = { isOpen: false, since: time, refusal };
-    else if (type === 'user') this.turn = undefined;
-    return this.#findSession(id).read(line, time);
+    else if (line.type === 'user') this.turn = undefined;
   }
 
   get copies(): number {
