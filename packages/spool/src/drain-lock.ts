@@ -1,8 +1,9 @@
 // The lock that lets only one process at a time deliver the lines of a spool.
-import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
+import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { readBootId, readPidNamespace, readProcessStat } from '@aepkit/utils/proc';
 
 import { type Folder, nonce, type StateFile } from './folder.js';
 
@@ -34,7 +35,7 @@ export async function withDrainLock<T>(
   // lock.
   if (lock === undefined || (await isHeld(folder, lock))) return undefined;
 
-  const holder = await holderName();
+  const holder = holderName();
   const mine = `lock-${lock.number + 1}-${holder}`;
   if (!(await folder.rename(lock.name, mine))) return undefined;
   // Show processes on other machines that this one is alive.
@@ -71,24 +72,23 @@ async function findLock(folder: Folder): Promise<StateFile | undefined> {
 async function isHeld(folder: Folder, { name, subject: holder }: StateFile): Promise<boolean> {
   if (holder === 'free' || unreleased.has(holder)) return false;
   // If its process cannot be checked, the age of the lock decides.
-  return (await isAlive(holder)) ?? !(await folder.isOlder(name, LOCK_TIMEOUT_MS));
+  return isAlive(holder) ?? !(await folder.isOlder(name, LOCK_TIMEOUT_MS));
 }
 
 /**
  * Returns a name that no other process has, on any machine and at any time: machine and boot,
  * process id, start time and random digits. Process ids alone are used again.
  */
-async function holderName(): Promise<string> {
-  const [machine, start] = await Promise.all([machineName(), readStartTime(process.pid)]);
-  return `${machine}.${process.pid}.${start ?? 'unknown'}.${nonce()}`;
+function holderName(): string {
+  return `${machineName()}.${process.pid}.${readStartTime(process.pid) ?? 'unknown'}.${nonce()}`;
 }
 
 /** Whether the process with this name is alive. Returns undefined if that cannot be checked. */
-async function isAlive(holder: string): Promise<boolean | undefined> {
+function isAlive(holder: string): boolean | undefined {
   const [machine, pidText, start] = holder.split('.');
   const pid = Number(pidText);
-  if (machine !== (await machineName()) || !Number.isSafeInteger(pid) || pid <= 0) return undefined;
-  if (start !== undefined && start !== 'unknown') return (await readStartTime(pid)) === start;
+  if (machine !== machineName() || !Number.isSafeInteger(pid) || pid <= 0) return undefined;
+  if (start !== undefined && start !== 'unknown') return readStartTime(pid) === start;
   try {
     process.kill(pid, 0);
   } catch (error) {
@@ -99,30 +99,21 @@ async function isAlive(holder: string): Promise<boolean | undefined> {
 }
 
 // Process ids are unique only within one boot and one process namespace.
-async function machineName(): Promise<string> {
-  try {
-    const [boot, space] = await Promise.all([
-      readFile('/proc/sys/kernel/random/boot_id', 'utf8'),
-      readlink('/proc/self/ns/pid'),
-    ]);
+function machineName(): string {
+  const [boot, space] = [readBootId(), readPidNamespace()];
+  if (boot !== undefined && space !== undefined) {
     return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
-  } catch {
-    // Only Linux has these files. Elsewhere, the start time is unknown too, so `isAlive` never
-    // trusts a process id alone.
-    return hostname().replace(/[^A-Za-z0-9-]/g, '_') || 'localhost';
   }
+  // Only Linux has these. Elsewhere, the start time is unknown too, so `isAlive` never trusts a
+  // process id alone.
+  return hostname().replace(/[^A-Za-z0-9-]/g, '_') || 'localhost';
 }
 
 /**
  * Returns the start time of a process in ticks since the boot, or undefined if it has ended or the
  * system does not say.
  */
-async function readStartTime(pid: number): Promise<string | undefined> {
-  const text = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
-  // The second field is the name of the program. It may contain anything, including parentheses.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const state = fields[0];
-  const startTime = fields[19];
-  const isZombieOrDead = state === 'Z' || state === 'X';
-  return isZombieOrDead ? undefined : startTime;
+function readStartTime(pid: number): string | undefined {
+  const status = ignoreErrors(() => readProcessStat(pid));
+  return status?.hasExited === false ? String(status.start) : undefined;
 }

@@ -1,6 +1,5 @@
 // Finds the process of an agent, and tells whether it still runs. Linux has `/proc` for that, and
 // macOS has `ps`. On Windows, no process is found.
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { basename } from 'node:path';
 
@@ -8,6 +7,7 @@ import type { RunningCommand } from '@aepkit/adapter-kit';
 import { runProgram } from '@aepkit/installation/programs';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { listChildProcesses, type ProcessStat, readBootId, readPidNamespace, readProcessCommand, readProcessEnvironment, readProcessStat } from '@aepkit/utils/proc';
 
 /** Programs between an agent and its hook. */
 const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;
@@ -16,16 +16,6 @@ const MAX_SHELLS = 8;
 const MAX_PS_MS = 500;
 /** `/proc` counts time in hundredths of a second on all architectures that Node supports. */
 const TICK_MS = 10;
-/** Places in `/proc/PID/stat`, counted from the field after the name of the program. */
-const FIELD = { state: 0, parent: 1, start: 19 };
-
-interface ProcessInfo {
-  readonly program: string;
-  readonly parent: number;
-  /** Ticks since the machine started. It tells processes with the same id apart. 0: unknown. */
-  readonly start: number;
-  readonly hasExited: boolean;
-}
 
 let ownScope: string | undefined;
 
@@ -35,11 +25,10 @@ let ownScope: string | undefined;
  * `launch.sh` makes the same string.
  */
 export function processScope(): string {
-  ownScope ??= ignoreErrors(() => {
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-    return `${boot}/${readlinkSync('/proc/self/ns/pid')}`;
-  });
-  ownScope ??= '';
+  if (ownScope === undefined) {
+    const parts = [readBootId(), readPidNamespace()];
+    ownScope = parts.includes(undefined) ? '' : parts.join('/');
+  }
   return ownScope;
 }
 
@@ -61,7 +50,7 @@ export async function findAgentProcess(parent: string): Promise<string | undefin
   let pid = first;
   // A process whose parent has ended becomes a child of process 1.
   for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
-    const info = process.platform === 'linux' ? ignoreErrors(() => readStat(pid)) : await ask(pid);
+    const info = process.platform === 'linux' ? ignoreErrors(() => readProcessStat(pid)) : await ask(pid);
     if (info === undefined) return undefined;
     if (!SHELL.test(info.program)) return `${pid}@${scope}@${info.start}`;
     pid = info.parent;
@@ -81,7 +70,7 @@ export function isRunning(name: string): boolean | undefined {
   if (pid === 0 || scope !== processScope() || !Number.isInteger(start)) return undefined;
   try {
     if (process.platform !== 'linux') return process.kill(pid, 0);
-    const info = readStat(pid);
+    const info = readProcessStat(pid);
     // With another start time, the id belongs to a new process.
     return info.start === start && !info.hasExited;
   } catch (error) {
@@ -93,9 +82,7 @@ export function isRunning(name: string): boolean | undefined {
 /** Returns the arguments of a result of {@link findAgentProcess}. Empty except on Linux. */
 export function readArguments(name: string): readonly string[] {
   if (process.platform !== 'linux') return [];
-  return readText(`/proc/${parseProcess(name).pid}/cmdline`)
-    .split('\0')
-    .slice(1, -1);
+  return readProcessCommand(parseProcess(name).pid).slice(1);
 }
 
 /** Returns whether a process of this machine is from before its last start. */
@@ -110,48 +97,21 @@ export function isFromEarlierBoot(name: string): boolean {
  * not list children, as only Linux does.
  */
 export function findCommands(pid: number, variable: string): readonly RunningCommand[] | undefined {
-  if (!existsSync(`/proc/${pid}/task/${pid}/children`)) return undefined;
-  const threads = ignoreErrors(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  const children = threads.flatMap(
-    (thread) => readText(`/proc/${pid}/task/${thread}/children`).match(/\d+/g) ?? [],
-  );
   const bootedAt = Date.now() - uptime() * 1000;
-  return children.flatMap((child) => {
-    const entry = readText(`/proc/${child}/environ`)
-      .split('\0')
-      .find((each) => each.startsWith(`${variable}=`));
-    const info = ignoreErrors(() => readStat(Number(child)));
-    if (entry === undefined || info === undefined) return [];
-    return { value: entry.slice(variable.length + 1), startedAt: bootedAt + info.start * TICK_MS };
+  return listChildProcesses(pid)?.flatMap((child) => {
+    const value = readProcessEnvironment(child).get(variable);
+    const info = ignoreErrors(() => readProcessStat(child));
+    if (value === undefined || info === undefined) return [];
+    return { value, startedAt: bootedAt + info.start * TICK_MS };
   });
 }
 
-function readText(path: string): string {
-  return ignoreErrors(() => readFileSync(path, 'utf8')) ?? '';
-}
-
-/** Throws the error of the file system, or a RangeError for another format. */
-function readStat(pid: number): ProcessInfo {
-  const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The name stands in parentheses, and can contain any character.
-  const end = text.lastIndexOf(')');
-  const fields = text.slice(end + 2).split(' ');
-  const start = Number(fields[FIELD.start]);
-  if (!Number.isInteger(start)) throw new RangeError('the status of a process has no start time');
-  return {
-    program: text.slice(text.indexOf('(') + 1, end),
-    parent: Number(fields[FIELD.parent]),
-    start,
-    hasExited: fields[FIELD.state] === 'Z',
-  };
-}
-
 /** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
-async function ask(pid: number): Promise<ProcessInfo | undefined> {
+async function ask(pid: number): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {
   if (process.platform === 'win32') return undefined;
   const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
   const output = await runProgram('/bin/ps', words, { timeoutMs: MAX_PS_MS }).catch(() => '');
   const [, parent, path] = /^\s*(\d+) +(.+)/.exec(output) ?? [];
   if (path === undefined) return undefined;
-  return { program: basename(path), parent: Number(parent), start: 0, hasExited: false };
+  return { program: basename(path), parent: Number(parent), start: 0 };
 }

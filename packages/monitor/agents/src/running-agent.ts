@@ -1,7 +1,9 @@
 // Entry `@aepkit/agents/running-agent`: finds out whether an agent has started this process. It
 // loads no adapter, because every command asks. It also knows agents that have no adapter.
-import { readFileSync, readlinkSync } from 'node:fs';
 import { isatty } from 'node:tty';
+
+import { ignoreErrors } from '@aepkit/utils';
+import { readProcessEnvironment, readProcessFolder, readProcessStat } from '@aepkit/utils/proc';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -81,12 +83,7 @@ export function findRunningAgent(): RunningAgent | undefined {
 export function findAgentFolder(): string | undefined {
   for (const { pid, program } of listAncestors()) {
     const marks = MARKS.find(({ programs }) => programs?.includes(program));
-    if (marks === undefined) continue;
-    try {
-      return marks.isServer === true ? undefined : readlinkSync(`/proc/${pid}/cwd`);
-    } catch {
-      return undefined;
-    }
+    if (marks !== undefined) return marks.isServer === true ? undefined : readProcessFolder(pid);
   }
   return undefined;
 }
@@ -123,28 +120,11 @@ function findAgentAmongAncestors(): RunningAgent | undefined {
 function* listAncestors(): Generator<{ pid: number; program: string; env: Environment }> {
   let pid = process.ppid;
   for (let count = 0; pid > 0 && count < MAX_ANCESTORS; count += 1) {
-    const { parent, program, env } = readProcess(pid);
+    const { parent = 0, program = '' } = ignoreErrors(() => readProcessStat(pid)) ?? {};
+    // A process can't change the environment that it started with.
+    const env = Object.fromEntries(readProcessEnvironment(pid));
     // With another home folder, this is not the aepkit that watches the agent. Tests run so.
     if (env.HOME === process.env.HOME) yield { pid, program, env };
     pid = parent;
-  }
-}
-
-/** `env` is the environment with which the process started. It cannot change that afterwards. */
-function readProcess(pid: number): { parent: number; program: string; env: Environment } {
-  // The name is in parentheses, and can contain some itself.
-  const [, program = '', parent = 0] = /\((.*)\) \S (\d+)/s.exec(readInfo(pid, 'stat')) ?? [];
-  const entries = readInfo(pid, 'environ')
-    .split('\0')
-    .map((entry) => entry.split(/=(.*)/s, 2));
-  return { parent: Number(parent), program, env: Object.fromEntries(entries) as Environment };
-}
-
-/** Empty on other systems than Linux, and for the environment of another user. */
-function readInfo(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
-  } catch {
-    return '';
   }
 }

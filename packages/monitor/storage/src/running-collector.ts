@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +9,7 @@ import { hookFolder } from '@aepkit/config/folders';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
+import { readProcessStat } from '@aepkit/utils/proc';
 
 import { ownerTokenFile } from './data-folder.js';
 
@@ -80,7 +81,7 @@ export async function stopCollector(data: string): Promise<boolean> {
   if (!(await requestStop(data))) signal(pid, 'SIGTERM');
   // The collector removes its token file before it closes the history, so only the end of the
   // process frees the folder.
-  if (await until(async () => !signal(pid, 0) || (await isZombie(pid)))) return true;
+  if (await until(() => !signal(pid, 0) || isZombie(pid))) return true;
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError(
     'data-unusable',
@@ -107,9 +108,9 @@ async function requestStop(data: string): Promise<boolean> {
  * Returns whether all threads of a process have ended, but Linux still lists it. In a container
  * without an init process, that lasts for ever.
  */
-async function isZombie(pid: number): Promise<boolean> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
-  return /^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status);
+function isZombie(pid: number): boolean {
+  const status = ignoreErrors(() => readProcessStat(pid));
+  return status?.hasExited === true && status.threads === 1;
 }
 
 /** Sends a signal, and returns whether the process exists. Signal 0 only checks that. */
