@@ -28,6 +28,7 @@ import {
   startTurn,
 } from './turns.js';
 import { addUsage } from './usage.js';
+import { plainType } from './vendor-events.js';
 
 /**
  * Returns whether an Event comes after all that were added, so that {@link addEvent} takes it. It
@@ -72,7 +73,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
 
   // One Event can change a row several times. The map returns each row once.
   const changes = new Map<Change['row'], Change>();
-  const type = VENDOR.exec(event.type)?.[1] ?? event.type;
+  const type = plainType(event.type);
   const read = READERS.get(type);
   read?.({
     activity,
@@ -133,13 +134,6 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
   if (idA === idB) return 0;
   return idA < idB ? -1 : 1;
 }
-
-/**
- * Vendor types, which have the name of the agent as a prefix. `READERS` has them without the
- * prefix: `x.codex.run.usage` is `run.usage`.
- */
-const VENDOR =
-  /^x\.[^.]+\.(tool\.(?:unfinished|status)|run\.(?:usage|error|answer|prompt|end_proposed)|message\.(?:replied|submitted)|session\.(?:ended|branch|model|named|busy|idle))$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([

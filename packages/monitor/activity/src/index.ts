@@ -40,6 +40,7 @@ export { findQuestions } from './questions.js';
 export { findSubagentReport, findSubagentTask } from './subagents.js';
 export { applyTodoChange, findTodoChange } from './todos.js';
 export { findToolAction } from './tools.js';
+export { plainType, VENDOR_NAMES, vendorEvent, vendorName, vendorType } from './vendor-events.js';
 
 export type { Change, Phase, PhaseName, SessionActivity } from './activity.js';
 export type { GuardrailReason } from './guardrails.js';
@@ -51,3 +52,4 @@ export type { AnsweredQuestion } from './questions.js';
 export type { Todo, TodoChange } from './todos.js';
 export type { ToolAction } from './tools.js';
 export type { Call, Commit, Edit, Message, Request, Tokens, Turn, Usage } from './rows.js';
+export type { VendorData, VendorName } from './vendor-events.js';

@@ -1,6 +1,7 @@
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberAt } from './activity.js';
+import { plainType } from './vendor-events.js';
 
 /**
  * Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and
@@ -24,13 +25,6 @@ const MAX_CHARS = 4000;
 
 /** Adapters store this in place of the copy of a file. A search for "file" must not find it. */
 export const OMITTED_FILE = '[OMITTED:file]';
-
-/**
- * Vendor types with text: the error of a turn that only a transcript reports, and further messages
- * of a turn. `MEMBERS` has them without the prefix.
- */
-const VENDOR =
-  /^x\.[^.]+\.(tool\.status|run\.error|run\.answer|run\.prompt|message\.(?:submitted|replied))$/;
 
 /**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
@@ -73,7 +67,7 @@ export const FILE_MEMBERS: readonly string[] = [
  * capture level `redacted`.
  */
 export function findSearchText({ type, data }: AepEvent): EventText | undefined {
-  const name = VENDOR.exec(type)?.[1] ?? type;
+  const name = plainType(type);
   const members = Object.hasOwn(MEMBERS, name) ? MEMBERS[name] : undefined;
   if (members === undefined) return undefined;
   const [place, ...paths] = members;

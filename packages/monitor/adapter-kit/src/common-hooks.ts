@@ -1,5 +1,6 @@
 // Parts that the adapters of several agents share: mappings of hooks to Events, and permission
 // prompts.
+import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonValue } from '@aepkit/envelope';
 import type { Rule } from '@aepkit/preview';
 
@@ -10,7 +11,7 @@ import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
 import { mapMessage } from './messages.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
-import { OTHER_ANSWER, stopEvent } from './run-events.js';
+import { stopEvent } from './run-events.js';
 import { usageEvent } from './tokens.js';
 import { nameEvent } from './transcript.js';
 
@@ -82,8 +83,7 @@ export function commonSpec(agent: string): CommonSpec {
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
       BackgroundNotice: (call) => noticeEvent(call.text('summary')),
       EarlierAnswer: (call) => ({
-        type: `x.${agent}.${OTHER_ANSWER}`,
-        data: { summary: call.text('last_assistant_message') },
+        ...vendorEvent(agent, 'run.answer', { summary: call.text('last_assistant_message') }),
         isContent: true,
       }),
       Message: (call) => mapMessage(agent, call),

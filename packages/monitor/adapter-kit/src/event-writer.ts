@@ -1,3 +1,4 @@
+import { type VendorName, vendorType } from '@aepkit/activity/vendor-events';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { ceilingOf, type OpenCall } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
@@ -56,8 +57,8 @@ export class EventWriter {
   }
 
   /** Returns the type `x.{agent}.{name}`. */
-  vendorType(name: string): string {
-    return `x.${this.record.agent}.${name}`;
+  vendorType(name: VendorName): string {
+    return vendorType(this.record.agent, name);
   }
 
   /** Makes an Event, and returns its id. */

@@ -1,5 +1,6 @@
 // The Events of a hook call before they have ids and positions. To lower an Event means to remove
 // content above its capture level.
+import { vendorName } from '@aepkit/activity/vendor-events';
 import {
   type Capture,
   digest,
@@ -141,12 +142,6 @@ export interface LowerOptions {
   readonly maxContentBytes: number;
 }
 
-/** Suffix of `x.{agent}.message.replied`, the Event type of an agent's message. */
-export const AGENT_MESSAGE = 'message.replied';
-
-/** Suffix of `x.{agent}.tool.status`, which corrects the outcome of a call. */
-export const TOOL_STATUS = 'tool.status';
-
 /** `by` of a denial that came from a rule or a hook. No stored answer has it. */
 export const BY_RULE = 'rule';
 
@@ -244,7 +239,7 @@ export function recordStoredEvent(
 function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {
   const { type, data } = input;
   const level = ceilingOf(options.ceilings, type);
-  if (type.endsWith(`.${AGENT_MESSAGE}`)) return lowerMessage(input, level, options);
+  if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
   return isContent === true
     ? lowerContent(data, level, options)
     : lowerPayload(input, level, options);

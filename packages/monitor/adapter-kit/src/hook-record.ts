@@ -1,5 +1,6 @@
 // A record is a hook call in the form that the hook command sends to the collector, or stores in a
 // spool.
+import { vendorName } from '@aepkit/activity/vendor-events';
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
 import { mayHaveSecret } from '@aepkit/taxonomy';
@@ -10,7 +11,6 @@ import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
-  AGENT_MESSAGE,
   lowerContent,
   type LowerInput,
   lowerMessage,
@@ -218,7 +218,7 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   const { type, data } = input;
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
-  if (type.endsWith(`.${AGENT_MESSAGE}`)) return lowerMessage(input, level, options);
+  if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
   // A vendor type has no schema that says which members are content. So above `metadata`, all of
   // them count as content.

@@ -1,3 +1,4 @@
+import { plainType, vendorName } from '@aepkit/activity/vendor-events';
 import {
   type AepEvent,
   captureOf,
@@ -19,23 +20,11 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { BoundedMap, defined, ownString } from '@aepkit/utils';
 
-import { type Payload, type RecordedEvent, TOOL_STATUS } from './hook-event.js';
-import { ADDED_PROMPT } from './prompts.js';
+import type { Payload, RecordedEvent } from './hook-event.js';
 import type { RequestFacts } from './request-end.js';
-import {
-  BACKGROUND,
-  BUSY,
-  COMPACTION,
-  CONTINUED,
-  IDLE,
-  LATE_PROMPT,
-  OTHER_ANSWER,
-  PROPOSED_END,
-  UNANNOUNCED,
-} from './run-events.js';
+import { BACKGROUND, COMPACTION, UNANNOUNCED } from './run-events.js';
 import { parseSentAnswer, type SentAnswer } from './sent-answers.js';
 import { STEERING } from './steering.js';
-import { NAMED } from './transcript.js';
 
 /** Maximum number of open calls and ended runs that are remembered for each session. */
 const MAX_REMEMBERED = 1000;
@@ -175,19 +164,19 @@ export class HookSession extends SessionState {
   #trackAnswer(event: AepEvent, time: number): void {
     const { type, run, subject, data } = event;
     if (run === undefined) return;
-    if (type.endsWith(`.${CONTINUED}`) && subject !== undefined) {
+    if (vendorName(type) === 'run.continued' && subject !== undefined) {
       this.continuedRuns.set(subject, run);
     }
-    const isLateAnswer = type.endsWith(`.${OTHER_ANSWER}`) && run === this.finishedRun?.id;
+    const isLateAnswer = vendorName(type) === 'run.answer' && run === this.finishedRun?.id;
     if (isLateAnswer || (type === 'run.finished' && run === this.run?.id)) {
       this.finishedRun = { id: run, answer: dataDigest(event) };
     }
     if (run !== this.run?.id) return;
 
-    if (type.endsWith(`.${PROPOSED_END}`)) {
+    if (vendorName(type) === 'run.end_proposed') {
       const payload = defined({ capture: captureOf(event), data });
       this.proposedEnd = { payload, time, hasBackgroundWork: subject === BACKGROUND };
-    } else if (type.endsWith(`.${OTHER_ANSWER}`) || RUN_ENDS.has(type)) {
+    } else if (vendorName(type) === 'run.answer' || RUN_ENDS.has(type)) {
       this.proposedEnd = undefined;
     }
   }
@@ -203,7 +192,7 @@ export class HookSession extends SessionState {
   /** Runs while the request that an Event answers is still open. */
   #trackDenial({ type, subject = '', cause, data }: AepEvent): void {
     const isAnswer = type === 'attention.answered' && ownString(data?.answer, 'option') === 'deny';
-    if (!isAnswer && !(type.endsWith(`.${TOOL_STATUS}`) && data?.status === 'denied')) return;
+    if (!isAnswer && !(vendorName(type) === 'tool.status' && data?.status === 'denied')) return;
     const call = this.calls.get((isAnswer ? this.openRequests.get(subject)?.call : cause) ?? '');
     const reason = ownString(data?.answer, 'text') ?? data?.reason;
     if (call !== undefined) this.denials.set(call, reason !== undefined);
@@ -231,13 +220,15 @@ export class HookSession extends SessionState {
   }
 
   #trackPrompt({ type, run = '', subject, data }: AepEvent): void {
-    if (type === 'run.started' || type.endsWith(`.${LATE_PROMPT}`)) {
+    if (type === 'run.started' || vendorName(type) === 'run.prompt') {
       const prompt = ownString(data, 'prompt');
       this.#prompt = digest(prompt ?? '');
       if (subject === UNANNOUNCED && prompt === undefined) this.runsWithoutPrompt.set(run, true);
       else this.runsWithoutPrompt.delete(run);
     }
-    if (type.endsWith(`.${ADDED_PROMPT}`)) this.#prompt = digest(ownString(data, 'text') ?? '');
+    if (vendorName(type) === 'message.submitted') {
+      this.#prompt = digest(ownString(data, 'text') ?? '');
+    }
   }
 
   #trackSentAnswer(event: AepEvent): void {
@@ -261,13 +252,13 @@ export class HookSession extends SessionState {
   #trackLifecycle(event: AepEvent, time: number): void {
     const { type } = event;
     // This includes `x.{agent}.session.ended`, the end of a resumed session.
-    const isEnd = type.endsWith('session.ended');
+    const isEnd = plainType(type) === 'session.ended';
     const isActivity =
       startsUnit(event) || type === 'session.started' || type === 'attention.requested';
     if (isActivity) this.resumed = this.ended;
     if (isEnd) this.resumed = false;
 
-    if (type.endsWith(`.${NAMED}`)) this.#name = dataDigest(event);
+    if (vendorName(type) === 'session.named') this.#name = dataDigest(event);
     if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
     if (isEnd || RUN_ENDS.has(type)) this.#start = undefined;
   }
@@ -287,8 +278,8 @@ export class HookSession extends SessionState {
     if (type === 'session.started' || type === 'run.started' || RUN_ENDS.has(type)) {
       this.boundaryAt = Math.max(this.boundaryAt, time);
     }
-    if (type.endsWith(`.${BUSY}`)) this.isBusy = true;
-    if (type.endsWith(`.${IDLE}`) || type === 'run.started' || type.endsWith('session.ended')) {
+    if (vendorName(type) === 'session.busy') this.isBusy = true;
+    if (['session.idle', 'session.ended', 'run.started'].includes(plainType(type))) {
       this.isBusy = false;
     }
   }
@@ -366,7 +357,7 @@ export class HookSession extends SessionState {
    */
   isDuplicate(event: EventInfo, time: number): boolean {
     // Without its data, a name says nothing.
-    if (event.type.endsWith(`.${NAMED}`)) {
+    if (vendorName(event.type) === 'session.named') {
       return event.data === undefined || this.#name === dataDigest(event);
     }
     if (event.type === 'session.started') {

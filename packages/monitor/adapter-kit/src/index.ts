@@ -1,4 +1,5 @@
 // For adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
+export { vendorEvent, vendorType } from '@aepkit/activity/vendor-events';
 export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
 export { AdapterError } from './errors.js';
 export { defineAdapter } from './define-adapter.js';
@@ -6,7 +7,6 @@ export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken, toJsonValue } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
 export {
-  ADDED_PROMPT,
   addedPromptEvent,
   NOTE_INTRODUCTION,
   NOTE_SUMMARY,
@@ -23,13 +23,13 @@ export {
   answersByQuestion,
   schemaFields,
 } from './forms.js';
-export { isTurnDetail, AGENT_MESSAGE } from './hook-event.js';
+export { isTurnDetail } from './hook-event.js';
 export { hasText, messageEvent, thinkingText } from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { retryEvent, taskEvent } from './progress.js';
 export { findRequestEnd } from './request-end.js';
-export { compactionEvent, CONTINUED, OTHER_ANSWER, stopEvent } from './run-events.js';
+export { compactionEvent, stopEvent } from './run-events.js';
 export {
   branchEvent,
   errorEvent,

@@ -2,6 +2,7 @@
 // earlier Events. This file fills in `run` and `cause`, drops duplicates, and adds the missing
 // ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
 // capture level without any `data`.
+import { type VendorName, vendorName } from '@aepkit/activity/vendor-events';
 import { captureRank, type WireEvent } from '@aepkit/envelope';
 import {
   ceilingOf,
@@ -15,26 +16,11 @@ import {
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { EventWriter, type InferredAttributes, type LinkOptions } from './event-writer.js';
-import {
-  AGENT_MESSAGE,
-  BY_RULE,
-  type Payload,
-  type RecordedEvent,
-  TOOL_STATUS,
-} from './hook-event.js';
+import { BY_RULE, type Payload, type RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
-import { ADDED_PROMPT } from './prompts.js';
-import {
-  BACKGROUND,
-  CONTINUED,
-  CRASHED,
-  LATE_PROMPT,
-  OTHER_ANSWER,
-  PROPOSED_END,
-  UNANNOUNCED,
-} from './run-events.js';
+import { BACKGROUND, CRASHED, UNANNOUNCED } from './run-events.js';
 
 /** A prompt that an agent carries into a new session is up to this much older than its start. */
 const FIRST_PROMPT_LEAD_MS = 10_000;
@@ -81,7 +67,7 @@ export class Linker {
     const { type } = event;
     if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
     // Without its text, a message says nothing.
-    if (type.endsWith(`.${AGENT_MESSAGE}`) && event.data === undefined) return;
+    if (vendorName(type) === 'message.replied' && event.data === undefined) return;
     if (this.#revealsRun(event)) this.#inferRun();
 
     if (type === 'run.started') this.#takePrompt(event);
@@ -168,7 +154,7 @@ export class Linker {
       this.#answerPermission(event);
     } else if (type === 'attention.answered' || type === 'attention.resolved') {
       this.requests.answerForm(event);
-    } else if (type.endsWith(`.${TOOL_STATUS}`) && event.tool !== undefined) {
+    } else if (vendorName(type) === 'tool.status' && event.tool !== undefined) {
       this.#setStatus(event);
     } else if (type === 'delegation.subagent.stopped') {
       this.#writer.emit(event, {
@@ -214,7 +200,7 @@ export class Linker {
   /** Handles a prompt. It need not start a run. */
   #takePrompt(event: RecordedEvent): void {
     const { run } = this.#record;
-    if (this.#isLatePrompt(event)) this.#emitPrompt(LATE_PROMPT, 'prompt', event, run);
+    if (this.#isLatePrompt(event)) this.#emitPrompt('run.prompt', 'prompt', event, run);
     else if (run !== undefined && this.#isOldPrompt(event, run)) return;
     else if (run !== undefined && this.#session.isOpenRun(run)) this.#addPrompt(event);
     else if (!this.#continueRun(event)) this.#startRun(event);
@@ -272,7 +258,7 @@ export class Linker {
     if (this.#record.run !== undefined && this.#session.proposedEnd === undefined) return false;
     this.#withdrawEnd();
     this.#writer.emitInferred(
-      this.#writer.vendorType(CONTINUED),
+      this.#writer.vendorType('run.continued'),
       {},
       { subject: this.#record.run, run: run.id },
     );
@@ -285,11 +271,11 @@ export class Linker {
     if (data?.trigger !== 'user' || this.#options.readsQueue === true) return;
     // Hooks that are installed twice report each prompt twice.
     if (this.#session.isLatestPrompt(ownString(data, 'prompt') ?? '')) return;
-    this.#emitPrompt(ADDED_PROMPT, 'text', event, this.#session.run?.id);
+    this.#emitPrompt('message.submitted', 'text', event, this.#session.run?.id);
   }
 
   /** Makes a vendor Event that has the prompt of a `run.started`. It is content as a whole. */
-  #emitPrompt(name: string, member: string, { data, capture }: Payload, run?: string): void {
+  #emitPrompt(name: VendorName, member: string, { data, capture }: Payload, run?: string): void {
     const text = ownString(data, 'prompt');
     const type = this.#writer.vendorType(name);
     const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
@@ -344,7 +330,7 @@ export class Linker {
     const hasBackgroundWork = end.hasBackgroundWork === true;
     if (!isFinished || !(hasBackgroundWork || this.#options.isObserved === true)) return false;
     const subject = hasBackgroundWork ? BACKGROUND : undefined;
-    this.#emitAnswer(PROPOSED_END, end, { subject, run });
+    this.#emitAnswer('run.end_proposed', end, { subject, run });
     return true;
   }
 
@@ -352,7 +338,7 @@ export class Linker {
   #withdrawEnd(): void {
     const { run, proposedEnd } = this.#session;
     if (run === undefined || proposedEnd === undefined) return;
-    this.#emitAnswer(OTHER_ANSWER, proposedEnd.payload, { run: run.id });
+    this.#emitAnswer('run.answer', proposedEnd.payload, { run: run.id });
   }
 
   /** A hook has made the agent continue, but nothing showed that before the run had finished. */
@@ -361,12 +347,12 @@ export class Linker {
     if (end.isRepeated !== true || finishedRun === undefined) return;
     // Hooks that are installed twice report each answer twice.
     if (finishedRun.answer === dataDigest(end)) return;
-    this.#emitAnswer(OTHER_ANSWER, end, { run: finishedRun.id });
+    this.#emitAnswer('run.answer', end, { run: finishedRun.id });
   }
 
   /** Makes a vendor Event with the payload of a `run.finished`, which has the same category. */
   #emitAnswer(
-    name: string,
+    name: VendorName,
     { capture, data }: Payload,
     { subject, run }: InferredAttributes,
   ): void {
@@ -498,7 +484,7 @@ export class Linker {
     if (this.#isLaterCall(call, event)) return;
     const { id, name, callId, run } = call;
     const data = { tool: defined({ name, call_id: callId }), status };
-    this.#writer.emitInferred(this.#writer.vendorType(TOOL_STATUS), data, {
+    this.#writer.emitInferred(this.#writer.vendorType('tool.status'), data, {
       subject: name,
       run,
       cause: id,
@@ -523,7 +509,7 @@ export class Linker {
 
   /** Stores what no answer has said yet: that a call was denied, or why. */
   #markDenied(call: OpenCall, given: string | undefined, capture: Payload['capture']): void {
-    const type = this.#writer.vendorType(TOOL_STATUS);
+    const type = this.#writer.vendorType('tool.status');
     const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
     const reason = isAllowed ? given : undefined;
     const hasReason = this.#session.denials.get(call);

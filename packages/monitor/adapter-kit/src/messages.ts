@@ -1,10 +1,11 @@
 // What an agent says besides the answer of a turn. The core type for that is still reserved, so the
 // Event has a vendor type with the payload of AEP-0007 §2.
+import { vendorEvent } from '@aepkit/activity/vendor-events';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { ownString } from '@aepkit/utils';
 
 import type { HookCall } from './hook-call.js';
-import { AGENT_MESSAGE, type HookEvent } from './hook-event.js';
+import type { HookEvent } from './hook-event.js';
 import { objects } from './read-json.js';
 
 const KINDS = ['message', 'reasoning', 'plan', 'report'] as const;
@@ -37,11 +38,8 @@ export function hasText({ text = '' }: Pick<AgentMessage, 'text'>): boolean {
 export function messageEvent(agent: string, message: AgentMessage): HookEvent {
   const { kind = 'message', text, subagent, isAnswer } = message;
   const id = message.id.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed();
-  return {
-    type: `x.${agent}.${AGENT_MESSAGE}`,
-    subject: id,
-    data: { message_id: id, kind, text, subagent, is_answer: isAnswer === true ? true : undefined },
-  };
+  const data = { message_id: id, kind, text, subagent, is_answer: isAnswer === true || undefined };
+  return { ...vendorEvent(agent, 'message.replied', data), subject: id };
 }
 
 /** Maps the common hook `Message`, whose members are an {@link AgentMessage}. */

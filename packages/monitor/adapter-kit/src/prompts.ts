@@ -1,9 +1,8 @@
 // Agents report more than the words of a person as a prompt. This file tells the two apart.
+import { vendorEvent } from '@aepkit/activity/vendor-events';
+
 import type { HookEvent } from './hook-event.js';
 import { UNANNOUNCED } from './run-events.js';
-
-/** End of the type `x.{agent}.message.submitted`: a prompt that was typed during a turn. */
-export const ADDED_PROMPT = 'message.submitted';
 
 /** The line in the terminal for a note from aepkit. */
 export const NOTE_SUMMARY = 'Note from aepkit';
@@ -41,7 +40,7 @@ export function unannouncedPromptEvent(text: string): HookEvent {
 /** Returns the Event for a prompt that the agent has taken in the middle of a turn. */
 export function addedPromptEvent(agent: string, text: string): HookEvent {
   const data = { text: removeMarkup(text) };
-  return { type: `x.${agent}.${ADDED_PROMPT}`, data, isContent: true };
+  return { ...vendorEvent(agent, 'message.submitted', data), isContent: true };
 }
 
 /** Returns the start of a turn that the notice of a background task has caused. */

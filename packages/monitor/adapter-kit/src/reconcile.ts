@@ -1,4 +1,5 @@
 // Compares what an agent does with what its hooks have reported, and stores the difference.
+import { vendorType } from '@aepkit/activity/vendor-events';
 import type { WireEvent } from '@aepkit/envelope';
 import type { OpenRequest } from '@aepkit/taxonomy/producer';
 
@@ -9,7 +10,6 @@ import type { HookSession, OpenRun, ProposedEnd } from './hook-session.js';
 import { Linker } from './link-events.js';
 import type { Observation } from './observation.js';
 import { findRequestEnd, type RequestFacts } from './request-end.js';
-import { BUSY, IDLE } from './run-events.js';
 import { nameEvent } from './transcript.js';
 
 /**
@@ -139,7 +139,7 @@ function followOtherWork(
 
   const isBusy = state === 'busy' && (session.isBusy || since > session.boundaryAt);
   if (isBusy === session.isBusy) return [];
-  const type = `x.${lowering.agent}.${isBusy ? BUSY : IDLE}` as const;
+  const type = vendorType(lowering.agent, isBusy ? 'session.busy' : 'session.idle');
   return link({ type, data: {}, outsideRun: true }, Math.max(since, session.lastAt), options);
 }
 

@@ -1,3 +1,4 @@
+import { type VendorName, vendorType } from '@aepkit/activity/vendor-events';
 import {
   type AepEvent,
   captureOf,
@@ -35,7 +36,7 @@ import type {
   RequestState,
   TerminalPrompt,
 } from './hook-adapter.js';
-import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload, TOOL_STATUS } from './hook-event.js';
+import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
@@ -44,26 +45,24 @@ import { createOutput, findTerminalPrompt } from './questions.js';
 import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
-import { BUSY, CONTINUED, IDLE, LATE_PROMPT, OTHER_ANSWER, PROPOSED_END } from './run-events.js';
 import { forSession } from './session-secrets.js';
-import { NAMED } from './transcript.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;
 const DEFAULT_MAX_SESSIONS = 1000;
 /** A session remembers no more than this anyway. */
 const MAX_SENT_SECRETS = 200;
 
-/** Ends of the vendor types that a session needs to restore its state. */
-const VENDOR_STATE_TYPES = [
+/** The vendor types that a session needs to restore its state. */
+const VENDOR_STATE_TYPES: readonly VendorName[] = [
   UNFINISHED,
-  TOOL_STATUS,
-  PROPOSED_END,
-  OTHER_ANSWER,
-  CONTINUED,
-  LATE_PROMPT,
-  BUSY,
-  IDLE,
-  NAMED,
+  'tool.status',
+  'run.end_proposed',
+  'run.answer',
+  'run.continued',
+  'run.prompt',
+  'session.busy',
+  'session.idle',
+  'session.named',
   'session.ended',
 ];
 
@@ -101,7 +100,7 @@ export class TableAdapter implements HookAdapter {
       'progress.status',
       'session.started',
       'session.ended',
-      ...VENDOR_STATE_TYPES.map((type) => `x.${agent}.${type}`),
+      ...VENDOR_STATE_TYPES.map((type) => vendorType(agent, type)),
     ];
     this.#host = options.host;
     const secrets = options.secrets ?? new SessionSecrets();

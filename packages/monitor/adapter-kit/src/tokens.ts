@@ -1,4 +1,5 @@
 // Tokens of models, and their Event.
+import { vendorEvent, vendorName } from '@aepkit/activity/vendor-events';
 import { ownString } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';
@@ -38,12 +39,12 @@ export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]):
     cache_write: tokens.cacheWrite ?? 0,
     cache_write_1h: tokens.cacheWrite1h === 0 ? undefined : tokens.cacheWrite1h,
   }));
-  return { type: `x.${agent}.run.usage`, data: { models } };
+  return vendorEvent(agent, 'run.usage', { models });
 }
 
 /** Returns the model and the counts of each item in a {@link usageEvent}. None for other Events. */
 export function readUsageEvent({ type, data }: HookEvent): readonly ResponseTokens[] {
-  if (type?.endsWith('.run.usage') !== true) return [];
+  if (vendorName(type) !== 'run.usage') return [];
   return objects(data?.models).map((item) => ({
     model: ownString(item, 'model'),
     input: ownCount(item, 'input'),

@@ -1,3 +1,4 @@
+import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonObject } from '@aepkit/envelope';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
@@ -203,8 +204,7 @@ const MAX_ERROR_CHARS = 10_000;
  */
 export function errorEvent(agent: string, message: string): HookEvent {
   return {
-    type: `x.${agent}.run.error`,
-    data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } },
+    ...vendorEvent(agent, 'run.error', { error: { message: message.slice(0, MAX_ERROR_CHARS) } }),
     isContent: true,
   };
 }
@@ -215,8 +215,7 @@ export function errorEvent(agent: string, message: string): HookEvent {
  */
 export function branchEvent(agent: string, branch: string): HookEvent {
   return {
-    type: `x.${agent}.session.branch`,
-    data: { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) },
+    ...vendorEvent(agent, 'session.branch', { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) }),
     isContent: true,
   };
 }
@@ -224,17 +223,15 @@ export function branchEvent(agent: string, branch: string): HookEvent {
 /** Returns the Event for the model that a session uses from now on: `x.{agent}.session.model`. */
 export function modelEvent(agent: string, model: string): HookEvent {
   const data = { model: model.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() };
-  return { type: `x.${agent}.session.model`, data, outsideRun: true };
+  return { ...vendorEvent(agent, 'session.model', data), outsideRun: true };
 }
-
-/** End of the type `x.{agent}.session.named`. */
-export const NAMED = 'session.named';
 
 /** Returns the Event for the name that a person or the agent has given to a session. */
 export function nameEvent(agent: string, name: string): HookEvent {
   return {
-    type: `x.${agent}.${NAMED}`,
-    data: { name: name.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() },
+    ...vendorEvent(agent, 'session.named', {
+      name: name.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed(),
+    }),
     isContent: true,
     outsideRun: true,
   };

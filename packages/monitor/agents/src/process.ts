@@ -7,7 +7,15 @@ import type { RunningCommand } from '@aepkit/adapter-kit';
 import { runProgram } from '@aepkit/installation/programs';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
-import { listChildProcesses, type ProcessStat, readBootId, readPidNamespace, readProcessCommand, readProcessEnvironment, readProcessStat } from '@aepkit/utils/proc';
+import {
+  listChildProcesses,
+  type ProcessStat,
+  readBootId,
+  readPidNamespace,
+  readProcessCommand,
+  readProcessEnvironment,
+  readProcessStat,
+} from '@aepkit/utils/proc';
 
 /** Programs between an agent and its hook. */
 const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;
@@ -50,7 +58,8 @@ export async function findAgentProcess(parent: string): Promise<string | undefin
   let pid = first;
   // A process whose parent has ended becomes a child of process 1.
   for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
-    const info = process.platform === 'linux' ? ignoreErrors(() => readProcessStat(pid)) : await ask(pid);
+    const info =
+      process.platform === 'linux' ? ignoreErrors(() => readProcessStat(pid)) : await ask(pid);
     if (info === undefined) return undefined;
     if (!SHELL.test(info.program)) return `${pid}@${scope}@${info.start}`;
     pid = info.parent;
@@ -107,7 +116,9 @@ export function findCommands(pid: number, variable: string): readonly RunningCom
 }
 
 /** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
-async function ask(pid: number): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {
+async function ask(
+  pid: number,
+): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {
   if (process.platform === 'win32') return undefined;
   const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
   const output = await runProgram('/bin/ps', words, { timeoutMs: MAX_PS_MS }).catch(() => '');

@@ -8,6 +8,7 @@ import {
   type StepParts,
   type ToolCall,
   type TranscriptStep,
+  vendorType,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
@@ -163,7 +164,7 @@ export class ToolCalls {
 
   #reportStatus({ key, tool }: Call, status: string, time: number): TranscriptStep {
     const { name, call } = tool;
-    const type = `x.${AGENT}.tool.status` as const;
+    const type = vendorType(AGENT, 'tool.status');
     const id = `status ${this.#name(key)}`;
     // Without an id, only the adapter that has the open calls of the hooks can find the call.
     if (call === undefined) {

@@ -11,7 +11,6 @@ import {
   modelEvent,
   nameEvent,
   objects,
-  OTHER_ANSWER,
   own,
   ownString,
   type StepParts,
@@ -19,6 +18,7 @@ import {
   transcriptStep,
   type TranscriptTurn,
   unannouncedPromptEvent,
+  vendorType,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
@@ -375,7 +375,7 @@ export class Thread implements Caller {
     if (this.#lastMessage === undefined) return [];
     const { time, text } = this.#lastMessage;
     this.#lastMessage = undefined;
-    const type = `x.${AGENT}.${OTHER_ANSWER}` as const;
+    const type = vendorType(AGENT, 'run.answer');
     const event = { type, data: { summary: text }, isContent: true };
     return [this.step('Message', { id: `message ${String(this.run)} ${time}`, time, event })];
   }

@@ -8,7 +8,6 @@ import {
   messageText,
   modelEvent,
   objects,
-  OTHER_ANSWER,
   own,
   ownCount,
   ownString,
@@ -21,6 +20,7 @@ import {
   transcriptStep,
   type TranscriptTurn,
   usageEvent,
+  vendorEvent,
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
@@ -196,7 +196,7 @@ class WireReader implements TranscriptReader {
     if (summary === undefined) return;
     // If a hook has ended the turn already, as before a queued prompt, that end lacks the answer.
     const data = { summary, is_answer: true };
-    const event: HookEvent = { type: `x.${AGENT}.${OTHER_ANSWER}`, data, isContent: true };
+    const event: HookEvent = { ...vendorEvent(AGENT, 'run.answer', data), isContent: true };
     this.#add('Answer', { event });
   }
 

@@ -1,5 +1,10 @@
 import { OWNER } from '@aepkit/access';
-import { describeGuardrailReason, GUARDRAIL_SUBJECT, type GuardrailReason } from '@aepkit/activity';
+import {
+  describeGuardrailReason,
+  GUARDRAIL_SUBJECT,
+  type GuardrailReason,
+  plainType,
+} from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
@@ -21,8 +26,14 @@ const CALLS_WITHOUT_TOKENS = 10;
  * Types of the Events after which a rule can apply. Vendor types come from transcripts. A status
  * can end a pause, during which nothing was checked.
  */
-const TRIGGERS =
-  /^(?:run\.started|progress\.status|tool\.(?:failed|completed)|x\.[^.]+\.(?:tool\.status|run\.usage))$/;
+const TRIGGERS = new Set([
+  'run.started',
+  'run.usage',
+  'progress.status',
+  'tool.failed',
+  'tool.completed',
+  'tool.status',
+]);
 
 /** Failures and cost that a person has accepted for a turn. */
 interface Allowance {
@@ -70,7 +81,8 @@ export class Guardrails implements SessionPart {
   }
 
   onEvent({ type }: AepEvent): void {
-    if (!isOn(this.#context.values) || this.#session.isClosed || !TRIGGERS.test(type)) return;
+    if (!isOn(this.#context.values) || this.#session.isClosed || !TRIGGERS.has(plainType(type)))
+      return;
     this.#checking = this.#checkSoon();
   }
 

@@ -4,6 +4,7 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
+import { plainType } from '@aepkit/activity';
 import {
   type HookAdapter,
   type HookRecord,
@@ -241,7 +242,7 @@ export class Reconciler {
     await session
       .store((adapter) => this.#reconcile(tracker, adapter), FROM_TRANSCRIPTS)
       .then((stored) => {
-        if (stored.some(({ event }) => event.type.endsWith('session.ended'))) tracker.end();
+        if (stored.some(({ event }) => plainType(event.type) === 'session.ended')) tracker.end();
       })
       .catch((error: unknown) => errors.push(error));
 

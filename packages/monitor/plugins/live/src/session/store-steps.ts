@@ -1,11 +1,10 @@
 // Stores what the files of a live session say, and its hooks do not.
+import { type VendorName, vendorName } from '@aepkit/activity';
 import {
   AdapterError,
-  ADDED_PROMPT,
   branchEvent,
   type HookAdapter,
   type HookRecord,
-  OTHER_ANSWER,
   type ReadOptions,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
@@ -38,9 +37,18 @@ export interface TranscriptDeps {
   readonly flushSpools: () => Promise<void>;
 }
 
-/** Ends of the types that no hook reports, or not for every agent. */
-const UNREPORTED =
-  /\.(?:run\.(?:usage|answer|error)|tool\.status|message\.(?:submitted|replied)|session\.(?:branch|model|named))$/;
+/** The types that no hook reports, or not for every agent. */
+const UNREPORTED = new Set<VendorName | undefined>([
+  'run.usage',
+  'run.answer',
+  'run.error',
+  'tool.status',
+  'message.submitted',
+  'message.replied',
+  'session.branch',
+  'session.model',
+  'session.named',
+]);
 
 /**
  * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
@@ -52,7 +60,7 @@ export async function storeUnreported(
   steps: readonly TranscriptStep[],
 ): Promise<void> {
   const unreported = steps.filter(({ events = [] }) =>
-    events.some(({ type = '' }) => UNREPORTED.test(type)),
+    events.some(({ type }) => UNREPORTED.has(vendorName(type))),
   );
   const adapter = steps.length === 0 ? undefined : deps.createAdapter(agent);
   if (adapter === undefined) return;
@@ -65,7 +73,7 @@ export async function storeUnreported(
   // A resumed session keeps its name.
   const present = unreported.filter(
     ({ time, events = [] }) =>
-      time >= known.firstTime || events.some(({ type }) => type?.endsWith('.session.named')),
+      time >= known.firstTime || events.some(({ type }) => vendorName(type) === 'session.named'),
   );
   const fresh: AepEvent[] = [];
   const seen = new Set<string>();
@@ -122,7 +130,7 @@ async function isReportedPrompt(
   history: TranscriptDeps['history'],
   { session, type, data }: AepEvent,
 ): Promise<boolean> {
-  if (!type.endsWith(`.${ADDED_PROMPT}`)) return false;
+  if (vendorName(type) !== 'message.submitted') return false;
   for await (const { event } of history.events({ session, types: [type] })) {
     if (!isImported(event) && event.data?.text === data?.text) return true;
   }
@@ -134,7 +142,7 @@ async function isStoredAnswer(
   history: TranscriptDeps['history'],
   { session, run, type, data }: AepEvent,
 ): Promise<boolean> {
-  if (!type.endsWith(`.${OTHER_ANSWER}`) || data?.is_answer !== true) return false;
+  if (vendorName(type) !== 'run.answer' || data?.is_answer !== true) return false;
   const ends = history.events({ session, types: ['run.finished'], order: 'descending' });
   for await (const { event } of ends) {
     if (event.run === run) return event.data?.summary !== undefined;

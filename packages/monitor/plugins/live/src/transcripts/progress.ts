@@ -1,4 +1,5 @@
 // The numbers that an import reports.
+import { vendorName } from '@aepkit/activity';
 import type { ImportProgress, LeftOutReason } from '@aepkit/api';
 import type { AepEvent } from '@aepkit/envelope';
 import { elementsOf, own } from '@aepkit/utils';
@@ -41,7 +42,7 @@ export function countEvent(totals: ImportProgress, { type, data }: AepEvent): vo
   if (type === 'session.started') totals.sessions += 1;
   if (type === 'run.started') totals.turns += 1;
   if (type === 'tool.requested') totals.calls += 1;
-  if (!type.endsWith('.run.usage')) return;
+  if (vendorName(type) !== 'run.usage') return;
 
   for (const usage of elementsOf(data?.models)) {
     totals.answers += 1;

@@ -1,12 +1,5 @@
-import {
-  ADDED_PROMPT,
-  AGENT_MESSAGE,
-  CONTINUED,
-  deriveIdempotencyKey,
-  isIdempotencyKey,
-  isTurnDetail,
-  OTHER_ANSWER,
-} from '@aepkit/adapter-kit';
+import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/activity';
+import { deriveIdempotencyKey, isIdempotencyKey, isTurnDetail } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
@@ -31,13 +24,13 @@ const TYPES = [
   'tool.failed',
   'tool.denied',
 ];
-const VENDOR_TYPES = [
+const VENDOR_TYPES: readonly VendorName[] = [
   'tool.unfinished',
   'run.usage',
   'session.named',
-  ADDED_PROMPT,
-  AGENT_MESSAGE,
-  CONTINUED,
+  'message.submitted',
+  'message.replied',
+  'run.continued',
 ];
 
 /** Returns whether an Event was made from a line of a transcript. */
@@ -178,7 +171,7 @@ export class StoredSession {
    * Reads the Events that were stored since the last time. Hooks may report more during an import.
    */
   async #refresh(): Promise<void> {
-    const types = [...TYPES, ...VENDOR_TYPES.map((type) => `x.${this.#agent}.${type}`)];
+    const types = [...TYPES, ...VENDOR_TYPES.map((type) => vendorType(this.#agent, type))];
     const query = { session: this.#session, types, after: this.#last?.offset };
     for await (const stored of this.#history.events(query)) {
       if (stored.event.agent !== this.#agent) continue;
@@ -207,7 +200,7 @@ export class StoredSession {
       this.#namelessCalls.set(run, calls);
     }
     this.#reported.set(`run ${run}`, id);
-    if (type.endsWith(`.${CONTINUED}`)) this.#runs.set(subject, run);
+    if (vendorName(type) === 'run.continued') this.#runs.set(subject, run);
     if (type === 'run.started') {
       this.#openRun = run;
       // If the agent does not name a run, the run is named after the hook call that started it,
@@ -252,17 +245,18 @@ export class StoredSession {
     const { id, type, run, data } = event;
     // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
     // even to a turn that has ended.
-    if (type.endsWith('.run.error')) return false;
+    if (vendorName(type) === 'run.error') return false;
     // If hooks report the session, they or its process tell when it ends.
-    if (type.endsWith('session.ended')) return this.#reported.size > 0;
+    if (plainType(type) === 'session.ended') return this.#reported.size > 0;
     // An agent's plugin reports the tokens of its turns itself.
-    if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
+    if (vendorName(type) === 'run.usage') return this.#reported.has(`usage ${run}`);
 
     const meaning = toMeaning(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
     // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
     // no result, the transcript's own result shows it.
-    if (type.endsWith('.tool.status') && data?.status !== 'denied') return reported === undefined;
+    if (vendorName(type) === 'tool.status' && data?.status !== 'denied')
+      return reported === undefined;
     if (reported !== undefined) {
       this.#same.set(id, reported);
       return true;
@@ -318,15 +312,15 @@ function toCallSignature({ data }: AepEvent): string | undefined {
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
 function toMeaning({ type, run = '', subject, time, data }: AepEvent): string | undefined {
-  if (type.endsWith(`.${AGENT_MESSAGE}`)) return `message ${subject}`;
+  if (vendorName(type) === 'message.replied') return `message ${subject}`;
   if (type === 'session.started') return 'session';
   // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;
-  if (type.endsWith('.run.usage')) return `usage ${run}`;
-  if (type.endsWith('.session.named')) return `name ${ownString(data, 'name')}`;
-  if (type.endsWith(`.${ADDED_PROMPT}`)) return `prompt ${run} ${ownString(data, 'text')}`;
+  if (vendorName(type) === 'run.usage') return `usage ${run}`;
+  if (vendorName(type) === 'session.named') return `name ${ownString(data, 'name')}`;
+  if (vendorName(type) === 'message.submitted') return `prompt ${run} ${ownString(data, 'text')}`;
   if (type === 'run.started') return `start ${run}`;
-  if (type.startsWith('run.') || type.endsWith(`.${OTHER_ANSWER}`)) return `end ${run}`;
+  if (type.startsWith('run.') || vendorName(type) === 'run.answer') return `end ${run}`;
   const call = ownString(data?.tool, 'call_id');
   return call === undefined
     ? undefined

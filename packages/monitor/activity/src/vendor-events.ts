@@ -1,0 +1,121 @@
+// The Event types that aepkit adds to AEP-0002, for what coding agents do and the taxonomy can't
+// say. Each is sent as `x.{agent}.{name}`. The README has the same table for other readers.
+
+type Text = string | undefined;
+type Count = number | undefined;
+type NoData = Readonly<Record<string, never>>;
+type Tool = Readonly<{ name: string; call_id?: Text }>;
+/** The same as in `run.finished`. */
+type Answer = Readonly<Partial<Record<'summary' | 'reason', Text>>>;
+
+/**
+ * The `data` of each vendor type as an adapter creates it. A capture level can remove members or
+ * all of it, and any sender can use these types, so readers still check what they get.
+ */
+export interface VendorData {
+  /** A resumed session has ended again. AEP-0002 allows only one `session.ended`. */
+  'session.ended': { readonly reason?: Text };
+  /** The Git branch that the session works on from now on. */
+  'session.branch': { readonly branch: string };
+  /** The model that the session uses from now on. */
+  'session.model': { readonly model: string };
+  /** The name that a person or the agent has given to the session. */
+  'session.named': { readonly name: string };
+  /** The agent works outside of any turn, as on a shell command that a person has typed. */
+  'session.busy': NoData;
+  /** That work has ended without leading to a turn. */
+  'session.idle': NoData;
+  /** The prompt of a turn that started without one. */
+  'run.prompt': { readonly prompt?: Text };
+  /** A notice has continued the turn. The subject is the agent's new name for the turn. */
+  'run.continued': NoData;
+  /** The agent has stopped, but a hook or a subagent may still make it continue. */
+  'run.end_proposed': Answer;
+  /** An answer besides the one in `run.finished`. After the turn's end, it's the last answer. */
+  'run.answer': Answer;
+  /** The turn has failed, even if hooks have already reported another end. */
+  'run.error': { readonly error: { readonly message: string } };
+  /** The tokens of one response, for each model that it has billed. */
+  'run.usage': {
+    readonly models: readonly {
+      readonly model?: Text;
+      readonly tier?: Text;
+      readonly requests?: Count;
+      readonly input?: Count;
+      readonly output?: Count;
+      readonly cache_read?: Count;
+      readonly cache_write?: Count;
+      /** The part of `cache_write` that the cache keeps for an hour. */
+      readonly cache_write_1h?: Count;
+    }[];
+  };
+  /** A prompt that a person typed during the turn. */
+  'message.submitted': { readonly text: string };
+  /** Something the agent said or thought during the turn. */
+  'message.replied': {
+    readonly message_id: string;
+    readonly kind: string;
+    readonly text?: Text;
+    readonly subagent?: Text;
+    readonly is_answer?: true | undefined;
+  };
+  /** A call was denied or interrupted, or its turn ended without its result. */
+  'tool.unfinished': { readonly tool: Tool };
+  /** The outcome of a call that hooks left out: `success`, `error` or `denied`. */
+  'tool.status': { readonly tool: Tool; readonly status: string; readonly reason?: Text };
+}
+
+/** A vendor type without its prefix `x.{agent}.`. */
+export type VendorName = keyof VendorData;
+
+/** The names of all vendor types. */
+export const VENDOR_NAMES = Object.keys({
+  'session.ended': true,
+  'session.branch': true,
+  'session.model': true,
+  'session.named': true,
+  'session.busy': true,
+  'session.idle': true,
+  'run.prompt': true,
+  'run.continued': true,
+  'run.end_proposed': true,
+  'run.answer': true,
+  'run.error': true,
+  'run.usage': true,
+  'message.submitted': true,
+  'message.replied': true,
+  'tool.unfinished': true,
+  'tool.status': true,
+} satisfies Record<VendorName, true>) as readonly VendorName[];
+
+/** Returns the type `x.{agent}.{name}`. */
+export function vendorType(agent: string, name: VendorName): `x.${string}.${VendorName}` {
+  return `x.${agent}.${name}`;
+}
+
+/**
+ * Returns the type and the data of a vendor Event.
+ *
+ * @example
+ * vendorEvent('codex', 'session.branch', { branch: 'main' });
+ * // { type: 'x.codex.session.branch', data: { branch: 'main' } }
+ */
+export function vendorEvent<Name extends VendorName>(
+  agent: string,
+  name: Name,
+  data: VendorData[Name],
+): { readonly type: `x.${string}.${VendorName}`; readonly data: VendorData[Name] } {
+  return { type: vendorType(agent, name), data };
+}
+
+/** Returns the name in one of our vendor types, whatever its agent. Undefined for other types. */
+export function vendorName(type = ''): VendorName | undefined {
+  if (!type.startsWith('x.')) return undefined;
+  const name = type.slice(type.indexOf('.', 'x.'.length) + 1);
+  return VENDOR_NAMES.find((each) => each === name);
+}
+
+/** Returns a type without the prefix of our vendor types: `x.codex.run.usage` is `run.usage`. */
+export function plainType(type: string): string {
+  return vendorName(type) ?? type;
+}
