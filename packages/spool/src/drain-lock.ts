@@ -100,7 +100,8 @@ function isAlive(holder: string): boolean | undefined {
 
 // Process ids are unique only within one boot and one process namespace.
 function machineName(): string {
-  const [boot, space] = [readBootId(), readPidNamespace()];
+  const boot = readBootId();
+  const space = readPidNamespace();
   if (boot !== undefined && space !== undefined) {
     return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
   }

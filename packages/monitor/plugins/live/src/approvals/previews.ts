@@ -1,4 +1,4 @@
-// A request that waits for a decision stays in memory unredacted, so that people see what they allow.
+// A waiting request stays in memory unredacted, so that people see what they allow.
 import { mayAccessSender, OWNER } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';

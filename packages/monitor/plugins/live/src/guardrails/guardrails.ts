@@ -81,8 +81,8 @@ export class Guardrails implements SessionPart {
   }
 
   onEvent({ type }: AepEvent): void {
-    if (!isOn(this.#context.values) || this.#session.isClosed || !TRIGGERS.has(plainType(type)))
-      return;
+    if (!isOn(this.#context.values) || this.#session.isClosed) return;
+    if (!TRIGGERS.has(plainType(type))) return;
     this.#checking = this.#checkSoon();
   }
 
@@ -91,14 +91,14 @@ export class Guardrails implements SessionPart {
   }
 
   async #check(): Promise<void> {
-    const { values, history, pauses, prices, blindSpots } = this.#context;
+    const { values, history, pauses, blindSpots } = this.#context;
     const { name, running } = this.#session;
-    const hasCostLimit = values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0;
-    if (hasCostLimit && running?.allowsNumbers === false) {
+    if (running === undefined) return;
+    if (hasCostLimit(values) && !running.allowsNumbers) {
       blindSpots.addAgentWithoutNumbers(name.agent);
     }
     // Without numbers, a question would have no payload, and nobody could answer it.
-    if (running?.allowsNumbers !== true || !pauses.canAsk(name)) return;
+    if (!running.allowsNumbers || !pauses.canAsk(name)) return;
     const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
     const summary = summaries.find(({ agent }) => agent === name.agent);
     const turn = summary?.activity?.recentTurns.findLast(({ outcome }) => outcome === 'working');
@@ -110,17 +110,7 @@ export class Guardrails implements SessionPart {
       turn,
       findCommandDigest: (id: string) => running.findCommandDigest(id),
     };
-    if (this.#allowance?.run !== turn.run)
-      this.#allowance = { run: turn.run, afterCall: 0, usd: 0 };
-    const allowance = this.#allowance;
-    const spending = hasCostLimit ? await sumTurn(history, open, await prices()) : undefined;
-    if (spending?.isReported === false && turn.calls >= CALLS_WITHOUT_TOKENS) {
-      blindSpots.addAgentWithoutTokens(name.agent);
-    }
-    const violation =
-      (await this.#checkFailures(open, allowance)) ??
-      (spending && this.#checkTurnCost(spending, allowance)) ??
-      (await this.#checkDayCost());
+    const violation = await this.#findViolation(open, turn.run);
     if (violation === undefined) return;
 
     const { reason, onContinue } = violation;
@@ -135,6 +125,23 @@ export class Guardrails implements SessionPart {
       waitMs: ANSWER_MS,
       onContinue,
     });
+  }
+
+  async #findViolation(open: OpenTurn, run: string): Promise<Violation | undefined> {
+    const { values, history, prices, blindSpots } = this.#context;
+    if (this.#allowance?.run !== run) this.#allowance = { run, afterCall: 0, usd: 0 };
+    const allowance = this.#allowance;
+    const spending = hasCostLimit(values)
+      ? await sumTurn(history, open, await prices())
+      : undefined;
+    if (spending?.isReported === false && open.turn.calls >= CALLS_WITHOUT_TOKENS) {
+      blindSpots.addAgentWithoutTokens(this.#session.name.agent);
+    }
+    return (
+      (await this.#checkFailures(open, allowance)) ??
+      (spending && this.#checkTurnCost(spending, allowance)) ??
+      (await this.#checkDayCost())
+    );
   }
 
   async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
@@ -187,4 +194,8 @@ export class Guardrails implements SessionPart {
   #reportUnpriced({ unpricedModels }: Spending): void {
     for (const model of unpricedModels) this.#context.blindSpots.addModel(model);
   }
+}
+
+function hasCostLimit(values: GuardrailValues): boolean {
+  return values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0;
 }

@@ -5,7 +5,7 @@ import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/target-name';
-import { backgroundTimers, delay, tryParseJson, own, serial } from '@aepkit/utils';
+import { backgroundTimers, delay, own, serial, tryParseJson } from '@aepkit/utils';
 
 import { HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';

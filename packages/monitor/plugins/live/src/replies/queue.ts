@@ -203,9 +203,9 @@ export class ReplyQueue implements SessionPart {
     if (entry === undefined || entry !== this.#entry || this.#closing.signal.aborted) return;
 
     // After a restore of the history, a session id can belong to another session.
-    if (session === undefined || !isDeepStrictEqual(session.name, entry.name))
+    if (session === undefined || !isDeepStrictEqual(session.name, entry.name)) {
       this.#entry = undefined;
-    else if (entry.state === 'queued') await this.#sendIfDue(entry, session);
+    } else if (entry.state === 'queued') await this.#sendIfDue(entry, session);
     else this.#confirm(session);
     if (this.#entry !== entry) await this.#trySave();
   }

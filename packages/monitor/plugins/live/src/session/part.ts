@@ -43,7 +43,7 @@ export interface PartCommands<Part> {
   accepts(agent: string): readonly string[];
   /** Delays a command, well within its ack window. Hook calls continue meanwhile. Never rejects. */
   prepare?(part: Part, command: AepEvent): Promise<unknown> | undefined;
-  /** Runs between the session's hook calls. Returns undefined if the command isn't for this part. */
+  /** Runs between hook calls. Returns undefined if the command isn't for this part. */
   decide(
     part: Part,
     received: ReceivedCommand,

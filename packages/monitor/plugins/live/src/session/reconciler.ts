@@ -131,8 +131,9 @@ export class Reconciler {
 
     tracker.hookCalled(record);
     if (tracker.hasEnded) plugin.release();
-    if (events.some(({ type }) => type === 'run.started'))
+    if (events.some(({ type }) => type === 'run.started')) {
       this.#signals.set(agent, tracker.signals);
+    }
     const start = events.find(({ type }) => type === 'session.started');
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
@@ -166,7 +167,10 @@ export class Reconciler {
     const isFresh = Date.now() - record.time < FRESH_CALL_MS;
     const wantsCommands = has('run.cancelled') && isFresh;
     let observation: Observation | undefined;
-    const observe = (): Observation => (observation ??= tracker.observe(wantsCommands));
+    const observe = (): Observation => {
+      observation ??= tracker.observe(wantsCommands);
+      return observation;
+    };
     const isNewProcess = record.process !== undefined && record.process !== tracker.process;
     return {
       isRestarted: has('session.started') && isNewProcess && observe().state === 'gone',

@@ -39,7 +39,7 @@ export interface TraceSteps {
   /** Returns whether a step with this id is stored. */
   has(agent: string, step: string, caller: Principal): Promise<boolean>;
   /**
-   * Stores the steps that are new. Resolves with the reason for each rejected step, or with `skipped`
+   * Stores the steps that are new. Resolves with why each step was rejected, or with `skipped`
    * if the session is also reported in another way. Rejects with HubError if the history cannot be
    * written. Then the same steps can be stored again.
    */

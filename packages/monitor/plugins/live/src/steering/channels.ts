@@ -38,8 +38,9 @@ export class Channels {
     const { agent, session } = this.#deps;
     const { running } = session;
     if (running === undefined) return false;
-    if (this.#unattended !== undefined && this.#unattended.process === running.process)
+    if (this.#unattended !== undefined && this.#unattended.process === running.process) {
       return false;
+    }
     const pausePoints = Object.values(agent?.steering?.pausePoints ?? {});
     return this.#hasPlugin() || pausePoints.some(({ pauses }) => pauses === true);
   }

@@ -75,8 +75,8 @@ async function findAbilities(
   // For hooks, the roster has what the agent allows. Less may be possible in this session.
   if (entry?.instance === instance && sender === OWNER) {
     const channels = findChannels({ agent, session });
-    const stop = await channels?.findStop();
-    return { stop: stop?.when ?? null, pause: channels?.canPause() ?? false };
+    if (channels === undefined) return { stop: null, pause: false };
+    return { stop: (await channels.findStop())?.when ?? null, pause: channels.canPause() };
   }
   const accepts = entry?.instance === instance ? undefined : parseAccepts(entry);
   return {

@@ -255,8 +255,9 @@ export class StoredSession {
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
     // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
     // no result, the transcript's own result shows it.
-    if (vendorName(type) === 'tool.status' && data?.status !== 'denied')
+    if (vendorName(type) === 'tool.status' && data?.status !== 'denied') {
       return reported === undefined;
+    }
     if (reported !== undefined) {
       this.#same.set(id, reported);
       return true;
