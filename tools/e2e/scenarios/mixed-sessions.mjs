@@ -55,7 +55,7 @@ export const scenarios = [
   },
   {
     name: 'commands-of-codex',
-    agents: ['codex'],
+    agents: ['codex', 'codex-gpt-5.5'],
     expects:
       'The state follows /goal, a rewind, /review, a command after !, and a question of /plan.',
     async run(t) {
@@ -99,6 +99,8 @@ export const scenarios = [
       await t.escape();
       await t.agree('after Esc', { ...IDLE, turns });
 
+      // The default model asks with another tool: see `question-during-work`.
+      if (t.agent.name === 'codex') return;
       const options = ['Northland', 'Westland'].map((label) => ({ label, description: 'Fine' }));
       const questions = [{ id: 'region', header: 'Region', question: 'Which region?', options }];
       t.model.script('Move the shop', [
