@@ -1,7 +1,6 @@
 // Asks the system about the terminal of a process.
-import { readFile, readlink } from 'node:fs/promises';
-
 import { runProgram } from '@aepkit/installation/programs';
+import { readPidNamespace, readProcessEnvironment } from '@aepkit/utils/proc';
 
 import type { ForegroundAgent } from './pane.js';
 
@@ -15,7 +14,7 @@ export function run(program: string, args: readonly string[], input?: string): P
 
 /**
  * Returns a reader for the environment that a process started with. Undefined for a process in a
- * sandbox. Rejects if it has ended.
+ * sandbox. If it has ended, the result is undefined on Linux, and a rejection elsewhere.
  */
 export async function readVariables(pid: number): Promise<ForegroundAgent['variable'] | undefined> {
   if (process.platform !== 'linux') {
@@ -25,10 +24,10 @@ export async function readVariables(pid: number): Promise<ForegroundAgent['varia
     return (name) => findVariableInPs(name, command, withEnvironment);
   }
   // A tmux server can make its client run commands. So a process in a sandbox must not choose one.
-  const namespace = await readlink(`/proc/${pid}/ns/pid`);
-  if (namespace !== (await readlink('/proc/self/ns/pid'))) return undefined;
-  const entries = (await readFile(`/proc/${pid}/environ`, 'utf8')).split('\0');
-  return (name) => entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
+  const namespace = readPidNamespace(pid);
+  if (namespace === undefined || namespace !== readPidNamespace()) return undefined;
+  const environment = readProcessEnvironment(pid);
+  return (name) => environment.get(name);
 }
 
 /**

@@ -6,6 +6,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { runProgram } from '@aepkit/installation/programs';
+import { readProcessCommand } from '@aepkit/utils/proc';
 import { quoteWord } from '@aepkit/utils';
 
 import { askPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js';
@@ -65,7 +66,7 @@ export async function findZellijPane(agent: ForegroundAgent): Promise<Pane | und
 async function findAddress(pid: number): Promise<Address | undefined> {
   const [leader = 0] = await askPs('-o', 'sid=', '-p', String(pid));
   const [serverPid = 0] = await askPs('-o', 'ppid=', '-p', String(leader));
-  const [, flag, socket = ''] = (await readFile(`/proc/${serverPid}/cmdline`, 'utf8')).split('\0');
+  const [, flag, socket = ''] = readProcessCommand(serverPid);
   if (flag !== '--server' || !(await ownsSocket(serverPid, socket))) return undefined;
 
   const readId = async (child: number) =>
