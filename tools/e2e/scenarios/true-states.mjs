@@ -109,7 +109,11 @@ export const scenarios = [
     agents: ['codex', 'codex-shared'],
     expects: 'A command that runs does not answer the question about another one.',
     async run(t) {
-      const calls = [t.agent.runAsking('sh deploy.sh'), t.agent.run('sh build.sh')];
+      // In code mode, only the calls of one script run in parallel.
+      const both = [t.agent.runAsking('sh deploy.sh'), t.agent.run('sh build.sh')].map(
+        ({ name, input }) => `tools.${name}(${JSON.stringify(input)})`,
+      );
+      const calls = [{ name: 'exec', input: `await Promise.all([${both.join(', ')}]);` }];
       await t.say('Release the shop', [{ calls }, { text: 'That was all.' }]);
       await t.dialog();
       await t.started('build.sh');
