@@ -6,8 +6,8 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { runProgram } from '@aepkit/installation/programs';
-import { readProcessCommand } from '@aepkit/utils/proc';
 import { quoteWord } from '@aepkit/utils';
+import { readProcessCommand } from '@aepkit/utils/proc';
 
 import { askPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js';
 import { type ForegroundAgent, type Pane, type Snapshot, typeAsBytes } from './pane.js';
