@@ -89,7 +89,7 @@ export interface FollowOptions extends LineReaderOptions {
 /** {@link FollowOptions} with defaults. */
 export type FollowSettings = FollowOptions &
   Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>> & {
-    /** Returns the names beside a file that may be its rotated files. Default: all of its folder. */
+    /** Lists the names that may be a file's rotated files. Default: its whole folder. */
     readonly listSiblings?: ListSiblings | undefined;
   };
 

@@ -1,6 +1,7 @@
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
+import { wireError } from '../src/errors.js';
 import {
   type ConsumerItem,
   type ConsumerOptions,
@@ -8,7 +9,6 @@ import {
   type Message,
   SubscriptionConsumer,
 } from '../src/index.js';
-import { wireError } from '../src/errors.js';
 import { errorOf, ids, message } from './support.js';
 
 interface Bench {

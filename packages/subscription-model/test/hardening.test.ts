@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { compileFilter, memoryStream, parseFilter, SubscriptionIndex } from '../src/index.js';
-import { compilePattern } from '../src/type-pattern.js';
 import { parseMessage } from '../src/message.js';
+import { compilePattern } from '../src/type-pattern.js';
 import { errorOf, events, message, part, rig } from './support.js';
 
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { type MessageErrorCode } from '../src/index.js';
-import { parseMessage, checkMessage } from '../src/message.js';
+import { checkMessage, parseMessage } from '../src/message.js';
 import { message } from './support.js';
 
 function errorFrom(

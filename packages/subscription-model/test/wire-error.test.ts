@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { wireError, WIRE_ERROR_CODES, readWireError } from '../src/errors.js';
+import { readWireError, WIRE_ERROR_CODES, wireError } from '../src/errors.js';
 
 describe('an error on the wire', () => {
   it('wire error has a code, a message and retryable [S-129]', () => {

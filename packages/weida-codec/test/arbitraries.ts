@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 
+import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 import {
   type CursorRecord,
   type DataFrame,
@@ -8,7 +9,6 @@ import {
   MAX_UINT,
   type Uint,
 } from '../src/index.js';
-import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 
 /** Unsigned integers as a decoder returns them, with the limits of each width. */
 export const arbitraryUint: fc.Arbitrary<Uint> = fc.oneof(

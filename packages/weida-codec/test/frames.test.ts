@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
+import { encodeHeader } from '../src/encode-frame.js';
+import { isHeaderOnly } from '../src/frames.js';
 import {
   type DataFrame,
   decodeHeader,
@@ -15,8 +17,6 @@ import {
   type StreamRole,
   WeidaEncodeError,
 } from '../src/index.js';
-import { isHeaderOnly } from '../src/frames.js';
-import { encodeHeader } from '../src/encode-frame.js';
 import { header, hex, readPieces, rejection, toHex } from './support.js';
 
 /** Returns `code field clause` of an encoding error. */

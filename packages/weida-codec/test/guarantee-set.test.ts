@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
+import { encodeHeader } from '../src/encode-frame.js';
+import { DEDUPLICATION, DELIVERY, guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 import {
   BACKPRESSURE,
   type GuaranteeSet,
@@ -7,8 +9,6 @@ import {
   ORDERING,
   type WeidaEncodeError,
 } from '../src/index.js';
-import { guaranteeIssue, DELIVERY, DEDUPLICATION, withoutDefaults } from '../src/guarantees.js';
-import { encodeHeader } from '../src/encode-frame.js';
 import { header, rejection, toHex } from './support.js';
 
 const V0 = '008100011940000219040003800480';

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 import {
   APPLICATION_CODE,
   encodeFrame,
@@ -12,7 +13,6 @@ import {
   type Uint,
   WeidaEncodeError,
 } from '../src/index.js';
-import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
 import { arbitrarySet } from './arbitraries.js';
 
 const V0 = hello();

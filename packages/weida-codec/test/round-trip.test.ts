@@ -4,6 +4,7 @@ import { decode, encode } from 'cborg';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { encodeHeader } from '../src/encode-frame.js';
 import {
   decodeFrame,
   decodeHeader,
@@ -14,7 +15,6 @@ import {
   type Uint,
   WeidaDecodeError,
 } from '../src/index.js';
-import { encodeHeader } from '../src/encode-frame.js';
 import {
   arbitraryFrame,
   arbitraryRecord,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
+import { withoutDefaults } from '../src/guarantees.js';
 import {
   type CursorRecord,
   decodeFrame,
@@ -17,7 +18,6 @@ import {
   TopicFilterIndex,
   WeidaDecodeError,
 } from '../src/index.js';
-import { withoutDefaults } from '../src/guarantees.js';
 import {
   allSplits,
   errorOf,

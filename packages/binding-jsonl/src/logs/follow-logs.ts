@@ -94,7 +94,7 @@ class LogsFollower {
   #leftOut = new Set<string>();
   /** Where to begin in a log that has no position. */
   #start: 'start' | 'oldest' | 'end';
-  /** Positions are named by their path from here. A root that is a link can lead elsewhere later. */
+  /** Positions are named by their path from here. A linked root can lead elsewhere later. */
   #base = '';
   /** Duration of the latest search for changes, in milliseconds. */
   #searchMs = 0;

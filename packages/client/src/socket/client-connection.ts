@@ -202,8 +202,9 @@ export class ClientConnection {
       this.#fail({ reason: 'no-response', detail: 'cannot open the connection' });
       return;
     }
-    if (this.#settings.unref === true)
+    if (this.#settings.unref === true) {
       socket.once?.('upgrade', (response) => response.socket.unref());
+    }
 
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';

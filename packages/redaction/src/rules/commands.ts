@@ -167,7 +167,10 @@ const PROGRAMS: readonly (readonly [
   ],
 ];
 /** Matches the name of any program that takes a secret as an argument. */
-export const ANY_PROGRAM: RegExp = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 'i');
+export const ANY_PROGRAM: Readonly<RegExp> = new RegExp(
+  PROGRAMS.map(([name]) => name.source).join('|'),
+  'i',
+);
 
 /** Secrets in command lines. */
 export const COMMANDS: readonly Rule[] = [
