@@ -31,9 +31,11 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
           agent,
           title: hookSettings.title,
           limits: describeLimits(coverage),
-          // `afterwards`: the agent shows its own prompt only after the hook has ended. So it waits
-          // for aepkit only if its hooks were installed with `--hold`.
-          needsHold: adapter.questions.PermissionRequest === 'afterwards',
+          // `afterwards`: the agent shows its own prompt only after the hook has ended. Unless its
+          // server takes answers, it then waits for aepkit only if its hooks have `--hold`.
+          needsHold:
+            adapter.questions.PermissionRequest === 'afterwards' &&
+            loaded.steering?.server?.prompts === undefined,
           untried: coverage.recordedVersion === undefined,
           takesReplies: server !== undefined && replies !== undefined,
           canStop: server !== undefined && findAbilities(loaded).stops,
