@@ -16,8 +16,9 @@ const home = await tempDir();
 const aep = aepIn(home.path);
 const collector = await startCollector(aep, ['--capture', 'redacted']);
 const ownerFile = await readOwnerToken(ownerTokenFile(home.file(DATA)));
-for (const folder of ['shop/.git', 'shop/src', 'blog/.git'])
+for (const folder of ['shop/.git', 'shop/src', 'blog/.git']) {
   await mkdir(home.file(folder), { recursive: true });
+}
 
 async function addSession(session: string, folder: string, prompt: string, headers?: object) {
   const post = headers === undefined ? fetchAsHook : fetch;

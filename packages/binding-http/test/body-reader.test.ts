@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
 import { rawClient } from '@aepkit/testkit';
-import { getRequestListener } from '@hono/node-server';
 import { RouteError } from '@aepkit/utils/http';
+import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-import { mayAccess, mayAccessSender, type Principal, emitsAs } from '@aepkit/access/principal';
+import { emitsAs, mayAccess, mayAccessSender, type Principal } from '@aepkit/access/principal';
 import {
   type AepEvent,
   comparePositions,

@@ -99,8 +99,8 @@ export class EventMaker {
   }
 
   /**
-   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`, `redaction`
-   * here, or only redaction by the `endpoint`, because this emitter sends it in full.
+   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`,
+   * `redaction` here, or only redaction by the `endpoint`, because this emitter sends it in full.
    */
   findHider(request: JsonObject): 'ceiling' | 'redaction' | 'endpoint' | undefined {
     const { agent, redactor } = this.#settings;

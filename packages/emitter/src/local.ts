@@ -66,8 +66,9 @@ export function createLocalEmitter({ unref = false, ...options }: LocalEmitterOp
 /** Real text goes only to a collector that has proved the agent key, never to one with a token. */
 function preview(request: JsonObject): QuestionPreview | undefined {
   const body = JSON.stringify({ salt: randomUUID(), request });
-  if (findConfigured() !== undefined || Buffer.byteLength(body) > MAX_PREVIEW_BYTES)
+  if (findConfigured() !== undefined || Buffer.byteLength(body) > MAX_PREVIEW_BYTES) {
     return undefined;
+  }
   let isShown = false;
 
   async function post(query: URLSearchParams, signal: AbortSignal): Promise<void> {

@@ -2,8 +2,8 @@ import { severityOf } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
 import { DROPS_ATTRIBUTE } from '../src/draft.js';
+import { createEmitter, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
 import { collect, faults, rejection, thrownCode } from './support.js';
 
 const request = { kind: 'input', prompt: 'p' } as const;

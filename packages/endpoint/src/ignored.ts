@@ -28,7 +28,9 @@ const REMEDIES: Readonly<Record<number, string>> = {
   429: 'Senders usually retry. If this one needs more, raise rate-limit.',
 };
 
-/** Implements {@link Ignored}. Each sender has its own share, so none can hide another's entries. */
+/**
+ * Implements {@link Ignored}. Each sender has its own share, so none can hide another's entries.
+ */
 export class IgnoredList implements Ignored {
   readonly #senders = new BoundedMap<Map<string, IgnoredTotal>>(MAX_SENDERS);
 

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 
 import { AccessConfigError, NO_TOKENS_LINE, parseTokenFile } from '@aepkit/access';
+import type { EndpointValues } from '@aepkit/config';
 import type { Log, State, StateDefinition } from '@aepkit/plugin';
 import { readState } from '@aepkit/plugin/state-files';
-import type { EndpointValues } from '@aepkit/config';
 import { isCount } from '@aepkit/utils';
 
 import { EndpointError } from './errors.js';

@@ -89,8 +89,8 @@ export interface Host {
   metric(metric: Metric): void;
   /**
    * Logs a message that your binding has rejected, and counts it in `GET /metrics` and in
-   * {@link Host.ignored}. Each kind is a warning once a minute, so a client that retries can't flood
-   * the log.
+   * {@link Host.ignored}. Each kind is a warning once a minute, so a client that retries can't
+   * flood the log.
    *
    * @param caller who sent it, if that is known yet
    * @example

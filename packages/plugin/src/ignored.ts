@@ -26,9 +26,9 @@ export interface IgnoredTotal extends IgnoredInput {
 }
 
 /**
- * What an endpoint has ignored or rejected since its start, for `aep doctor`. It keeps 20 totals for
- * each of 50 senders, and forgets a total after a day without another occurrence. Strings are cut at
- * 200 characters.
+ * What an endpoint has ignored or rejected since its start, for `aep doctor`. It keeps 20 totals
+ * for each of 50 senders, and forgets a total after a day without another occurrence. Strings are
+ * cut at 200 characters.
  */
 export interface Ignored {
   /** Counts input. It logs nothing, and is cheap enough to call for every bad line. */

@@ -136,7 +136,7 @@ export const config = defineConfig(
       'packages/{commands,monitor/commands}/src/**',
     ],
     // These name models, and some agents are called after a model.
-    ignores: ['packages/monitor/plugins/core/src/history/{model-names,prices}.ts'],
+    ignores: ['packages/monitor/plugins/core/src/history/{model-*,prices}.ts'],
     rules: { 'aepkit/no-agent-names': 'error' },
   },
   {

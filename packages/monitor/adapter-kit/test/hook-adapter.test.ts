@@ -1,6 +1,7 @@
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
+import { MAX_PAYLOAD_DEPTH } from '../src/hook-call.js';
 import {
   AdapterError,
   type AdapterOptions,
@@ -10,7 +11,6 @@ import {
   mayBeSilent,
   parsePayload,
 } from '../src/index.js';
-import { MAX_PAYLOAD_DEPTH } from '../src/hook-call.js';
 import { definition, hooksOf, stars, stored, testAdapter, types } from './support.js';
 
 const KEY = '01ARZ3NDEKTSV4RRFFQ69G5FAV';

@@ -2,8 +2,8 @@ import { digest, parseEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { AdapterError } from '../src/index.js';
 import { RECORD_VERSION } from '../src/hook-record.js';
+import { AdapterError } from '../src/index.js';
 import { definition, stored, testAdapter } from './support.js';
 
 const event = { type: 'progress.status', capture: 'metadata', data: {} };

@@ -2,8 +2,8 @@ import * as Type from 'typebox';
 import { expect, it } from 'vitest';
 
 import { ROUTES, SESSION } from '../src/index.js';
-import { defineRoute, METADATA, prefiltered, record, visibleTo } from '../src/server.js';
 import { nullable } from '../src/schema.js';
+import { defineRoute, METADATA, prefiltered, record, visibleTo } from '../src/server.js';
 import { appWith, GUEST, OWNER } from './support.js';
 
 const SECRET = 'what a person wrote';

@@ -71,7 +71,8 @@ export function writeId(id: string | undefined, encoding: Encoding): string | Bu
 /** Returns an id of either encoding as lower-case hex. Empty if there is none. */
 export function readId(id: unknown): string {
   // Generic JSON writers use base64. For 8 and 16 bytes it is padded, so it cannot be hex.
-  if (typeof id === 'string')
+  if (typeof id === 'string') {
     return id.endsWith('=') ? Buffer.from(id, 'base64').toString('hex') : id.toLowerCase();
+  }
   return id instanceof Uint8Array ? Buffer.from(id).toString('hex') : '';
 }

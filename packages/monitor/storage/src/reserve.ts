@@ -10,7 +10,9 @@ import { historyFile } from './data-folder.js';
 
 const RESERVE_BYTES = 4 * 1024 ** 2;
 
-/** Frees the reserve if the disk is nearly full, and restores it once there is room. Never rejects. */
+/**
+ * Frees the reserve if the disk is nearly full, and restores it once there is room. Never rejects.
+ */
 export async function balanceReserve(data: string): Promise<void> {
   const file = `${historyFile(data)}.reserve`;
   try {

@@ -2,7 +2,10 @@ import { type Client, listSessions } from '@aepkit/api/client';
 import type { Selection } from '@aepkit/mcp/scope';
 
 type Caller = Pick<Client, 'call'>;
-type Query = { readonly folder?: readonly string[] | undefined; readonly sessionId?: number };
+interface Query {
+  readonly folder?: readonly string[] | undefined;
+  readonly sessionId?: number;
+}
 
 /** The most folders that one request can name. */
 const MAX_FOLDERS = 40;

@@ -47,8 +47,8 @@ export interface AgentSpan extends Pick<
 type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'error' | 'deniedBy'>;
 
 /**
- * Reads a span in the GenAI conventions, or those of OpenInference, OpenLLMetry, Strands, the AI SDK
- * or Claude Code.
+ * Reads a span in the GenAI conventions, or those of OpenInference, OpenLLMetry, Strands, the AI
+ * SDK or Claude Code.
  */
 export function readSpan(given: Span): AgentSpan {
   const span = withEventDetails(given);

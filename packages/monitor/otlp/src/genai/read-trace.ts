@@ -106,8 +106,8 @@ function readUsage({ span, model }: Usage, modelOfTurn: string | undefined): Cal
 
 /**
  * A trace can be read in pieces: a span comes late, a turn is idle for long, or the collector
- * restarts. Tokens were then counted by a span above. Or, for the sum on an agent span, by the spans
- * below it: when it was first read, or in a turn without an agent span.
+ * restarts. Tokens were then counted by a span above. Or, for the sum on an agent span, by the
+ * spans below it: when it was first read, or in a turn without an agent span.
  */
 function findCountedBy({ span: { role, traceId, spanId }, totals }: Usage): string[] {
   const above = totals.map((id) => `Usage ${traceId} ${id}`);
@@ -125,11 +125,7 @@ function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
   // If two libraries report the last request, either can have its text.
   const lastEndMs = models.at(-1)?.endMs ?? 0;
   const last = models.filter(({ endMs }) => endMs >= lastEndMs);
-  const whole = span ?? {
-    startMs: own[0]?.startMs ?? 0,
-    endMs: own.reduce((latest, { endMs }) => Math.max(latest, endMs), 0),
-    error: last[0]?.error,
-  };
+  const whole = span ?? { ...measure(own), error: last[0]?.error };
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
     prompt: span?.input ?? models.find(({ input }) => input !== undefined)?.input,
@@ -137,6 +133,13 @@ function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
     error: whole.error,
     startMs: whole.startMs,
     endMs: whole.endMs,
+  };
+}
+
+function measure(spans: readonly AgentSpan[]): { startMs: number; endMs: number } {
+  return {
+    startMs: spans[0]?.startMs ?? 0,
+    endMs: spans.reduce((latest, { endMs }) => Math.max(latest, endMs), 0),
   };
 }
 

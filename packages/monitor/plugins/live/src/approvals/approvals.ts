@@ -10,9 +10,9 @@ import type { PartDefinition } from '../session/live-session.js';
 import type { Sessions } from '../session/sessions.js';
 import {
   digestInput,
-  fitsRequest,
   findHoldingSessions,
   findRequestOfCall,
+  fitsRequest,
   markAsHeld,
 } from './held-requests.js';
 import { Holds, type HoldsDeps, type PendingApproval } from './holds.js';
