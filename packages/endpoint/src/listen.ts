@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import { json } from '@aepkit/plugin';
@@ -238,7 +238,7 @@ function rejectBrokenRequests(
   onHttp2: ListenOptions['onHttp2'],
 ): void {
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
-    if (error.code === 'HPE_PAUSED_H2_UPGRADE') onHttp2(socket as Socket);
+    if (error.code === 'HPE_PAUSED_H2_UPGRADE' && socket instanceof Socket) onHttp2(socket);
     // If a response has begun, the bytes of another one would become part of it.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
     if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();

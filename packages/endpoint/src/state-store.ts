@@ -127,7 +127,7 @@ export class EndpointState implements StateStore {
     const state = new OpenState<T>(async (value) => {
       if (this.#data !== undefined) await writeState(this.#data, definition, value);
     }, this.#inOrder);
-    this.#open.set(name, state as OpenState<unknown>);
+    this.#open.set(name, state);
     return state;
   }
 
