@@ -1591,9 +1591,6 @@ importers:
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../../plugin
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
@@ -1604,6 +1601,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../../envelope
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../storage
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit
@@ -1930,9 +1930,6 @@ importers:
       '@aepkit/plugin-core':
         specifier: workspace:^
         version: link:../core
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../../utils
@@ -1943,6 +1940,9 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:*
         version: link:../../../endpoint
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../storage
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit
@@ -2013,9 +2013,6 @@ importers:
       '@aepkit/plugin-notify':
         specifier: workspace:^
         version: link:../notify
-      '@aepkit/storage':
-        specifier: workspace:^
-        version: link:../../storage
       typebox:
         specifier: ^1.4.7
         version: 1.4.7
@@ -2029,6 +2026,9 @@ importers:
       '@aepkit/plugin-redact':
         specifier: workspace:*
         version: link:../../../plugins/redact
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../storage
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit

@@ -16,7 +16,7 @@ const KEY_ATTEMPTS = 8;
  *
  * @param isOpen checked at the last moment, because a key or a message cannot name its turn
  */
-export type Interrupt = (run: string, isOpen: () => boolean) => Promise<unknown>;
+type Interrupt = (run: string, isOpen: () => boolean) => Promise<unknown>;
 
 /** How a turn can be ended. */
 export interface StopChannel {
