@@ -92,11 +92,9 @@ it('the page does not move rows in view when others arrive', async ({ collector,
   await page.evaluate(
     `globalThis.shift = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) shift += entry.value; }).observe({ type: 'layout-shift' })`,
   );
-  const place = (): Promise<unknown> =>
-    page.evaluate(
-      `[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`,
-    );
+  const place = async () => (await page.getByText('step 25', { exact: true }).boundingBox())?.y;
   const before = await place();
+  expect(before).toBeGreaterThan(0);
   await collector.import(countUp(40, 40));
   await button(page, '↓ 40 new calls').waitFor();
   await page.locator('[aria-setsize="79"]').first().waitFor();
