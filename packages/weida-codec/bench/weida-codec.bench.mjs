@@ -6,7 +6,8 @@ import { Decoder, Encoder } from 'cbor-x';
 import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
 
 import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { decodeHeader, encodeHeader, TopicFilter, TopicFilterIndex } from '../dist/index.js';
+import { encodeHeader } from '../dist/encode-frame.js';
+import { decodeHeader, TopicFilter, TopicFilterIndex } from '../dist/index.js';
 
 const bench = openBench('weida-codec');
 const ROUNDS = size(101, 5);

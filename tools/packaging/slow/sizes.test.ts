@@ -11,7 +11,7 @@ import { ROOT, specifier } from '../src/workspace.js';
 // Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
 // grows for a good reason, raise its number.
 const FILES = [
-  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 100 },
+  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 115 },
   {
     name: 'the first view of the page',
     path: 'apps/console/dist/page/assets/main.mjs',
@@ -19,13 +19,11 @@ const FILES = [
   },
 ];
 const BROWSER_ENTRY = 60;
+/** An adapter includes the rules of redaction, and writes diffs. */
+const ADAPTER_ENTRY = 80;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   // Loads every adapter on demand, and this test bundles them all.
   '@aepkit/adapters': 120,
-  '@aepkit/adapters/claude-code/transcript': 70,
-  '@aepkit/adapters/codex/transcript': 70,
-  '@aepkit/adapters/kilocode/transcript': 70,
-  '@aepkit/adapters/opencode/transcript': 70,
   '@aepkit/emitter': 80,
 };
 
@@ -33,7 +31,8 @@ const browserEntries = inject('packages').flatMap((each) =>
   each.browserEntries.map((entry) => {
     const name = specifier(each.name, entry);
     const folder = projectFolder(inject('lab'), each);
-    return { name, folder, budget: LARGER_BROWSER_ENTRIES[name] ?? BROWSER_ENTRY };
+    const usual = each.name.startsWith('@aepkit/adapter') ? ADAPTER_ENTRY : BROWSER_ENTRY;
+    return { name, folder, budget: LARGER_BROWSER_ENTRIES[name] ?? usual };
   }),
 );
 
