@@ -128,6 +128,22 @@ it('a conversation folds calls between texts, and puts a late message at its tim
   expect(markdown).not.toContain('Hm.');
 });
 
+it('a call that waits for permission stays above a prompt that was typed meanwhile', async () => {
+  const { add, read } = await startSession('queued');
+  await add(
+    ask('Bash', { command: 'make' }),
+    ['attention.requested', { kind: 'permission', prompt: 'May I?' }, { cause: 'queued-2' }],
+    ['x.a.message.submitted', { text: 'Then test it' }],
+    ['attention.answered', { answer: { option: 'allow' }, via: 'oob' }, { subject: 'queued-3' }],
+    done('Bash'),
+  );
+  expect(await read()).toEqual([
+    'prompt: Mend it',
+    'call: Bash make (you allowed)',
+    'prompt: Then test it',
+  ]);
+});
+
 it('a window opens at the end or at a target, and cuts long texts', async () => {
   const { sessionId, add, read } = await startSession('long');
   await add(...Array.from({ length: 30 }, (_, n) => say(`Text ${n}`)));

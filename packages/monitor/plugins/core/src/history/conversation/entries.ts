@@ -50,9 +50,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
     requests: new Map(asked.map((request) => [request.call, request])),
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
   };
-  const byTurn = Map.groupBy(listMoments(rows, info.subagents), (moment) =>
-    findTurn(rows.turns, moment),
-  );
+  const byTurn = Map.groupBy(listMoments(rows, info), (moment) => findTurn(rows.turns, moment));
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const folder = new TurnFolder(turn, info);
@@ -63,7 +61,11 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
   });
 }
 
-function listMoments({ messages, calls, requests }: SessionRows, { byId }: Subagents): Moment[] {
+function listMoments({ messages, calls, requests }: SessionRows, info: CallInfo): Moment[] {
+  const { byId } = info.subagents;
+  // The start of a call moves past its wait for a person. Its place in the conversation does not.
+  const findTime = ({ number, startedAt }: CallRow): number =>
+    Math.min(startedAt, info.requests.get(number)?.askedAt ?? startedAt);
   const isInSubagent = ({ subagent }: CallRow | MessageRow): boolean => byId.has(subagent ?? '');
   const said = [...messages.values()].filter(
     (message) => message.kind !== 'delegation' && !isInSubagent(message),
@@ -74,7 +76,7 @@ function listMoments({ messages, calls, requests }: SessionRows, { byId }: Subag
     ...said.map((message) => ({ time: message.time, turn: message.turn, message })),
     ...[...calls.values()]
       .filter((call) => !isInSubagent(call))
-      .map((call) => ({ time: call.startedAt, turn: call.turn, call })),
+      .map((call) => ({ time: findTime(call), turn: call.turn, call })),
     ...answered.map((request) => ({ time: request.askedAt, turn: request.turn, request })),
   ];
 }
