@@ -134,11 +134,20 @@ We have used Claude Code, Codex and both versions of OpenCode beside the page. T
 
 - **Resumed sessions** of Codex and OpenCode show as ended until their first prompt. Before that, Codex calls no hook and writes no line, and OpenCode tells its plugins nothing.
 - **Another model** shows with the next answer in Claude Code and OpenCode, not when you choose it.
-- **Commands in the background** of Codex say "no end reported" while they run. Those of Claude Code and OpenCode 2 count as done once they are in the background.
+- **Commands in the background** of Codex say "no end reported" while they run, and keep saying so if you start another turn before they end. Those of Claude Code and OpenCode 2 count as done once they are in the background.
 - **Subagents in the background** keep the session at "Working". If you send a prompt meanwhile, their running call says "no end reported" until it ends. OpenCode 2 then shows its latest answer only when they have finished.
 - **A prompt that you type during a turn** appears when the model reads it. In OpenCode, it counts as a new turn.
 - **Undone turns** stay in the history with their changes, after \`/rewind\` in Claude Code or \`/undo\` in OpenCode 2.
 - **Costs** of OpenCode are estimated from its tokens. If aepkit does not know the model, it shows no cost until you [set a price](search-and-usage.md#set-your-own-prices).
+- **A slow command that you allow in the terminal** can say "you answered" instead of "you allowed", in Claude Code and Codex.
+- **Files that a command changes**, as \`sed -i\` does, are missing from Changes with Codex, and with Claude Code [unless it reports them](../packages/monitor/adapters/docs/claude-code.md). Claude Code's plan file does count as a change.
+- **Commands that you run with \`!\`** appear without their output in Claude Code. In Codex, they don't appear in the conversation.
+- **After \`/clear\`**, the page stays on the old session. The new one is under Now.
+- **Approving a plan on the page** returns Claude Code to the mode it was in before plan mode. If you got there with Shift+Tab, that's "accept edits". To choose the mode, approve in the terminal.
+- **A subagent's permission prompt** doesn't name the subagent on the page. With Claude Code, answer it in the terminal, or [install the hooks with \`--hold\`](connect-agents.md). With Codex, you can answer on the page, but the dialog stays open in the terminal until you answer there too. That second answer has no effect.
+- **In Claude Code**, a command that waits behind another one appears only when its turn comes. A prompt that you take back with Esc stays on the page as a stopped turn. After \`/compact\`, the terminal prints the command line of aepkit's hooks.
+- **In Codex**, the terminal shows a denied command as "Ran … (exit 1)", although it never ran. The page lists a failed command without its exit code, and lists of permission prompts show an edit as raw patch text.
+- **With Codex's shared server**, there is no "Go to terminal". If you close the window, the turn goes on, and you can still answer its prompts on the page.
 - **\`/status\`** of Codex shows fewer tokens. It leaves out the input that came from the cache.
 - **\`opencode stats\`** of OpenCode 2 shows fewer tokens. It leaves out compactions, undone turns and deleted sessions, which you have paid for, too.
 - **A side conversation** of Codex, after \`/side\`, is a session of its own.
