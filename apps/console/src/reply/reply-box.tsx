@@ -36,13 +36,13 @@ export function ReplyBox({ session, takesFocus = false, remark, onArrival }: Rep
   const { run, isBusy, alert } = useAction();
   const [hasFocus, setFocus] = useState(false);
   const { data, text } = reply;
+  const isInUse = hasFocus || text !== '';
+  const givesWay = useGivesWay(session, isInUse);
   if (!hasBrowserKey()) return <p class="reply note">This browser may look, not reply.</p>;
   if (data === undefined) return null;
 
   const { latest, obstacle } = data;
-  const isInUse = hasFocus || text !== '';
-  // The card of a question takes the place of an empty box.
-  if (session.state === 'asks-you' && !isInUse && latest?.state !== 'queued') return null;
+  if (givesWay && latest?.state !== 'queued') return null;
   const isClosed = obstacle !== null && PERMANENT_OBSTACLES.includes(obstacle.code) && !isInUse;
   return (
     <div class="reply list" aria-busy={isBusy}>
@@ -72,6 +72,17 @@ export function ReplyBox({ session, takesFocus = false, remark, onArrival }: Rep
       {alert}
     </div>
   );
+}
+
+/**
+ * Whether the card of a question takes the place of the box. A box that was in use stays: pressing
+ * a button on the card takes the focus, and the card must not move in the middle of that click.
+ */
+function useGivesWay({ state }: Session, isInUse: boolean): boolean {
+  const wasInUse = useRef(false);
+  const isAsking = state === 'asks-you';
+  wasInUse.current = isAsking && (isInUse || wasInUse.current);
+  return isAsking && !wasInUse.current;
 }
 
 interface FieldProps {

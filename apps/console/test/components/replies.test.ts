@@ -240,6 +240,16 @@ describe('when a reply is not possible', () => {
     await report(collector, {});
     expect(draft()).toBe('Ship it');
   });
+
+  it('a box below a question stays when it loses the focus', async ({ collector }) => {
+    collector.respond(READ, { ...READY, latest: buildReply('queued') });
+    await show(ReplyBox, { session: buildSession({ state: 'asks-you' }) });
+    screen.getByRole('textbox').focus();
+    await report(collector, {});
+    screen.getByRole('textbox').blur();
+    await settle();
+    expect(screen.queryByRole('textbox')).not.toBeNull();
+  });
 });
 
 describe('after sending', () => {
