@@ -144,9 +144,11 @@ We have used Claude Code, Codex and both versions of OpenCode beside the page. T
 - **Commands that you run with \`!\`** appear without their output in Claude Code. In Codex, they don't appear in the conversation.
 - **After \`/clear\`**, the page stays on the old session. The new one is under Now.
 - **Approving a plan on the page** returns Claude Code to the mode it was in before plan mode. If you got there with Shift+Tab, that's "accept edits". To choose the mode, approve in the terminal.
+- **A background subagent that you stop** isn't marked as stopped in the conversation, with Claude Code or Codex.
 - **A subagent's permission prompt** doesn't name the subagent on the page. With Claude Code, answer it in the terminal, or [install the hooks with \`--hold\`](connect-agents.md). With Codex, you can answer on the page, but the dialog stays open in the terminal until you answer there too. That second answer has no effect.
 - **In Claude Code**, a command that waits behind another one appears only when its turn comes. A prompt that you take back with Esc stays on the page as a stopped turn. After \`/compact\`, the terminal prints the command line of aepkit's hooks.
-- **In Codex**, the terminal shows a denied command as "Ran … (exit 1)", although it never ran. The page lists a failed command without its exit code, and lists of permission prompts show an edit as raw patch text.
+- **If Claude Code's auto mode can't reach its safety check**, as behind some gateways, answer its notice and the permission prompt after it in the terminal. The page keeps a card for each until you've answered both. We haven't tried auto mode with a working check.
+- **In Codex**, the terminal shows a denied command as "Ran … (exit 1)", although it never ran. The page lists a failed command without its exit code, and lists of permission prompts show an edit as raw patch text. In Changes, a deleted file has no line count, and a moved file appears under both names.
 - **With Codex's shared server**, there is no "Go to terminal". If you close the window, the turn goes on, and you can still answer its prompts on the page.
 - **\`/status\`** of Codex shows fewer tokens. It leaves out the input that came from the cache.
 - **\`opencode stats\`** of OpenCode 2 shows fewer tokens. It leaves out compactions, undone turns and deleted sessions, which you have paid for, too.
