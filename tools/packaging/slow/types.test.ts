@@ -7,6 +7,8 @@ import { typeScriptConfigs } from '../src/typescript.js';
 import { ROOT } from '../src/workspace.js';
 
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
+/** The AI SDK's own declarations only compile with `skipLibCheck`. Indented lines are details. */
+const AI_SDK_ERROR = /^node_modules\/\.pnpm\/(?:ai@|@ai-sdk\+).*\n(?: .*\n)*/gm;
 
 const lab = inject('lab');
 const configs = typeScriptConfigs(inject('packages'), lab);
@@ -22,7 +24,7 @@ describe('declarations, entries and README programs', () => {
         [TSC, '-p', name, '--singleThreaded', '--pretty', 'false'],
         { cwd: lab },
       );
-      expect(stdout + stderr).toBe('');
+      expect((stdout + stderr).replace(AI_SDK_ERROR, '')).toBe('');
     },
   );
 });
