@@ -69,7 +69,7 @@ async function follow(steps, { folder, variables }) {
     } else {
       const { code, stdout } = await run(command).exit;
       // On a slow machine, a client says that it's still connecting.
-      const printed = stdout.replace(/^waiting for .*\n/, '').trimEnd();
+      const printed = stdout.replace(/^waiting for .*\n/m, '').trimEnd();
       expect.soft(printed, command).toMatch(new RegExp(`^${toPattern(output)}$`));
       expect(code, command).toBe(0);
     }
