@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { chmod, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
@@ -150,7 +150,11 @@ it('a program works in the home folder, and gets no variable that loads code', a
   const output = await runProgram('sh', ['-c', 'pwd -P; env'], { ...OPTIONS, env });
   expect(output).not.toContain('shop');
   expect(output.split('\n')).toEqual(
-    expect.arrayContaining([home.path, 'XDG_DATA_DIRS=/usr/share', 'PUSHOVER_USER=kim']),
+    expect.arrayContaining([
+      await realpath(home.path),
+      'XDG_DATA_DIRS=/usr/share',
+      'PUSHOVER_USER=kim',
+    ]),
   );
 });
 
