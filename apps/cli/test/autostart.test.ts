@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { aepIn, DATA, SETTINGS } from './support.js';
@@ -28,6 +28,9 @@ it(
   { timeout: 90_000 },
   async () => {
     needs('sh');
+    // The launcher clears NODE_OPTIONS, and with it the preload of `npm run test:macos`.
+    const isImitated = process.env.NODE_OPTIONS?.includes('darwin.mjs') === true;
+    skipUnless(!isImitated, "needs a real system, since the imitation doesn't reach hooks");
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const port = await reservePort();
