@@ -106,7 +106,7 @@ export const scenarios = [
       const click = (name) => page.getByRole('button', { name, exact: true }).click();
       const next = run(t, 'touch released.txt', { hold: latch() });
       const hold = await steps.startThinking(t, 'Build the shop', run(t, 'sh build.sh'), next);
-      await page.locator('.strip').hover();
+      await page.locator('.strip', { hasText: 'shop' }).hover();
       await click(/^Stop: shop/);
       await t.shows('the box of the row', '.from-row p', [/It stops before its next call/]);
       await takePictures(page, 'stop-from-row');
