@@ -204,7 +204,7 @@ it('a question that aepkit cannot answer has no buttons, and names the command t
   page,
 }) => {
   await collector.send(
-    'codex',
+    'qwen',
     'attention.requested',
     {
       kind: 'permission',
@@ -212,15 +212,15 @@ it('a question that aepkit cannot answer has no buttons, and names the command t
       options: [{ id: 'allow', label: 'Allow' }],
       respond_via: ['oob'],
     },
-    { agent: 'codex', id: 'asked' },
+    { agent: 'qwen-code', id: 'asked' },
   );
-  await page.getByText('aep agents connect codex --hold 60').hover();
+  await page.getByText('aep agents connect qwen-code --hold 60').hover();
   expect(await button(page, 'Allow').count()).toBe(0);
   await collector.send(
-    'codex',
+    'qwen',
     'attention.answered',
     { answer: {}, via: 'oob' },
-    { agent: 'codex', subject: 'asked' },
+    { agent: 'qwen-code', subject: 'asked' },
   );
   await page.getByText('Answered in the terminal').waitFor();
 });

@@ -119,19 +119,19 @@ it('only an agent that we could not run is marked as untried', async ({ home, op
   await expect.poll(() => marked.allInnerTexts()).toEqual(['Cursor (untried)']);
 });
 
-it('a person turns answers for Codex on and off', async ({ home, open, page }) => {
-  const readHooks = () => readFile(home.file('.codex/hooks.json'), 'utf8');
-  await mkdir(home.file('.codex'));
+it('a person turns answers for Qwen Code on and off', async ({ home, open, page }) => {
+  const readHooks = () => readFile(home.file('.qwen/settings.json'), 'utf8');
+  await mkdir(home.file('.qwen'));
   await open('/settings');
-  await button(page, 'Connect Codex').click();
+  await button(page, 'Connect Qwen Code').click();
   await button(page, 'Add them').click();
-  await button(page, 'Turn on answers for Codex').click();
+  await button(page, 'Turn on answers for Qwen Code').click();
   await button(page, 'Change them').click();
   await page.getByText('Answers are on').waitFor();
   expect(await readHooks()).toContain('--hold 60');
-  await button(page, 'Turn off answers for Codex').click();
+  await button(page, 'Turn off answers for Qwen Code').click();
   await button(page, 'Change them').click();
-  await button(page, 'Turn on answers for Codex').waitFor();
+  await button(page, 'Turn on answers for Qwen Code').waitFor();
   expect(await readHooks()).not.toContain('--hold');
 });
 
