@@ -15,7 +15,7 @@ import { gzipSync } from 'node:zlib';
 
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { needs } from '@aepkit/testkit/system';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import {
@@ -31,7 +31,6 @@ import {
   others,
   type Probe,
   probe,
-  replace,
   systemError,
 } from './support.js';
 
@@ -118,7 +117,7 @@ describe('followJsonl', () => {
       writeFileSync(path, lines(0, 1));
       let next = 1;
       let report: (event: string, name: string) => void;
-      replace(fs, {
+      replaceBuiltins(fs, {
         watch: (_folder: string, _options: object, listener: typeof report) => ({
           once: () => (report = listener),
         }),
@@ -256,7 +255,7 @@ describe('followJsonl', () => {
   it('follower polls, and reports it, if the folder cannot be watched', async () => {
     await at(async ({ path, polled, poll, file }) => {
       writeFileSync(path, lines(0, 1));
-      replace(fs, {
+      replaceBuiltins(fs, {
         watch: () => {
           throw systemError('ENOSPC');
         },

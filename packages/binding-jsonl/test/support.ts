@@ -1,9 +1,8 @@
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 
+import { replaceBuiltins } from '@aepkit/testkit/system';
 import { build } from 'esbuild';
-import { onTestFinished } from 'vitest';
 
 import {
   type FollowItem,
@@ -107,25 +106,9 @@ export interface Faults {
 
 const real = { ...fs.promises };
 
-/** Replaces functions of `node:fs` or `node:fs/promises` until the end of the test. */
-export function replace<Module extends object>(
-  module: Module,
-  functions: Partial<Record<keyof Module, unknown>>,
-): void {
-  const before = Object.fromEntries(
-    Object.keys(functions).map((name) => [name, module[name as keyof Module]]),
-  );
-  const install = (some: object): void => {
-    Object.assign(module, some);
-    syncBuiltinESMExports();
-  };
-  install(functions);
-  onTestFinished(() => install(before));
-}
-
 /** Calls back after each `stat` of a path. The callback can change the result. */
 export function afterStat(path: string, callback: (stats: fs.BigIntStats) => void): void {
-  replace(fs.promises, {
+  replaceBuiltins(fs.promises, {
     async stat(name: string) {
       const stats = await real.stat(name, { bigint: true });
       if (name === path) callback(stats);
@@ -173,7 +156,7 @@ export function faultyFileSystem(): Faults {
       await file.close();
     },
   });
-  replace(fs.promises, {
+  replaceBuiltins(fs.promises, {
     async open(path: string, flags: string, mode: number) {
       check('open');
       const file = await real.open(path, flags, mode);

@@ -2,12 +2,12 @@ import fs from 'node:fs';
 
 import { tempDir, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { needs } from '@aepkit/testkit/system';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { resolveFollowOptions } from '../src/follow-options.js';
 import { compareAge, type FoundFile, Watcher } from '../src/watcher.js';
-import { replace, systemError } from './support.js';
+import { systemError } from './support.js';
 
 /** Starts a watcher of `logs/a` with a fake clock, and records its calls of `fs.watch`. */
 async function start() {
@@ -18,7 +18,7 @@ async function start() {
     report: (event: string, name: string | null) => void;
     fail: (error: Error) => void;
   }[] = [];
-  replace(fs, {
+  replaceBuiltins(fs, {
     watch: (_folder: string, options: { signal: AbortSignal }, report: never) => ({
       once: (_event: string, fail: never) => watches.push({ ...options, report, fail }),
     }),

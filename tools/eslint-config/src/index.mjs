@@ -48,6 +48,12 @@ const CHILD_PROCESS = {
   message: 'Start programs with @aepkit/installation/programs.',
 };
 
+/** Test files share their workers, so a mock misses whatever an earlier file has loaded. */
+const MODULE_MOCK = {
+  selector: "CallExpression[callee.object.name='vi'][callee.property.name=/^(doMock|mock)$/]",
+  message: 'Pass in a stand-in, or use replaceBuiltins from @aepkit/testkit/system.',
+};
+
 /** The lint rules of the workspace. Prettier owns the layout. */
 export const config = defineConfig(
   globalIgnores(['**/dist/', '**/generated/', '**/recordings/']),
@@ -145,7 +151,7 @@ export const config = defineConfig(
     files: TESTS,
     rules: {
       'no-loss-of-precision': 'off',
-      'no-restricted-syntax': 'off',
+      'no-restricted-syntax': ['error', MODULE_MOCK],
       'no-sparse-arrays': 'off',
       'no-unsafe-optional-chaining': 'off',
       '@typescript-eslint/no-empty-function': 'off',
@@ -160,6 +166,8 @@ export const config = defineConfig(
       '@typescript-eslint/unbound-method': 'off',
     },
   },
+  // Every one of these files replaces the same module, which signs in when it's imported.
+  { files: ['apps/console/test/components/**'], rules: { 'no-restricted-syntax': 'off' } },
   { files: ['**/test/**'], rules: { 'aepkit/declared-inputs': 'error' } },
   {
     files: SCRIPTS,

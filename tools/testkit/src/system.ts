@@ -1,3 +1,5 @@
+import { syncBuiltinESMExports } from 'node:module';
+
 import { onTestFinished, TestRunner, vi } from 'vitest';
 
 declare module 'vitest' {
@@ -70,4 +72,23 @@ export function fakePlatform(value: NodeJS.Platform): void {
 /** Changes the home folder of this process, until `vi.unstubAllEnvs`. */
 export function stubHome(path: string): void {
   vi.stubEnv('HOME', path).stubEnv('USERPROFILE', path);
+}
+
+/**
+ * Replaces functions of a built-in module, such as `fs.promises`, until the end of the test. Unlike
+ * `vi.mock`, this also reaches code that an earlier test file has already loaded.
+ */
+export function replaceBuiltins<Module extends object>(
+  module: Module,
+  functions: Partial<Record<keyof Module, unknown>>,
+): void {
+  const before = Object.fromEntries(
+    Object.keys(functions).map((name) => [name, module[name as keyof Module]]),
+  );
+  const install = (some: object): void => {
+    Object.assign(module, some);
+    syncBuiltinESMExports();
+  };
+  install(functions);
+  onTestFinished(() => install(before));
 }

@@ -1,33 +1,59 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+
 import { createId } from '@aepkit/envelope';
-import { expect, it, vi } from 'vitest';
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it } from 'vitest';
 
 import { passRecord } from '../src/hook-record.js';
 import { findHookTarget, type HookCall } from '../src/hook-target.js';
-import { sendCall } from '../src/send-call.js';
 
-vi.mock('../src/send-call.js', () => ({ sendCall: vi.fn(() => Promise.resolve('taken')) }));
+/** A collector that lets no request wait gets it again as an ordinary call. */
+const REFUSAL = '{"error":"invalid-hook","detail":""}';
+
+/** Passes a hook call to a collector, and returns the first body that it receives. */
+async function send(payload: object, { isOwn = true, approvalWaitMs = 0 }): Promise<string> {
+  needs('Unix sockets');
+  await using dir = await tempDir();
+  const bodies: string[] = [];
+  await using server = createServer((request, response) => {
+    void text(request).then((body) => {
+      bodies.push(body);
+      const [status, reply] = approvalWaitMs === 0 ? [202, '{"accepted":1}'] : [400, REFUSAL];
+      response.writeHead(status, { 'content-type': 'application/json', 'content-length': reply.length });
+      response.end(reply);
+    });
+  });
+  await once(server.listen(dir.file('socket')), 'listening');
+
+  const env = { AEP_DATA: dir.path, AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
+  const found = await findHookTarget('claude-code', env);
+  const call: Partial<HookCall> = {
+    agent: 'claude-code',
+    target: { ...found, collector: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
+    payload: () => Promise.resolve(payload),
+    idempotencyKey: createId(),
+    approvalWaitMs,
+    patienceMs: 0,
+  };
+  await passRecord(call as HookCall, { maySend: true });
+  return bodies[0]!;
+}
 
 it.each([
   ['your own collector', true],
   ['a collector elsewhere', false],
 ])('%s gets the real text of a request that waits: %s', async (_name, isOwn) => {
-  const env = { AEP_URL: 'https://team.invalid', AEP_TOKEN: 'token', AEP_SPOOL: 'off' };
   const payload = {
-    session_id: 's',
+    session_id: createId(),
     hook_event_name: 'PermissionRequest',
     tool_name: 'Bash',
     tool_input: { command: 'PASSWORD=papaya42 make' },
   };
-  const call: Partial<HookCall> = {
-    agent: 'claude-code',
-    target: { ...(await findHookTarget('claude-code', env)), isOwn },
-    payload: () => Promise.resolve(payload),
-    idempotencyKey: createId(),
-    approvalWaitMs: 60_000,
-  };
-  await passRecord(call as HookCall, { maySend: true });
+  const body = await send(payload, { isOwn, approvalWaitMs: 60_000 });
 
-  const body = Buffer.from(vi.mocked(sendCall).mock.lastCall![1].body).toString();
   expect(body).toContain('PASSWORD=[REDACTED:secret] make');
   expect(body.includes('papaya42')).toBe(isOwn);
 });
@@ -35,18 +61,12 @@ it.each([
 it.each([true, false])(
   'found secrets go only to your own collector (%s), and a plugin remembers them',
   async (isOwn) => {
-    const env = { AEP_URL: 'https://team.invalid', AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
-    const target = { ...(await findHookTarget('claude-code', env)), isOwn };
     const session_id = createId();
-    async function send(prompt: string): Promise<unknown> {
-      const payload = () =>
-        Promise.resolve({ session_id, hook_event_name: 'UserPromptSubmit', prompt });
-      const call = { agent: 'claude-code', target, payload, idempotencyKey: createId() };
-      await passRecord(call as Partial<HookCall> as HookCall, { maySend: true });
-      return JSON.parse(Buffer.from(vi.mocked(sendCall).mock.lastCall![1].body).toString());
-    }
-    expect(JSON.stringify(await send('PASSWORD=tiger-42')).includes('tiger')).toBe(isOwn);
-    expect(await send('Use tiger-42')).toMatchObject({
+    const submit = (prompt: string) =>
+      send({ session_id, hook_event_name: 'UserPromptSubmit', prompt }, { isOwn });
+
+    expect((await submit('PASSWORD=tiger-42')).includes('tiger')).toBe(isOwn);
+    expect(JSON.parse(await submit('Use tiger-42'))).toMatchObject({
       events: [{ data: { prompt: 'Use [REDACTED:secret]' } }],
     });
   },
