@@ -23,9 +23,11 @@ import {
 
 import type { Query } from './database.js';
 import type { Head } from './shared-log.js';
-import { digestName, jsonb, limitBytes } from './sql.js';
+import { digestName, jsonb, limitBytes, unescaped } from './sql.js';
 
 const STEP_EVENTS = 500;
+/** Sessions that one step of a rebuild works on. */
+const STEP_SESSIONS = 10;
 
 /** A command is stored with any source that shares the name of its session. */
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id_key IN ($1, $2)
@@ -44,6 +46,14 @@ interface ArrivedEvent {
   readonly event: AepEvent;
   /** Null if an older version stored the Event. */
   readonly arrivedAt: number | null;
+}
+
+interface ActivityRow {
+  readonly session: number;
+  readonly source: string;
+  readonly name: string;
+  readonly json: string | null;
+  readonly behind: boolean;
 }
 
 interface StoredActivity {
@@ -83,7 +93,7 @@ const SAVE = `
  */
 export async function derive(query: Query, worker: string, head: Head): Promise<boolean> {
   const lease =
-    "UPDATE state SET worker = $1, lease = now() + interval '3 s' WHERE worker = $1 OR lease < now() RETURNING derived, revision";
+    "UPDATE state SET holder = $1, lease = now() + interval '3 s' WHERE holder = $1 OR lease < now() RETURNING derived, revision";
   const [state] = await query<{ derived: number; revision: number }>(lease, worker);
   if (state === undefined) return false;
   const step = new Step(query);
@@ -154,11 +164,11 @@ class Step {
   }
 
   /**
-   * Picks one session that is `behind`, if there is any, and reads its next Events again, in the
-   * order of their positions.
+   * Picks the newest sessions that are `behind`, and reads their next Events again, in the order of
+   * their positions.
    */
   async readAgain(upTo: number): Promise<void> {
-    await this.#load('behind LIMIT 1');
+    await this.#load(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
       // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them,
@@ -198,12 +208,16 @@ class Step {
   }
 
   async #load(condition: string, ...values: readonly unknown[]): Promise<void> {
-    const rows = await this.#query<{ session: number; json: string; behind: boolean }>(
-      `SELECT session, json, behind FROM activities WHERE ${condition}`,
+    const rows = await this.#query<ActivityRow>(
+      `SELECT session, source, name, json, behind FROM activities JOIN sessions USING (session) WHERE ${condition}`,
       ...values,
     );
-    for (const { session, json, behind } of rows) {
-      this.#sessions.set(session, { activity: JSON.parse(json) as SessionActivity, behind });
+    for (const { session, source, name, json, behind } of rows) {
+      const activity =
+        json === null
+          ? emptyActivity(unescaped(source), unescaped(name))
+          : (JSON.parse(json) as SessionActivity);
+      this.#sessions.set(session, { activity, behind });
     }
   }
 

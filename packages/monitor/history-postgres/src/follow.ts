@@ -79,7 +79,7 @@ export async function follow(
 
   // Release the lease, so that another process can derive now. If the update fails, the lease
   // expires instead.
-  const release = "UPDATE state SET lease = '-infinity' WHERE worker = $1";
+  const release = "UPDATE state SET lease = '-infinity' WHERE holder = $1";
   await db.log(release, worker).catch(() => undefined);
 }
 

@@ -2,7 +2,7 @@ import { HistoryError } from '@aepkit/history';
 
 import type { Query } from './database.js';
 import { NEEDS_ADMINISTRATOR, WRONG_ENCODING } from './errors.js';
-import { SCHEMA } from './schema.js';
+import { REBUILD, SCHEMA } from './schema.js';
 
 /** Changes a schema from one version to a later one. */
 export interface Migration {
@@ -19,7 +19,17 @@ export interface Migration {
  * databases take the same way. Older collectors keep using the database, unless an entry is
  * breaking.
  */
-export const MIGRATIONS: readonly Migration[] = [{ from: 0, to: 6, sql: SCHEMA, isBreaking: true }];
+export const MIGRATIONS: readonly Migration[] = [
+  { from: 0, to: 6, sql: SCHEMA, isBreaking: true },
+  // An older collector that is still running keeps storing Events. Renaming the column keeps it
+  // from taking the lease, and so from deriving them by its own rules.
+  {
+    from: 6,
+    to: 7,
+    sql: `ALTER TABLE state RENAME worker TO holder; ${REBUILD}`,
+    isBreaking: true,
+  },
+];
 
 /** Without a schema that the user may use, the first one of its search path has to be set up. */
 const CHECK_SCHEMA = `

@@ -34,8 +34,7 @@ const SEARCH_INDEX = `
  * arrival. If there is none, they have 2 and a session without `source`. All other rows of one name
  * in `sessions` have the same `sender`. `arrived_at` is by the clock of the collector.
  *
- * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns,
- * calls, requests and usages of `@aepkit/activity`.
+ * `search` and the `DERIVED_TABLES` are derived up to `state.derived`.
  */
 const TABLES = `
   CREATE TABLE head (id uuid NOT NULL, pos bigint NOT NULL, events bigint NOT NULL, room bigint NOT NULL, partition_size bigint NOT NULL);
@@ -74,13 +73,6 @@ const TABLES = `
   INSERT INTO checkpoints VALUES ('seenAt', extract(epoch FROM now()) * 1000);
   CREATE TABLE state (derived bigint NOT NULL, revision bigint NOT NULL, erased bigint NOT NULL, worker uuid, lease timestamptz NOT NULL);
   INSERT INTO state VALUES (0, 0, 0, NULL, '-infinity');
-  CREATE TABLE activities (session bigint PRIMARY KEY, json text NOT NULL, folder text, behind boolean NOT NULL, revision bigint NOT NULL);
-  CREATE INDEX ON activities (revision);
-  CREATE INDEX ON activities (session) WHERE behind;
-  CREATE TABLE facts (session bigint, kind text, number bigint, time float8 NOT NULL, data jsonb NOT NULL, PRIMARY KEY (session, kind, number));
-  CREATE INDEX ON facts (kind, time);
-  CREATE INDEX ON facts (md5(data ->> 'startEvent')) WHERE kind = 'calls';
-  CREATE INDEX ON facts (md5(data ->> 'endEvent')) WHERE kind = 'calls';
   CREATE TABLE search (pos bigint PRIMARY KEY, recency bigint NOT NULL, text text);
   CREATE INDEX ON search (recency);
   ${SEARCH_INDEX}
@@ -291,3 +283,30 @@ const COMMANDS = `
 
 /** Creates the schema in an empty database. */
 export const SCHEMA: string = TABLES + DELETE + COMMANDS + COMMIT + MOVE;
+
+/**
+ * Everything that `derive.ts` computes per session. These tables can be dropped at any time, so a
+ * migration that changes them just runs {@link REBUILD} again. `facts` has the rows of
+ * `@aepkit/activity`. `activities.json` is NULL until an upgrade has rebuilt the session.
+ */
+const DERIVED_TABLES = `
+  CREATE TABLE activities (session bigint PRIMARY KEY, json text, folder text, behind boolean NOT NULL, revision bigint NOT NULL);
+  CREATE INDEX ON activities (revision);
+  CREATE INDEX ON activities (session) WHERE behind;
+  CREATE TABLE facts (session bigint, kind text, number bigint, time float8 NOT NULL, data jsonb NOT NULL, PRIMARY KEY (session, kind, number));
+  CREATE INDEX ON facts (kind, time);
+  CREATE INDEX ON facts (md5(data ->> 'startEvent')) WHERE kind = 'calls';
+  CREATE INDEX ON facts (md5(data ->> 'endEvent')) WHERE kind = 'calls';
+`;
+
+/**
+ * Recreates the derived tables, and queues every session for a rebuild in the background. The new
+ * revision voids any step that is under way.
+ */
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const REBUILD: string = `
+  UPDATE state SET revision = aep_after(revision), lease = '-infinity';
+  DROP TABLE IF EXISTS activities, facts;
+  ${DERIVED_TABLES}
+  INSERT INTO activities (session, behind, revision) SELECT session, true, 0 FROM sessions WHERE last_time IS NOT NULL;
+`;

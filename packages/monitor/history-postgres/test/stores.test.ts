@@ -239,6 +239,32 @@ it('retention drops the partitions that it has emptied', async () => {
   ]);
 });
 
+it('an upgrade rebuilds every session, keeps marks and checkpoints, and shuts out the old deriver', async () => {
+  await useOwnSchema();
+  await using store = await testStore();
+  const { history } = store;
+  const call = (session: string, seq: number) =>
+    at(seq, { session, type: 'tool.requested', data: { tool: { name: 'Read' } } });
+  await history.append(Array.from({ length: 25 }, (_, index) => call(`s${index}`, 0)));
+  await history.mark(1, { name: 'Mine', pinned: true });
+  await history.setCheckpoint('sent to team', 7);
+  await history.caughtUp();
+  await history.close();
+  await db.exec(`UPDATE aep_version SET version = 6; ALTER TABLE state RENAME holder TO worker;
+    UPDATE activities SET json = '{}'; UPDATE facts SET data = '{}'`);
+
+  await store.reopen();
+  await store.history.append([call('s0', 1)]);
+  await store.history.caughtUp();
+  expect(await store.history.sessions({ sessionId: 1 })).toMatchObject([
+    { activity: { session: 's0', calls: 2 }, marks: { name: 'Mine', pinned: true } },
+  ]);
+  const calls = await store.history.rows('calls');
+  expect(calls.map(({ tool }) => tool)).toEqual(Array.from({ length: 26 }, () => 'Read'));
+  expect(await store.history.checkpoint('sent to team')).toBe(7);
+  await expect(query('SELECT worker FROM state')).rejects.toThrow('worker');
+});
+
 it('a database that is too old for an upgrade is rejected', async () => {
   await useOwnSchema();
   await query('UPDATE aep_version SET version = -version');

@@ -1,9 +1,10 @@
 // Derives activities, their rows and the index of words from Events. A commit writes the activities
 // and rows of its own Events. The index of words and rebuilds take longer, so they follow in steps.
 // A step is one transaction that begins with what is stored. So any process can continue, also
-// after a crash. An upgrade needs a rebuild of all sessions. An Event that arrives out of order
-// needs a rebuild of its session. An activity is the state of one session after its Events, read in
-// the order of their positions (epoch and seq). Only `SEQUENCED` Events count.
+// after a crash. An Event that arrives out of order needs a rebuild of its session. After an
+// upgrade, sessions are rebuilt one at a time, newest first, so that live ones don't wait for the
+// rest. An activity is the state of one session after its Events, read in the order of their
+// positions (epoch and seq). Only `SEQUENCED` Events count.
 import {
   addEvent,
   type Change,
@@ -23,9 +24,12 @@ import { fold } from './fold.js';
 import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
 
 /**
- * `rows`: activities with their rows. `search`: these, and the index of words.
+ * `rows`: activities with their rows. `search`: these, and the index of words. `recent`: like
+ * `rows`, but after an upgrade only for the sessions of the last 24 hours.
  */
-type Derived = 'rows' | 'search';
+export type Derived = 'recent' | 'rows' | 'search';
+
+const RECENT_MS = 24 * 3_600_000;
 
 /**
  * A step checks the clock after each page. A page has this many Events, or this many characters for
@@ -50,6 +54,13 @@ const READING_AGAIN = 2;
 
 const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
+/** Returns the newest session that an upgrade has yet to rebuild, if `part` includes it. */
+function nextOutdated(db: Database, part: Derived): number | undefined {
+  const since = part === 'recent' ? Date.now() - RECENT_MS : Number.MIN_SAFE_INTEGER;
+  const sql = 'SELECT session FROM outdated WHERE last_time >= ? ORDER BY last_time DESC LIMIT 1';
+  return db.value(sql, since);
+}
+
 /** A command is stored with any source that shares the name of its session. */
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id IN (?, ?)
   AND +session IN (SELECT session FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}) ORDER BY offset`;
@@ -69,16 +80,14 @@ export interface DeriveGoal {
 }
 
 /** Returns whether all Events up to an offset are derived. */
-export function isDerived(
-  db: Database,
-  { part, upTo }: DeriveGoal,
-  state: State = readState(db),
-): boolean {
-  // The offsets up to which the tables `activities` and `texts` (the index of words) are filled.
-  const { activities, texts } = state;
-  return (
-    activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined
-  );
+export function isDerived(db: Database, { part, upTo }: DeriveGoal): boolean {
+  const state = readState(db);
+  if (part === 'search' && state.texts < upTo) return false;
+  return hasReadLog(db, state, upTo) && nextOutdated(db, part) === undefined;
+}
+
+function hasReadLog(db: Database, state: State, upTo: number): boolean {
+  return state.activities >= upTo && db.value(NEXT_BEHIND) === undefined;
 }
 
 /** A stored Event with the id of its session. An older version stored no time of arrival. */
@@ -97,7 +106,7 @@ export function deriveCommit(
 ): void {
   if (after === before) return;
   const state = readState(db);
-  if (!isDerived(db, { part: 'rows', upTo: before }, state)) return;
+  if (!hasReadLog(db, state, before)) return;
   const step = new Step(db, state);
   step.addEvents(events, after);
   step.save();
@@ -114,7 +123,10 @@ export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number)
     let hasWorked: boolean;
     do {
       hasWorked =
-        step.readLog(upTo) || step.readAgain() || (part === 'search' && step.indexTexts(upTo));
+        step.readLog(upTo) ||
+        step.readAgain() ||
+        (part === 'search' && step.indexTexts(upTo)) ||
+        step.startOutdated(part);
     } while (hasWorked && performance.now() < until);
     step.save();
     return !hasWorked;
@@ -163,7 +175,7 @@ class Step {
       const event = JSON.parse(json) as AepEvent;
       const stored = this.#load(session) ?? {
         activity: emptyActivity(event.source, event.session ?? ''),
-        behind: CURRENT,
+        behind: this.#takeOutdated(session) ? START_AGAIN : CURRENT,
       };
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
@@ -171,6 +183,19 @@ class Step {
     }
     this.#state.activities = end;
     this.#writeRows();
+  }
+
+  /** Hands the next outdated session to `readAgain`. */
+  startOutdated(part: Derived): boolean {
+    const session = nextOutdated(this.#db, part);
+    if (session === undefined) return false;
+    this.#takeOutdated(session);
+    const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} LIMIT 1`;
+    const json = this.#db.value<string>(sql, session);
+    if (json === undefined) return true;
+    const { source, session: name = '' } = JSON.parse(json) as AepEvent;
+    this.#sessions.set(session, { activity: emptyActivity(source, name), behind: START_AGAIN });
+    return true;
   }
 
   /** Reads a session again that had an Event out of order, in the order of its positions. */
@@ -262,6 +287,10 @@ class Step {
     this.#sessions.clear();
   }
 
+  #takeOutdated(session: number): boolean {
+    return this.#db.run('DELETE FROM outdated WHERE session = ?', session) > 0;
+  }
+
   #writeRows(): void {
     for (const [session, change] of this.#changes.values()) writeChange(this.#db, session, change);
     this.#changes.clear();
@@ -342,6 +371,7 @@ export function deriveAgain(db: Database, events: readonly ChangedEvent[]): void
 /** Removes the activity of a session and its rows. */
 export function clearDerived(db: Database, session: number): void {
   db.run('DELETE FROM activities WHERE session = ?', session);
+  db.run('DELETE FROM outdated WHERE session = ?', session);
   for (const table of ROW_TABLES) db.run(`DELETE FROM ${table} WHERE sessionId = ?`, session);
 }
 

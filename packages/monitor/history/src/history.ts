@@ -3,6 +3,7 @@ import type { Position, WireEvent } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 
 import type { Deleted } from './deletion.js';
+import type { Derived } from './derive.js';
 import type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 import type { SessionMarks } from './marks.js';
 import type { Retention } from './retention.js';
@@ -41,9 +42,11 @@ export interface HistoryReader {
    * Resolves when activities, their rows and the search have all Events that are committed now. The
    * search needs milliseconds, but longer after a flood of Events. If `part` is `rows`, it does not
    * wait for the search, only for rebuilds. A rebuild follows an upgrade, or an Event that arrived
-   * out of order. Rejects with HistoryError `unavailable` if the file cannot be written.
+   * out of order. `recent` is like `rows`, but after an upgrade it waits only for the sessions of
+   * the last 24 hours; older ones have no `activity` until their turn comes. Rejects with
+   * HistoryError `unavailable` if the file cannot be written.
    */
-  caughtUp(part?: 'rows' | 'search'): Promise<void>;
+  caughtUp(part?: Derived): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */
   sessions(query?: SessionQuery): Promise<readonly SessionSummary[]>;
   /** Returns the senders that have sessions, by name. */

@@ -5,6 +5,7 @@ export { readHistory } from './read-history.js';
 export { rescueHistory } from './rescue.js';
 
 export type { Deleted } from './deletion.js';
+export type { Derived } from './derive.js';
 export type { HistoryErrorCode } from './errors.js';
 export type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 export type { History, HistoryReader, HistoryStats } from './history.js';

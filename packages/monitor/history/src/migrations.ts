@@ -1,5 +1,5 @@
 import { type Database, PAGE_BYTES } from './database.js';
-import { APPLICATION_ID, TABLES } from './schema.js';
+import { APPLICATION_ID, REBUILD, TABLES } from './schema.js';
 
 /** Changes a schema from one version to a later one. */
 export interface Migration {
@@ -13,7 +13,10 @@ export interface Migration {
  * To change the schema, add an entry that leads from the latest version to the next one. New files
  * take the same way.
  */
-export const MIGRATIONS: readonly Migration[] = [{ from: 0, to: 8, sql: TABLES }];
+export const MIGRATIONS: readonly Migration[] = [
+  { from: 0, to: 8, sql: TABLES },
+  { from: 8, to: 9, sql: REBUILD },
+];
 
 /** The version that this package writes. */
 export const SCHEMA_VERSION: number = latestVersion(MIGRATIONS);

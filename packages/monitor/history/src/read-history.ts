@@ -11,7 +11,14 @@ import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
-import { fileSize, hasContent, readSchemaVersion } from './prepare-file.js';
+import {
+  fileSize,
+  hasContent,
+  locateFile,
+  lockFile,
+  prepareFile,
+  readSchemaVersion,
+} from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
@@ -32,13 +39,14 @@ export interface ReadOnlyHistory extends HistoryReader {
 }
 
 /**
- * Opens a store for reading, and does not create or upgrade it. Only `caughtUp` may write to the
- * store. Another process may write meanwhile. The reader also sees Events that a process committed
- * before it was killed. SQLite may create `-wal` and `-shm` files beside the store.
+ * Opens an existing store for reading. One from an older version is upgraded first, as by
+ * {@link openHistory}; after that, only `caughtUp` may write to it. Another process may write
+ * meanwhile. The reader also sees Events that a process committed before it was killed. SQLite may
+ * create `-wal` and `-shm` files beside the store.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `corrupt` or `unavailable`.
- * The last one also means that there is no file, or one that {@link openHistory} has to upgrade
- * first.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `corrupt` or `unavailable`,
+ * which also means that there is no file. An upgrade can throw `migration-failed`, or `locked` if
+ * the older version still has the store open.
  *
  * @example
  * const stored = readHistory('data/history.db');
@@ -46,7 +54,7 @@ export interface ReadOnlyHistory extends HistoryReader {
  * stored.close();
  */
 export function readHistory(path: string): ReadOnlyHistory {
-  const db = withFileErrors(path, () => openStored(path));
+  const db = withFileErrors(path, () => openUpgraded(path));
   const reader = new Reader(path, db);
   return {
     ...createQueries(reader),
@@ -95,6 +103,20 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
   };
 }
 
+function openUpgraded(path: string): Database {
+  const db = openStored(path);
+  if (readSchemaVersion(db, path) === SCHEMA_VERSION) return db;
+  db.close();
+  const file = locateFile(path);
+  const unlock = lockFile(file);
+  try {
+    prepareFile(file);
+  } finally {
+    unlock();
+  }
+  return openStored(path);
+}
+
 /** Opens a history for reading, whether or not it is in use. Throws HistoryError. */
 export function openStored(path: string): Database {
   if (statSync(path).size === 0) {
@@ -102,12 +124,7 @@ export function openStored(path: string): Database {
   }
   const db = openReadable(path);
   try {
-    if (readSchemaVersion(db, path) < SCHEMA_VERSION) {
-      throw new HistoryError(
-        'unavailable',
-        `${path} was written by an older version. Start a collector on it once to upgrade it`,
-      );
-    }
+    readSchemaVersion(db, path);
     return db;
   } catch (error) {
     db.close();

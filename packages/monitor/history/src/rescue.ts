@@ -5,7 +5,7 @@ import { ignoreErrors } from '@aepkit/utils';
 import { replaceHistory } from './backup.js';
 import { type Database, withDatabase } from './database.js';
 import { findProblem, HistoryError } from './errors.js';
-import { migrate, SCHEMA_VERSION } from './migrations.js';
+import { migrate } from './migrations.js';
 import { hasContent, locateFile, readSchemaVersion } from './prepare-file.js';
 import { NO_SOURCE, SEQUENCED, UNANCHORED } from './schema.js';
 
@@ -90,15 +90,8 @@ function copyReadable(
   db: Database,
   path: string,
 ): { readonly events: number; readonly lost: number } {
-  const version = withDatabase(path, (damaged) => readSchemaVersion(damaged, path), {
-    readOnly: true,
-  });
-  if (version !== SCHEMA_VERSION) {
-    throw new HistoryError(
-      'unavailable',
-      `${path} was written by another version. Use that one to rescue it`,
-    );
-  }
+  // The tables that a rescue copies are the same in all supported versions.
+  withDatabase(path, (damaged) => readSchemaVersion(damaged, path), { readOnly: true });
 
   // A query that meets damage counts as 0.
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;

@@ -1,4 +1,4 @@
-// The tables of a history. Start at `TABLES`, which explains them. `migrations.ts` changes them.
+// The tables of a history. Start at `TABLES` and `DERIVED_TABLES`. `migrations.ts` changes them.
 import { UNKNOWN } from '@aepkit/access/principal';
 
 import type { Database } from './database.js';
@@ -73,30 +73,6 @@ export const ROW_TABLES = [
 ] as const;
 
 /**
- * Tables for the conversation and the changes of a session. They point to Events, which have the
- * texts and the diffs.
- */
-const CONVERSATION_TABLES = `
-  CREATE TABLE messages (
-    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, turn INTEGER, time INTEGER NOT NULL, kind TEXT NOT NULL, event TEXT NOT NULL,
-    fingerprint TEXT, subagent TEXT, call INTEGER,
-    PRIMARY KEY (sessionId, number)
-  ) WITHOUT ROWID;
-
-  CREATE TABLE edits (
-    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, call INTEGER NOT NULL, part INTEGER NOT NULL, time INTEGER NOT NULL,
-    event TEXT NOT NULL, path TEXT NOT NULL, change TEXT NOT NULL, linesAdded INTEGER NOT NULL, linesRemoved INTEGER NOT NULL,
-    PRIMARY KEY (sessionId, number)
-  ) WITHOUT ROWID;
-
-  CREATE TABLE commits (
-    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, call INTEGER NOT NULL, time INTEGER NOT NULL, kind TEXT NOT NULL,
-    ref TEXT NOT NULL, branch TEXT, title TEXT,
-    PRIMARY KEY (sessionId, number)
-  ) WITHOUT ROWID;
-`;
-
-/**
  * Row id of an Event in the index of words. Orders Events by hour (the upper 20 bits), and by
  * offset within an hour (the lower 32). So an import of old Events does not put them before those
  * of today in a search. Times after 2089 count as an hour in 2089, so that the number is exact in
@@ -118,16 +94,9 @@ const RECENCY =
  * and `seen_at` are its marks. All rows of one name have the same `sender`, except that of
  * `NO_SOURCE`, which belongs to no sender. `arrived_at` is when its last Event arrived.
  *
- * `derive.ts` fills these tables from the log, up to the offsets in `state`: `activities` has a
- * `SessionActivity` as JSON. The `ROW_TABLES` have the rows of `@aepkit/activity`,
- * with the same names. `texts` is the index of words, by `events.recency`.
- * `activities.behind` is above 0 while a session has to be read again from its start, because an
- * Event came out of order. To change what a table means, add a migration that empties it and sets
- * `state.activities` or `state.texts` to 0.
- *
- * `calls_by_time` has all columns that reports about tools need. With `detail = none`, the index of
- * words has half the size of the text. A search then reads the Events that it finds, to see whether
- * they match. `trigrams` lists what that index contains.
+ * `texts` is the index of words, by `events.recency`. `derive.ts` fills it up to `state.texts`.
+ * With `detail = none`, it has half the size of the text. A search then reads the Events that it
+ * finds, to see whether they match. `trigrams` lists what that index contains.
  *
  * `deleted` has the id of each deleted session, which is not used again, and a hash of its name.
  * An Event with that session name is stored only if it is newer than `deleted.time`. `epoch` and
@@ -191,6 +160,50 @@ export const TABLES: string = `
   CREATE INDEX events_by_position ON events (session, kind, epoch, seq, offset);
   CREATE INDEX events_by_recency ON events (recency);
 
+  CREATE TABLE deleted (
+    session INTEGER PRIMARY KEY,
+    name BLOB NOT NULL,
+    time INTEGER NOT NULL,
+    epoch INTEGER NOT NULL,
+    seq INTEGER NOT NULL,
+    last_offset INTEGER NOT NULL,
+    revision INTEGER NOT NULL,
+    erased INTEGER NOT NULL
+  ) STRICT;
+  CREATE INDEX deleted_by_name ON deleted (name);
+  CREATE INDEX deleted_by_revision ON deleted (revision);
+  CREATE INDEX deleted_by_offset ON deleted (last_offset);
+  CREATE INDEX deleted_with_events ON deleted (session) WHERE erased = 0;
+
+  CREATE TABLE state (
+    activities INTEGER NOT NULL DEFAULT 0,
+    texts INTEGER NOT NULL DEFAULT 0,
+    revision INTEGER NOT NULL DEFAULT 0,
+    lastOffset INTEGER NOT NULL DEFAULT 0,
+    deletedEvents INTEGER NOT NULL DEFAULT 0,
+    erase INTEGER NOT NULL DEFAULT 0
+  ) STRICT;
+  INSERT INTO state DEFAULT VALUES;
+
+  CREATE VIRTUAL TABLE texts USING fts5 (text, content = '', contentless_delete = 1, detail = none, tokenize = 'trigram');
+  -- Small pages: FTS5 merges a fixed number of them at a time, and commits wait for each merge.
+  INSERT INTO texts (texts, rank) VALUES ('pgsz', 1000);
+  CREATE VIRTUAL TABLE trigrams USING fts5vocab (texts, instance);
+
+  CREATE TABLE checkpoints (name TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT;
+  INSERT INTO checkpoints VALUES ('seenAt', CAST(unixepoch('subsec') * 1000 AS INTEGER));
+`;
+
+/**
+ * Everything that `derive.ts` computes per session, up to `state.activities`. These tables can be
+ * dropped at any time, so a migration that changes them just runs {@link REBUILD} again.
+ *
+ * `activities` has a `SessionActivity` as JSON, and the `ROW_TABLES` have the rows of
+ * `@aepkit/activity`, with the same names. `activities.behind` is above 0 while a session is being
+ * read again from its start. `outdated` lists the sessions that an upgrade has yet to rebuild; they
+ * have neither an activity nor rows. `calls_by_time` covers the reports about tools.
+ */
+const DERIVED_TABLES = `
   CREATE TABLE turns (
     sessionId INTEGER NOT NULL, number INTEGER NOT NULL, run TEXT, startedAt INTEGER NOT NULL, endedAt INTEGER, outcome TEXT NOT NULL,
     prompt TEXT, answer TEXT, error TEXT, startEvent TEXT, endEvent TEXT,
@@ -228,7 +241,24 @@ export const TABLES: string = `
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX usages_by_time ON usages (time);
-  ${CONVERSATION_TABLES}
+
+  CREATE TABLE messages (
+    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, turn INTEGER, time INTEGER NOT NULL, kind TEXT NOT NULL, event TEXT NOT NULL,
+    fingerprint TEXT, subagent TEXT, call INTEGER,
+    PRIMARY KEY (sessionId, number)
+  ) WITHOUT ROWID;
+
+  CREATE TABLE edits (
+    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, call INTEGER NOT NULL, part INTEGER NOT NULL, time INTEGER NOT NULL,
+    event TEXT NOT NULL, path TEXT NOT NULL, change TEXT NOT NULL, linesAdded INTEGER NOT NULL, linesRemoved INTEGER NOT NULL,
+    PRIMARY KEY (sessionId, number)
+  ) WITHOUT ROWID;
+
+  CREATE TABLE commits (
+    sessionId INTEGER NOT NULL, number INTEGER NOT NULL, call INTEGER NOT NULL, time INTEGER NOT NULL, kind TEXT NOT NULL,
+    ref TEXT NOT NULL, branch TEXT, title TEXT,
+    PRIMARY KEY (sessionId, number)
+  ) WITHOUT ROWID;
 
   CREATE TABLE activities (
     session INTEGER PRIMARY KEY,
@@ -239,36 +269,14 @@ export const TABLES: string = `
   CREATE INDEX activities_by_revision ON activities (revision);
   CREATE INDEX activities_behind ON activities (session) WHERE behind > 0;
 
-  CREATE TABLE deleted (
-    session INTEGER PRIMARY KEY,
-    name BLOB NOT NULL,
-    time INTEGER NOT NULL,
-    epoch INTEGER NOT NULL,
-    seq INTEGER NOT NULL,
-    last_offset INTEGER NOT NULL,
-    revision INTEGER NOT NULL,
-    erased INTEGER NOT NULL
-  ) STRICT;
-  CREATE INDEX deleted_by_name ON deleted (name);
-  CREATE INDEX deleted_by_revision ON deleted (revision);
-  CREATE INDEX deleted_by_offset ON deleted (last_offset);
-  CREATE INDEX deleted_with_events ON deleted (session) WHERE erased = 0;
+  CREATE TABLE outdated (session INTEGER PRIMARY KEY, last_time INTEGER NOT NULL) STRICT;
+  CREATE INDEX outdated_by_time ON outdated (last_time);
+`;
 
-  CREATE TABLE state (
-    activities INTEGER NOT NULL DEFAULT 0,
-    texts INTEGER NOT NULL DEFAULT 0,
-    revision INTEGER NOT NULL DEFAULT 0,
-    lastOffset INTEGER NOT NULL DEFAULT 0,
-    deletedEvents INTEGER NOT NULL DEFAULT 0,
-    erase INTEGER NOT NULL DEFAULT 0
-  ) STRICT;
-  INSERT INTO state DEFAULT VALUES;
-
-  CREATE VIRTUAL TABLE texts USING fts5 (text, content = '', contentless_delete = 1, detail = none, tokenize = 'trigram');
-  -- Small pages: FTS5 merges a fixed number of them at a time, and commits wait for each merge.
-  INSERT INTO texts (texts, rank) VALUES ('pgsz', 1000);
-  CREATE VIRTUAL TABLE trigrams USING fts5vocab (texts, instance);
-
-  CREATE TABLE checkpoints (name TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT;
-  INSERT INTO checkpoints VALUES ('seenAt', CAST(unixepoch('subsec') * 1000 AS INTEGER));
+/** Recreates the derived tables, and queues every session for a rebuild in the background. */
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const REBUILD: string = `
+  ${[...ROW_TABLES, 'activities', 'outdated'].map((table) => `DROP TABLE IF EXISTS ${table};`).join(' ')}
+  ${DERIVED_TABLES}
+  INSERT INTO outdated SELECT session, last_time FROM sessions WHERE last_time IS NOT NULL;
 `;

@@ -132,14 +132,14 @@ function openTasks(): WriterTasks {
     }
   }
 
-  async function deriveRows(upTo: number): Promise<void> {
+  async function deriveRecent(upTo: number): Promise<void> {
     let isDone = false;
-    while (!isDone) isDone = await deriveStep({ part: 'rows', upTo }, URGENT_STEP_MS);
+    while (!isDone) isDone = await deriveStep({ part: 'recent', upTo }, URGENT_STEP_MS);
   }
 
   /** Takes turns with `deriveInBackground`, so that a commit never waits for a step of each. */
-  async function deriveSearch(upTo: number): Promise<void> {
-    const step = (): Promise<boolean> => deriveStep({ part: 'search', upTo }, URGENT_STEP_MS);
+  async function deriveRest(goal: DeriveGoal): Promise<void> {
+    const step = (): Promise<boolean> => deriveStep(goal, URGENT_STEP_MS);
     let isDone = false;
     while (!isDone) isDone = await deriving(step);
   }
@@ -202,8 +202,8 @@ function openTasks(): WriterTasks {
     async caughtUp({ part, upTo }) {
       // `deriving` makes `deriveInBackground` wait. That loop would read Events after `upTo`, and
       // each one that is out of order would restart the rebuild of its session.
-      await deriving(() => deriveRows(upTo));
-      if (part === 'search') await deriveSearch(upTo);
+      await deriving(() => deriveRecent(upTo));
+      if (part !== 'recent') await deriveRest({ part, upTo });
     },
     delete: (sessions) => deleting(() => deleteSessions(sessions, 'request')),
     findExpired: (retention, now) => deleting(() => findExpired(db, retention, now)),

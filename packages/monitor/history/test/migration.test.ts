@@ -6,16 +6,24 @@ import { DatabaseSync } from 'node:sqlite';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { Database } from '../src/database.js';
-import { type History, openHistory } from '../src/index.js';
+import { Database, withDatabase } from '../src/database.js';
+import { deriveSome } from '../src/derive.js';
+import {
+  backupHistory,
+  type HistoryReader,
+  openHistory,
+  readHistory,
+  rescueHistory,
+} from '../src/index.js';
 import { type Migration, MIGRATIONS, SCHEMA_VERSION } from '../src/migrations.js';
 import { prepareFile } from '../src/prepare-file.js';
+import { REBUILD } from '../src/schema.js';
 import { at } from './support.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 /** Sessions and rows that the oldest supported version returned for its fixture. */
-const OLD_CONTENT: unknown = JSON.parse(read('./fixtures/schema-8.json'));
+const OLD_CONTENT = JSON.parse(read('./fixtures/schema-8.json')) as object;
 
 const NEXT: Migration = {
   from: SCHEMA_VERSION,
@@ -38,7 +46,7 @@ function inFile(path: string, sql: string): Record<string, unknown>[] {
   return rows;
 }
 
-async function readContent(history: History): Promise<unknown> {
+async function readContent(history: HistoryReader): Promise<unknown> {
   await history.caughtUp();
   const sessions = await history.sessions();
   return {
@@ -55,12 +63,52 @@ it('a store of the oldest supported schema returns the same results as ever', as
   const path = folder.file('history.db');
   createOldStore(path);
   const history = await openHistory({ path });
-  expect(await readContent(history)).toEqual(OLD_CONTENT);
+  expect(await readContent(history)).toMatchObject(OLD_CONTENT);
   expect(await history.checkpoint('sent to team')).toBe(7);
   expect(await history.deletedPosition('s3')).toEqual({ epoch: 0, seq: 0 });
   await history.caughtUp();
   expect((await history.search({ text: 'old words' })).hits).toHaveLength(1);
   await history.close();
+});
+
+it('an old store can be read, backed up and rescued without a collector', async () => {
+  await using folder = await tempDir();
+  const [path, copy] = [folder.file('history.db'), folder.file('copy.db')];
+  createOldStore(path);
+  await backupHistory(path, copy);
+  expect(inFile(path, 'PRAGMA user_version')).toEqual([{ user_version: 8 }]);
+  expect(rescueHistory(copy)).toMatchObject({ events: 9 });
+  for (const file of [path, copy]) {
+    const stored = readHistory(file);
+    expect(await readContent(stored)).toMatchObject(OLD_CONTENT);
+    stored.close();
+  }
+});
+
+it('an upgrade rebuilds recent sessions first, and any session as soon as it gets an Event', async () => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  const history = await openHistory({ path });
+  const call = (session: string, seq: number, time: string) =>
+    at(seq, { session, time, type: 'tool.requested', data: { tool: { name: 'Read' } } });
+  const [old, now] = ['2020-01-01T00:00:00Z', new Date().toISOString()];
+  await history.append([call('old', 0, old), call('resumed', 0, old), call('live', 0, now)]);
+  await history.append([call('resumed', 1, old)]);
+  await history.close();
+  withDatabase(path, (db) => {
+    // The last Event stands for one that arrives after the upgrade.
+    db.exec(`${REBUILD}; UPDATE state SET activities = 3`);
+    deriveSome(db, { part: 'recent', upTo: 4 }, Infinity);
+  });
+
+  const stored = readHistory(path);
+  const countCalls = async () =>
+    Object.fromEntries((await stored.sessions()).map((one) => [one.session, one.activity?.calls]));
+  await stored.caughtUp('recent');
+  expect(await countCalls()).toEqual({ live: 1, resumed: 2, old: undefined });
+  await stored.caughtUp('rows');
+  expect(await countCalls()).toEqual({ live: 1, resumed: 2, old: 1 });
+  stored.close();
 });
 
 it('the index of words has small pages, so that commits wait for short merges', async () => {
@@ -130,6 +178,6 @@ it('a store is complete, old or upgraded, after any statement of an upgrade at w
     ]);
   }
   const history = await openHistory({ path: files.at(-2) ?? '' });
-  expect(await readContent(history)).toEqual(OLD_CONTENT);
+  expect(await readContent(history)).toMatchObject(OLD_CONTENT);
   await history.close();
 });

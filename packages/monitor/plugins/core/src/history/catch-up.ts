@@ -1,5 +1,5 @@
 import type { AddRoute } from '@aepkit/api/server';
-import { HistoryError, type HistoryReader } from '@aepkit/history';
+import { type Derived, HistoryError, type HistoryReader } from '@aepkit/history';
 import { backgroundTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
@@ -17,8 +17,7 @@ export function afterCatchingUp(
     api(
       contract,
       async (input, caller, c) => {
-        // `text` has the words of a search. Other requests need only sessions, turns and calls.
-        const part = 'text' in input ? 'search' : 'rows';
+        const part = await neededPart(history, contract.path, input);
         const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
         if (isReady) return handler(input, caller, c);
 
@@ -34,7 +33,19 @@ export function afterCatchingUp(
   };
 }
 
-async function catchUp(history: HistoryReader, part: 'search' | 'rows'): Promise<true> {
+/**
+ * An upgrade rebuilds old sessions last. What agents are doing now doesn't wait for that, and
+ * neither does a session that has been rebuilt. Searches and totals do, or they would be wrong.
+ */
+async function neededPart(history: HistoryReader, path: string, input: object): Promise<Derived> {
+  if ('text' in input) return 'search';
+  if (/^\/api\/(?:sessions$|seen$|requests)/.test(path)) return 'recent';
+  if (!('sessionId' in input) || typeof input.sessionId !== 'number') return 'rows';
+  const [summary] = await history.sessions({ sessionId: input.sessionId });
+  return summary !== undefined && summary.activity === undefined ? 'rows' : 'recent';
+}
+
+async function catchUp(history: HistoryReader, part: Derived): Promise<true> {
   try {
     await history.caughtUp(part);
   } catch (error) {

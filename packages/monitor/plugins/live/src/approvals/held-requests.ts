@@ -118,7 +118,7 @@ export async function* findHoldingSessions(
   history: RequestHistory,
   instance: string,
 ): AsyncGenerator<SessionName> {
-  await history.caughtUp('rows');
+  await history.caughtUp('recent');
   const query = { outcomes: ['open'], order: 'descending', limit: MAX_OPEN_REQUESTS } as const;
   for (const { sessionId, event, respondVia } of await history.rows('requests', query)) {
     if (respondVia !== 'control') continue;
