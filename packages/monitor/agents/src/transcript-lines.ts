@@ -128,9 +128,7 @@ export class PartialLine {
 
   add(part: Buffer): void {
     if (part.length === 0 || this.bytes > MAX_LINE_BYTES) return;
-    // The buffer is large, but the system provides memory only for the parts that are written.
-    this.#buffer ??= Buffer.allocUnsafe(MAX_LINE_BYTES);
-    const buffer = this.#buffer;
+    const buffer = this.#reserve(Math.min(this.bytes + part.length, MAX_LINE_BYTES));
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
     // The line has just become long: shorten what is there, in place. That sets `#scan`.
@@ -145,6 +143,18 @@ export class PartialLine {
     this.#scan = undefined;
     this.bytes = 0;
     return text ?? '';
+  }
+
+  /**
+   * Grows the buffer on demand. V8 counts all of a buffer, written or not, so allocating the
+   * maximum for each file would trigger a full garbage collection every few files.
+   */
+  #reserve(bytes: number): Buffer {
+    const before = this.#buffer;
+    if (before !== undefined && before.length >= bytes) return before;
+    this.#buffer = Buffer.allocUnsafe(Math.min(2 * bytes, MAX_LINE_BYTES));
+    before?.copy(this.#buffer, 0, 0, this.bytes);
+    return this.#buffer;
   }
 
   /**

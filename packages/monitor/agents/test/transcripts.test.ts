@@ -207,3 +207,16 @@ it('a line that is too long even with cut strings is left out, and the next one 
   writeFileSync(dir.file('a.jsonl'), `[${'1,'.repeat(4_300_000)}1]\n{}\n`);
   expect((await linesOf(dir.file('a.jsonl'))).lines).toEqual(['', '{}']);
 });
+
+it('allocates for the lines that a file has, not for the longest line allowed', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('s.jsonl');
+  // Many of these lines span two chunks.
+  const text = `"${'x'.repeat(9000)}"\n`.repeat(100);
+  writeFileSync(path, text);
+  const allocate = vi.spyOn(Buffer, 'allocUnsafe');
+  expect((await linesOf(path)).lines).toEqual(text.trimEnd().split('\n'));
+  const bytes = allocate.mock.calls.reduce((sum, [size]) => sum + size, 0);
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes).toBeLessThan(text.length / 2);
+});

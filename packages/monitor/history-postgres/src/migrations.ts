@@ -26,7 +26,9 @@ export const MIGRATIONS: readonly Migration[] = [
   {
     from: 6,
     to: 7,
-    sql: `ALTER TABLE state RENAME worker TO holder; ${REBUILD}`,
+    sql: `ALTER TABLE state RENAME worker TO holder;
+      ALTER TABLE sessions ADD calls_pending boolean NOT NULL DEFAULT false;
+      ${REBUILD}`,
     isBreaking: true,
   },
 ];

@@ -45,7 +45,7 @@ export const IN_FOLDER =
   "EXISTS (SELECT FROM unnest(?::text[]) AS wanted WHERE starts_with(folder || '/', wanted || '/') OR starts_with(folder, wanted || '\\'))";
 
 const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, sender, first_time AS "firstTime", last_time AS "lastTime", events AS count,
-    last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
+    last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned, calls_pending AS "callsPending",
     greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt",
     greatest(seen_pos, (SELECT value FROM checkpoints WHERE name = 'seenOffset')) AS "seenOffset"
   FROM sessions LEFT JOIN activities USING (session)`;
@@ -64,6 +64,7 @@ export async function sessions(
     'sender = ANY (?)': wanted.senders,
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.sessionId,
+    'calls_pending = ?': wanted.callsPending,
     'first_time >= ?': wanted.since,
     // Always set, to leave out rows without a `last_time`. Such a row has only commands for an
     // unknown session.

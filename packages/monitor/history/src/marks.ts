@@ -1,6 +1,6 @@
 import type { Database } from './database.js';
 
-/** Marks that people have set on a session. */
+/** What is noted about a session besides its Events. */
 export interface SessionMarks {
   /** Name that a person gave. */
   readonly name: string | null;
@@ -11,19 +11,25 @@ export interface SessionMarks {
    * the history sets a minimum for all sessions.
    */
   readonly seenAt: number;
+  /**
+   * Whether an import has stored only the session's outline so far. Its calls, and so its changes
+   * and tests, are still incomplete.
+   */
+  readonly callsPending: boolean;
 }
 
 /** Changes the marks of a session. Call it in a transaction. */
 export function setMarks(
   db: Database,
   sessionId: number,
-  { name, pinned, seenAt }: Partial<SessionMarks>,
+  { name, pinned, seenAt, callsPending }: Partial<SessionMarks>,
 ): void {
   const set = (column: string, value: string | number | null): void => {
     db.run(`UPDATE sessions SET ${column} = ? WHERE session = ?`, value, sessionId);
   };
   if (name !== undefined) set('label', name);
   if (pinned !== undefined) set('pinned', Number(pinned));
+  if (callsPending !== undefined) set('calls_pending', Number(callsPending));
   if (seenAt !== undefined) {
     set('seen_at', seenAt);
     db.run('UPDATE sessions SET seen_offset = ifnull(last_offset, 0) WHERE session = ?', sessionId);

@@ -15,7 +15,12 @@ export interface Migration {
  */
 export const MIGRATIONS: readonly Migration[] = [
   { from: 0, to: 8, sql: TABLES },
-  { from: 8, to: 9, sql: REBUILD },
+  {
+    from: 8,
+    to: 9,
+    sql: `ALTER TABLE sessions ADD calls_pending INTEGER NOT NULL DEFAULT 0;
+      ${REBUILD}`,
+  },
 ];
 
 /** The version that this package writes. */

@@ -24,9 +24,6 @@ export interface Rescued {
 
 /** Rows that a rescue tries to copy with one statement. */
 const STEP_ROWS = 1000;
-/** The columns of `events` without `recency`, which SQLite computes. */
-const STORED_EVENT_COLUMNS =
-  'offset, source, id, session, kind, late, epoch, seq, type, time, json, sender, arrived_at';
 /**
  * Places outside `events` that store an offset of the log. No new Event may get an old offset, or a
  * reader would skip it.
@@ -90,7 +87,7 @@ function copyReadable(
   db: Database,
   path: string,
 ): { readonly events: number; readonly lost: number } {
-  // The tables that a rescue copies are the same in all supported versions.
+  // The tables that a rescue copies have only gained columns since the oldest supported version.
   withDatabase(path, (damaged) => readSchemaVersion(damaged, path), { readOnly: true });
 
   // A query that meets damage counts as 0.
@@ -136,8 +133,8 @@ function copyReadable(
  * steps, so that only damaged rows are missing.
  */
 function copyRows(db: Database, table: string, lastRowId: number): void {
-  const columns = table === 'events' ? STORED_EVENT_COLUMNS : '*';
-  const sql = `INSERT OR IGNORE INTO main.${table} SELECT ${columns} FROM damaged.${table} WHERE rowid > ? AND rowid <= ?`;
+  const columns = listColumns(db, table);
+  const sql = `INSERT OR IGNORE INTO main.${table} (${columns}) SELECT ${columns} FROM damaged.${table} WHERE rowid > ? AND rowid <= ?`;
   const copyRange = (after: number, upTo: number): void => {
     if (tryCopy(db, sql, after, upTo) || upTo - after <= 1) return;
     const middle = Math.floor((after + upTo) / 2);
@@ -147,6 +144,15 @@ function copyRows(db: Database, table: string, lastRowId: number): void {
   for (let after = 0; after < lastRowId; after += STEP_ROWS) {
     copyRange(after, Math.min(lastRowId, after + STEP_ROWS));
   }
+}
+
+/** `table_info` leaves out the columns that SQLite computes. */
+function listColumns(db: Database, table: string): string {
+  const sql = "SELECT name FROM pragma_table_info(?, 'damaged')";
+  return db
+    .all<{ name: string }>(sql, table)
+    .map(({ name }) => name)
+    .join();
 }
 
 /** Returns false if the statement meets damage. Throws other errors, such as a full disk. */

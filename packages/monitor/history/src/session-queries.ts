@@ -86,6 +86,8 @@ export interface SessionQuery {
   readonly until?: number | undefined;
   /** {@link SessionSummary.sessionId} */
   readonly sessionId?: number | undefined;
+  /** Only sessions with the mark {@link SessionMarks.callsPending}. */
+  readonly callsPending?: true | undefined;
   /** For the next page: the last summary on this one. */
   readonly before?: Pick<SessionSummary, 'lastTime' | 'sessionId'> | undefined;
   /** Default 100. */
@@ -109,7 +111,7 @@ export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
  */
 const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label, sender,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
-  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt,
+  ifnull(revision, 0) AS revision, pinned, calls_pending AS callsPending, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt,
   max(seen_offset, ifnull((SELECT value FROM checkpoints WHERE checkpoints.name = 'seenOffset'), 0)) AS seenOffset`;
 
 /**
@@ -121,12 +123,13 @@ export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 
   readonly json: string | null;
   readonly label: string | null;
   readonly pinned: boolean | number;
+  readonly callsPending: boolean | number;
   readonly seenAt: number;
 }
 
 /** Returns the summary of a row. `decode` returns a name as it was before the store escaped it. */
 export function toSummary(
-  { json, label, pinned, seenAt, ...row }: SummaryRow,
+  { json, label, pinned, seenAt, callsPending, ...row }: SummaryRow,
   decode: (name: string) => string,
 ): SessionSummary {
   return {
@@ -136,7 +139,12 @@ export function toSummary(
     agent: decode(row.agent),
     ended: Boolean(row.ended),
     activity: json === null ? undefined : (JSON.parse(json) as SessionActivity),
-    marks: { name: label === null ? null : decode(label), pinned: Boolean(pinned), seenAt },
+    marks: {
+      name: label === null ? null : decode(label),
+      pinned: Boolean(pinned),
+      seenAt,
+      callsPending: Boolean(callsPending),
+    },
   };
 }
 
@@ -149,6 +157,7 @@ export function sessions(
   const where = conditions({
     'session = ?': wanted.sessionId,
     'uri = ?': wanted.source,
+    'calls_pending = ?': wanted.callsPending && 1,
     'name = ?': wanted.session,
     [`sender ${IN_LIST}`]: wanted.senders,
     // A range up to the last character of Unicode. Unlike LIKE, it uses the index.

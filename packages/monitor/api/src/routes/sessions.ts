@@ -38,6 +38,7 @@ export const SESSION = Type.Object(
     model: nullable(METADATA),
     pinned: Type.Boolean(),
     seenAt: NUMBER,
+    callsPending: Type.Optional(Type.Boolean()),
     state: Type.Enum(['ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn']),
     since: NUMBER,
     inferred: Type.Boolean(),
@@ -70,6 +71,7 @@ export const SESSION = Type.Object(
  * - `sessionId` is its number in this collector. `source` and `session` are those of its Events.
  * - It belongs to its `sender`: `owner`, the name of a token, `anonymous` or `unknown`.
  * - Up to `seenAt`, a person has seen what the agent did.
+ * - `callsPending`: an import has stored its outline, and is still reading its calls.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.
  * - `clockAheadMs` is how far its last Event was in the future. That Event counts as of its
  *   arrival.

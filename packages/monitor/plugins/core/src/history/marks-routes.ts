@@ -93,6 +93,7 @@ export function markRoute(api: AddRoute, history: History): void {
       seenAt: body.seenAt === undefined ? undefined : Math.floor(body.seenAt),
     });
     await history.mark(sessionId, marks);
-    return { ...summary.marks, ...marks };
+    const { name, pinned, seenAt } = { ...summary.marks, ...marks };
+    return { name, pinned, seenAt };
   });
 }

@@ -72,6 +72,7 @@ export function viewSession(
     sender: summary.sender,
     pinned: marks.pinned,
     seenAt,
+    ...(marks.callsPending && { callsPending: true }),
     ...toOverview(named, now, seenAt),
   };
 }
