@@ -133,7 +133,7 @@ export const scenarios = [
       await t.goesOn('the turn ends in the terminal', 'It is back.');
       const calls = ['completed', 'completed'];
       const end = { ...FINISHED, sessions: 1, calls, answer: 'It is back.', outputTokens: 400 };
-      await t.agree('at the end', { ...end, name: 'shop · Some work' });
+      await t.agree('at the end', { ...end, name: 'Some work' });
 
       await rename(t, 'billing-fix');
       await t.agree('after /rename', { name: /billing-fix$/ });
@@ -231,7 +231,7 @@ export const scenarios = [
       };
       await t.expect('after the import', importAll, {
         code: 0,
-        name: 'shop · Some work',
+        name: 'Some work',
         prompts: ['Check the shop', 'Count the invoices', 'Count the orders'],
         // With the next prompt, Kilo deletes the error.
         turns: ['finished', t.agent.name === 'kilo' ? 'cancelled' : 'failed', /./],

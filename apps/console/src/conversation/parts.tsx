@@ -31,6 +31,7 @@ export function isMessage(item: ConversationItem): item is MessageItem {
 
 const ENDS: Readonly<Record<Item<'end'>['outcome'], string>> = {
   failed: 'This turn failed.',
+  limited: 'Limit reached',
   crashed: 'The agent crashed during this turn.',
   cancelled: 'This turn was stopped.',
   unfinished: 'The end of this turn was not reported.',

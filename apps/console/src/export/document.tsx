@@ -1,5 +1,4 @@
 // A session as one HTML file, without script. The page and `aep show` both run this file.
-import { findTitle } from '@aepkit/activity';
 import type { Call, ChangedFile, ConversationItem, Edit } from '@aepkit/api';
 import type { Client } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -36,7 +35,7 @@ export async function renderDocument(
 
 function Document(content: Content) {
   const { session, agent, items, calls, changes } = content;
-  const title = visible(findTitle(session));
+  const title = visible(session.name);
   const started = `${new Date(session.startedAt).toDateString()}, ${formatClock(session.startedAt)}`;
   const about = [session.folder, agent, session.model, session.branch && `on ${session.branch}`];
   const hasText = changes.textState === 'shown';

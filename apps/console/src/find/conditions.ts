@@ -39,6 +39,7 @@ export const PLACES: Readonly<Record<TextPlace, string>> = {
 export const ENDS: Readonly<Record<string, string>> = {
   'completed,finished': 'succeeded',
   failed: 'failed',
+  limited: 'limit reached',
   crashed: 'crashed',
   denied: 'denied',
   'running,working': 'still open',

@@ -1,5 +1,4 @@
 // The first two lines in the view of a session: its name, its state, and what you can do with it.
-import { findTitle } from '@aepkit/activity';
 import type { Cost, Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
@@ -79,7 +78,7 @@ export function Title({ session, cost, onChange }: TitleProps) {
           </form>
         ) : (
           <h1 class="large line">
-            <span class="cut">{visible(findTitle(session))}</span>
+            <span class="cut">{visible(session.name)}</span>
             {isNameShared(name) && <span class="num quiet">#{sessionId}</span>}
             {pinned && <Icon shape="pin" label="Pinned" />}
           </h1>

@@ -8,10 +8,13 @@ import {
   type Edit,
   type Message,
   NO_TOKENS,
+  NO_WORK,
+  type Outcome,
   type Request,
   type Tokens,
   type Turn,
   type Usage,
+  type Work,
 } from './rows.js';
 
 export const PHASE_NAMES = ['cancelling', 'pausing', 'paused'] as const;
@@ -35,7 +38,7 @@ export interface Phase {
  * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole
  * session, but the lists contain only what a later Event can still change.
  */
-export interface SessionActivity extends Tokens {
+export interface SessionActivity extends Tokens, Work {
   readonly source: string;
   readonly session: string;
   /** Such as `claude-code`. Empty before the first Event. */
@@ -58,8 +61,12 @@ export interface SessionActivity extends Tokens {
   branch: string | null;
   /** When the branch was last reported. */
   branchAt: number;
-  /** Name that the person or the agent gave to the session. */
+  /** Title that the session has in the agent. See `findTitle`. */
   label: string | null;
+  /** The first prompt that names a task, as a title. */
+  firstPrompt: { readonly text: string; readonly time: number } | null;
+  /** How the latest turn has ended. Null while it's open, and before the first one. */
+  outcome: Outcome | null;
   model: string | null;
   /** When the model was last reported. */
   modelAt: number;
@@ -144,6 +151,8 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     branchAt: 0,
     clockAheadMs: 0,
     label: null,
+    firstPrompt: null,
+    outcome: null,
     model: null,
     modelAt: 0,
     busyAt: 0,
@@ -162,6 +171,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     toolMs: 0,
     waitedMs: 0,
     ...NO_TOKENS,
+    ...NO_WORK,
     recentTurns: [],
     openCalls: [],
     openEdits: [],

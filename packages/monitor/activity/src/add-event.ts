@@ -13,10 +13,11 @@ import {
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, rewindClock } from './clock.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
+import { classifyError, endedInError, toOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import type { Turn } from './rows.js';
-import { toLabel } from './title.js';
+import { setLabel } from './title.js';
 import {
   continueTurn,
   endOpenTurns,
@@ -82,6 +83,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     time,
     changed: (change) => changes.set(change.row, change),
   });
+  activity.outcome = toOutcome(activity.recentTurns.at(-1)?.outcome);
   return [...changes.values()];
 }
 
@@ -139,7 +141,7 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
   ['session.branch', setBranch],
-  ['session.named', setName],
+  ['session.named', (step) => setLabel(step, stringAt(step.data, 'name'))],
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
   ['session.busy', startOtherWork],
   ['session.idle', endOtherWork],
@@ -194,13 +196,6 @@ function endOtherWork({ activity, time }: Step): void {
   activity.readyAt = time;
 }
 
-/** Agents name most sessions after their task. The folder stays, so that lists show the project. */
-function setName({ activity, data }: Step): void {
-  const name = stringAt(data, 'name');
-  if (name === null) return;
-  activity.label = toLabel(name, activity);
-}
-
 function endSession(step: Step): void {
   endOpenTurns(step);
   for (const request of step.activity.openRequests) settleRequest(step, request, 'dismissed');
@@ -233,7 +228,7 @@ function finishRun(step: Step): void {
 /** At the capture level `none`, only the subject says that the agent has crashed. */
 function failRun(step: Step): void {
   const isCrash = (stringAt(step.data, 'reason') ?? step.event.subject) === 'crashed';
-  endTurn(step, isCrash ? 'crashed' : 'failed');
+  endTurn(step, isCrash ? 'crashed' : classifyError(step.data));
 }
 
 function useTool(step: Step): void {
@@ -263,10 +258,10 @@ function resume({ activity, time }: Step): void {
  */
 function correctEnd(step: Step): void {
   const turn = findTurn(step);
-  if (turn === undefined || turn.outcome === 'failed') return;
+  if (turn === undefined || endedInError(turn)) return;
   // `endTurn` ignores a turn that already has an end.
   turn.endEvent = null;
-  endTurn(step, 'failed');
+  endTurn(step, classifyError(step.data));
 }
 
 /** A hook has made the agent continue after the end of its turn. The last answer counts. */
@@ -287,7 +282,7 @@ function startSession(step: Step): void {
     activity.firstFolder ??= activity.folder;
   }
   activity.folder = folder;
-  activity.label = stringAt(data, 'label') ?? activity.label;
+  setLabel(step, stringAt(data, 'label'));
   setModel(step, stringAt(data, 'gen_ai.request.model'));
   activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;
 }

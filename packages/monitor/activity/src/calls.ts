@@ -9,7 +9,7 @@ import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
 import { findInput, findResult } from './payloads.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
-import type { Call } from './rows.js';
+import { type Call, NO_TESTS } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
 
 // These limits keep an activity from growing with its session. The README says what happens beyond
@@ -180,7 +180,9 @@ function addCall(step: Step, startedAt: number): Call {
     ms: null,
     outcome: 'running',
     error: null,
+    errorLine: null,
     exitCode: null,
+    ...NO_TESTS,
     linesAdded: null,
     linesRemoved: null,
     inputDigest,

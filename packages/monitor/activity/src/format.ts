@@ -1,6 +1,7 @@
 import { formatCount } from '@aepkit/utils';
 
 import type { PhaseName } from './activity.js';
+import type { Work } from './rows.js';
 import type { SessionStatus } from './status.js';
 
 /** Names of the states for people. */
@@ -26,6 +27,41 @@ export function describeState(session: {
 }): string {
   const { state, phase } = session;
   return state === 'working' && phase !== undefined ? PHASE_WORDS[phase.name] : STATE_NAMES[state];
+}
+
+/** Returns `42 passed`, `2 failed`, `passed`, `failed` or `not retested`. */
+export function describeTests({
+  tests,
+  testsPassed,
+  testsFailed,
+}: Pick<Work, 'tests' | 'testsPassed' | 'testsFailed'>): string | undefined {
+  if (tests === null) return undefined;
+  if (tests === 'stale') return 'not retested';
+  const count = tests === 'passed' ? testsPassed : testsFailed;
+  return count === null ? tests : `${count} ${tests}`;
+}
+
+/**
+ * Returns what is known about the work of a turn or a session, such as `42 tests passed`,
+ * `4 files +19 −4` and `committed`.
+ */
+export function describeWork(work: Readonly<Work>): string[] {
+  const { tests, changedFiles, linesAdded, linesRemoved, uncommittedFiles } = work;
+  const parts: string[] = [];
+  if (tests === 'stale') parts.push('not retested');
+  else if (tests !== null) {
+    const count = tests === 'passed' ? work.testsPassed : work.testsFailed;
+    parts.push(`${count === null ? 'tests' : formatCount(count, 'test')} ${tests}`);
+  }
+  if (changedFiles === 0) return parts;
+
+  parts.push(`${formatCount(changedFiles, 'file')} +${linesAdded} −${linesRemoved}`);
+  if (uncommittedFiles === null) return parts;
+  if (uncommittedFiles === 0) return [...parts, 'committed'];
+  return [
+    ...parts,
+    uncommittedFiles < changedFiles ? `${uncommittedFiles} uncommitted` : 'uncommitted',
+  ];
 }
 
 /**

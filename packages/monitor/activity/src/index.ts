@@ -13,6 +13,8 @@ export {
 } from './format-limits.js';
 export {
   describeState,
+  describeTests,
+  describeWork,
   formatCallDuration,
   formatCost,
   formatDuration,
@@ -29,6 +31,8 @@ export {
   describeGuardrailReason,
   readGuardrailReason,
 } from './guardrails.js';
+export { endedInError, OUTCOME_NAMES, toOutcome } from './outcome.js';
+export { OUTCOMES } from './rows.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
@@ -51,5 +55,16 @@ export type { FileDiff, Hunk } from './patches.js';
 export type { AnsweredQuestion } from './questions.js';
 export type { Todo, TodoChange } from './todos.js';
 export type { ToolAction } from './tools.js';
-export type { Call, Commit, Edit, Message, Request, Tokens, Turn, Usage } from './rows.js';
+export type {
+  Call,
+  Commit,
+  Edit,
+  Message,
+  Outcome,
+  Request,
+  Tokens,
+  Turn,
+  Usage,
+  Work,
+} from './rows.js';
 export type { VendorData, VendorName } from './vendor-events.js';

@@ -6,6 +6,7 @@ import { type Step, stringAt } from './activity.js';
 import { findString } from './payloads.js';
 import type { Call, Message } from './rows.js';
 import { findSubagentId } from './subagents.js';
+import { notePrompt } from './title.js';
 import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
@@ -31,6 +32,7 @@ export function addAgentMessage(step: Step): void {
 /** Handles `x.*.message.submitted`: a prompt that a person has typed during a turn. */
 export function addPrompt(step: Step): void {
   addText(step, 'prompt');
+  notePrompt(step, findMessageText(step.data));
 }
 
 /** Handles the Events that have an answer as their `summary`. Several can have the same one. */

@@ -18,20 +18,64 @@ export const NO_TOKENS: Readonly<Tokens> = {
   cacheWriteTokens: 0,
 };
 
+/** The ways in which a turn can end, and with it a session. */
+export const OUTCOMES = ['done', 'stopped', 'failed', 'crashed', 'limited', 'interrupted'] as const;
+
+/** How a turn has ended, as people see it. {@link Turn} says what each one means. */
+export type Outcome = (typeof OUTCOMES)[number];
+
+/** The result of a test run. Counts are null unless the runner has printed them. */
+export interface TestResult {
+  /** Null if the call ran no tests, or if their result is unclear. */
+  tests: 'passed' | 'failed' | null;
+  testsPassed: number | null;
+  testsFailed: number | null;
+}
+
+export const NO_TESTS: Readonly<TestResult> = { tests: null, testsPassed: null, testsFailed: null };
+
+/** What came of a turn or a session. It needs the capture level `redacted` or `full`. */
+export interface Work extends Omit<TestResult, 'tests'> {
+  /**
+   * Result of the last test run. `stale`: a file has changed since. Null if there was none, or if
+   * its result is unclear.
+   */
+  tests: TestResult['tests'] | 'stale';
+  /** Files that completed calls have changed, and the lines of all those edits. */
+  changedFiles: number;
+  linesAdded: number;
+  linesRemoved: number;
+  /**
+   * Changed files that the agent hasn't committed: for a turn, within that turn. Null if it may
+   * have committed all of them, but its commands don't show that.
+   */
+  uncommittedFiles: number | null;
+}
+
+export const NO_WORK: Readonly<Work> = {
+  ...NO_TESTS,
+  changedFiles: 0,
+  linesAdded: 0,
+  linesRemoved: 0,
+  uncommittedFiles: 0,
+};
+
 /** A prompt and all that the agent did until it stopped: a `run` of AEP. */
-export interface Turn extends Tokens {
+export interface Turn extends Tokens, Work {
   readonly number: number;
   readonly run: string | null;
   startedAt: number;
   /** Null while the agent works. */
   endedAt: number | null;
   /**
+   * - `finished` (done): the agent ended it, even if calls have failed.
    * - `failed`: the agent reported an error.
+   * - `limited`: that error was a usage limit.
    * - `crashed`: its process vanished during the turn.
-   * - `cancelled`: a person stopped it, or closed the agent.
-   * - `unfinished`: no end was reported, but the agent has gone on to something else.
+   * - `cancelled` (stopped): a person stopped it, or closed the agent.
+   * - `unfinished` (interrupted): no end was reported, but the agent has moved on.
    */
-  outcome: 'working' | 'finished' | 'failed' | 'crashed' | 'cancelled' | 'unfinished';
+  outcome: 'working' | 'finished' | 'failed' | 'limited' | 'crashed' | 'cancelled' | 'unfinished';
   /** Beginning of the prompt, of the last message, and of the error. */
   prompt: string | null;
   answer: string | null;
@@ -46,7 +90,7 @@ export interface Turn extends Tokens {
 }
 
 /** One use of a tool. */
-export interface Call {
+export interface Call extends TestResult {
   readonly number: number;
   /** Number in `Turn`. Null outside of turns. */
   readonly turn: number | null;
@@ -70,6 +114,8 @@ export interface Call {
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
   /** Why it failed, or the reason that was given for denying it. */
   error: string | null;
+  /** The line of a failure's output that has the error. */
+  errorLine: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;
   /**

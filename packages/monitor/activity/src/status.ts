@@ -1,8 +1,10 @@
-import { findFolderName, type Phase, type SessionActivity } from './activity.js';
+import type { Phase, SessionActivity } from './activity.js';
+import { endedInError, toOutcome } from './outcome.js';
 import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
-import type { Call, Request, Tokens, Turn } from './rows.js';
+import type { Call, Outcome, Request, Tokens, Turn, Work } from './rows.js';
+import { findTitle } from './title.js';
 import { findOwnPrompt } from './turns.js';
 
 /** State of a session, for the person who runs the agent. */
@@ -12,7 +14,7 @@ export interface SessionStatus {
    * - `asks-you`: the agent needs your decision to continue.
    * - `working`: a turn or other work is open, and the session was active within the last 30
    *   minutes.
-   * - `failed`: the latest turn failed.
+   * - `failed`: the latest turn failed, or reached a usage limit.
    * - `quiet`: no activity for 30 minutes. Either the turn is still open, or it has ended and you
    *   have seen its result.
    * - `your-turn`: the agent has finished and waits for a prompt.
@@ -53,7 +55,7 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
 
   const turn = recentTurns.at(-1);
   const endOfTurn = turn?.endedAt ?? lastAt;
-  if (turn?.outcome === 'failed') return { state: 'failed', since: endOfTurn, inferred: false };
+  if (endedInError(turn)) return { state: 'failed', since: endOfTurn, inferred: false };
   const since = activity.readyAt > endOfTurn ? activity.readyAt : endOfTurn;
   // A result stays "your turn" until you have seen it, however old it is.
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
@@ -98,13 +100,15 @@ type Identity = Pick<
 >;
 type Totals = Pick<
   SessionActivity,
-  'turns' | 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens
+  'turns' | 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens | keyof Work
 >;
 
 /** A session as a list shows it. Times are in milliseconds since 1970. */
 export interface SessionOverview extends SessionStatus, Readonly<Identity>, Readonly<Totals> {
-  /** Label, else the last part of the folder, else the beginning of the id. */
+  /** Its title: see {@link findTitle}. */
   readonly name: string;
+  /** How the latest turn has ended. Null while the agent works, and before the first turn. */
+  readonly outcome: Outcome | null;
   /** The latest turn. If a notice has started it, `prompt` is the person's prompt before. */
   readonly turn: Readonly<Turn> | null;
   /** The call that runs now. `usualMs` is how long the last call with the same input took. */
@@ -117,9 +121,6 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
   /** Number of requests without a reported end, including expired ones and sent answers. */
   readonly openRequests: number;
 }
-
-/** Number of characters of the id that name a session without a label or folder. */
-const SHORT_ID_LENGTH = 8;
 
 /** Returns what a list of sessions shows. For the parameters see {@link computeStatus}. */
 export function toOverview(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
@@ -138,9 +139,10 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     startedAt: activity.startedAt,
     lastAt: activity.lastAt,
     clockAheadMs: activity.clockAheadMs,
-    name: chooseName(activity),
+    name: findTitle(activity),
 
     ...status,
+    outcome: toOutcome(turn && viewTurn(turn, status).outcome),
     turn:
       turn === undefined
         ? null
@@ -159,11 +161,23 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     outputTokens: activity.outputTokens,
     cacheReadTokens: activity.cacheReadTokens,
     cacheWriteTokens: activity.cacheWriteTokens,
+    ...pickWork(activity),
   };
 }
 
-function chooseName(activity: SessionActivity): string {
-  return activity.label ?? findFolderName(activity) ?? activity.session.slice(0, SHORT_ID_LENGTH);
+/** Returns only the properties of {@link Work}. */
+export function pickWork(work: Readonly<Work>): Work {
+  const { tests, testsPassed, testsFailed } = work;
+  const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = work;
+  return {
+    tests,
+    testsPassed,
+    testsFailed,
+    changedFiles,
+    linesAdded,
+    linesRemoved,
+    uncommittedFiles,
+  };
 }
 
 function describeRunningCall(

@@ -1,17 +1,120 @@
-import { findFolderName, type SessionActivity } from './activity.js';
+// A session has one title, and every view gets it from `findTitle`.
+import { cutText } from '@aepkit/utils';
 
-const SEPARATOR = ' · ';
+import { findFolderName, type SessionActivity, type Step } from './activity.js';
 
-type InFolder = Pick<SessionActivity, 'folder'>;
+const MAX_TITLE_CHARS = 80;
+/** Number of characters of the id that stand for a session without any text. */
+const SHORT_ID_LENGTH = 8;
+/** Context from an editor can come before the person's words, and be this long. */
+const MAX_PROMPT_CHARS = 20_000;
+const MAX_ELEMENTS = 20;
 
-/** Returns the label for a title that an agent gave: `shop · Fix the cart`. */
-export function toLabel(title: string, session: InFolder): string {
-  const folder = findFolderName(session);
-  return folder === undefined || folder === title ? title : folder + SEPARATOR + title;
+/** A prompt that has only these words answers the agent, and names no task. */
+const FILLER = new Set(
+  `y n yes yeah yep yup no nope ok okay k sure fine good great nice cool perfect right correct
+  please pls plz thanks thank you thx ty hi hello hey there continue proceed resume go ahead on
+  carry keep going do it that this so and then now next again try retry lgtm looks sounds done
+  approved agreed stop wait exit quit option from where left off let's lets all both the a b c
+  ja nein weiter mach bitte danke oui non continuer merci si sí sim continúa continua continuar
+  dale vale gracias да нет продолжай продолжить давай 继续 繼續 好 好的 是 是的 可以 你好 はい 続けて
+  続けてください お願いします 네 응 계속`.split(/\s+/),
+);
+/** `/review 12` and `!ls` are for the agent's program. `/src/app.ts is broken` is a prompt. */
+const COMMAND = /^(?:\/[\w:-]+(?:\s|$)|!(?!\[))/;
+/** What programs put in the place of a prompt, or of an attachment. */
+const PLACEHOLDER =
+  /\[(?:Request interrupted|Image|Pasted|REDACTED|OMITTED)[^\]\n]{0,200}\]|!\[[^\]\n]{0,200}\]\([^)\n]{0,500}\)/gi;
+const GENERATED =
+  /^(?:Caveat: The messages below|This session is being continued from|# AGENTS\.md instructions)/;
+/** Editors put the open files first, and the person's words after this heading or in this tag. */
+const OWN_WORDS = /^#+ My request for \w+:|<(?:user_query|user_input|task)\b[^<>]{0,200}>/m;
+const OPENING_TAG = /^<([a-z][\w-]{0,60})(?:\s[^<>]{0,500})?>/i;
+const CLOSING_TAG = /<\/(?:user_query|user_input|task)>[^]*/;
+
+/**
+ * Returns the title of a session: the person's, else the agent's, else the first prompt that names
+ * a task. Without any of them, it's the name of the folder, or else the beginning of the id.
+ *
+ * @param ownTitle the title that a person has given in aepkit
+ */
+export function findTitle(
+  activity: Pick<SessionActivity, 'label' | 'firstPrompt' | 'folder' | 'session'>,
+  ownTitle: string | null = null,
+): string {
+  return (
+    ownTitle ??
+    activity.label ??
+    activity.firstPrompt?.text ??
+    findFolderName(activity) ??
+    activity.session.slice(0, SHORT_ID_LENGTH)
+  );
 }
 
-/** Returns the name of a session without its folder, for views that show the folder beside it. */
-export function findTitle(session: InFolder & { readonly name: string }): string {
-  const prefix = (findFolderName(session) ?? '') + SEPARATOR;
-  return session.name.startsWith(prefix) ? session.name.slice(prefix.length) : session.name;
+/** Takes the name that an agent gives to a session. Some just repeat a prompt, markup included. */
+export function setLabel({ activity }: Step, name: string | null): void {
+  const words = findOwnWords(name ?? '').replace(/\s+/g, ' ');
+  if (words !== '') activity.label = words;
+}
+
+/** Takes a person's prompt if it's the earliest that names a task. Imports can add earlier ones. */
+export function notePrompt({ activity, time }: Step, prompt: string | undefined): void {
+  if (prompt === undefined || time >= (activity.firstPrompt?.time ?? Infinity)) return;
+  const text = toTitle(prompt);
+  if (text !== undefined) activity.firstPrompt = { text, time };
+}
+
+function toTitle(prompt: string): string | undefined {
+  const words = findOwnWords(prompt.slice(0, MAX_PROMPT_CHARS));
+  if (COMMAND.test(words) || GENERATED.test(words)) return undefined;
+
+  const lines = words
+    .replace(PLACEHOLDER, '')
+    .replace(/^```[^]*?(?:^```|$(?![^]))/gm, '')
+    .split('\n')
+    .map(withoutMarkdown);
+  const first = lines.findIndex(namesTask);
+  if (first < 0) return undefined;
+  // A line such as "Task:" says nothing without the next one.
+  const [line = '', ...rest] = lines.slice(first).filter((each) => each !== '');
+  return shorten(line.endsWith(':') ? `${line} ${rest[0] ?? ''}`.trim() : line);
+}
+
+/** Returns a text without the elements that programs put before a person's words. */
+function findOwnWords(text: string): string {
+  const marker = OWN_WORDS.exec(text);
+  let rest = text.slice(marker === null ? 0 : marker.index + marker[0].length);
+  rest = rest.replace(CLOSING_TAG, '').trim();
+  for (let count = 0; count < MAX_ELEMENTS; count += 1) {
+    const name = OPENING_TAG.exec(rest)?.[1];
+    if (name === undefined) return rest;
+    const end = rest.indexOf(`</${name}>`);
+    // `<Button> is too wide` is a person's. A program's element may have been cut.
+    if (end < 0) return /[_-]/.test(name) ? '' : rest;
+    rest = rest.slice(end + `</${name}>`.length).trim();
+  }
+  return '';
+}
+
+function withoutMarkdown(line: string): string {
+  return line
+    .slice(0, 10 * MAX_TITLE_CHARS)
+    .replace(/^\s*(?:#{1,6}|[>*-]|\d{1,2}\.)\s+/, '')
+    .replace(/\[([^[\]]+)\]\([^()]+\)/g, '$1')
+    .replace(/\*\*(?=\w)([^*]+)\*\*|`([^`]+)`/g, '$1$2')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+}
+
+function namesTask(line: string): boolean {
+  const words = line.toLowerCase().match(/\p{L}[\p{L}\p{M}']*/gu) ?? [];
+  return words.some((word) => !FILLER.has(word));
+}
+
+/** Cuts between words, unless that would lose much. */
+function shorten(line: string): string {
+  if (line.length <= MAX_TITLE_CHARS) return line;
+  const space = line.lastIndexOf(' ', MAX_TITLE_CHARS - 1);
+  const end = space > MAX_TITLE_CHARS / 2 ? space : MAX_TITLE_CHARS - 1;
+  return `${cutText(line, end).replace(/[,;:.]$/, '')}…`;
 }

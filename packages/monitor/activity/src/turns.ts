@@ -1,9 +1,12 @@
 // Keeps track of turns. A `Step` has the Event that is being added, and the `activity` that it
 // changes: the state of its session.
 import type { AepEvent } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
 
 import { numberAt, type SessionActivity, type Step, stringAt } from './activity.js';
-import { NO_TOKENS, type Turn } from './rows.js';
+import { endedInError } from './outcome.js';
+import { NO_TOKENS, NO_WORK, type Turn } from './rows.js';
+import { notePrompt } from './title.js';
 
 /** Number of turns in an activity. An Event of an older one needs {@link recallTurn}. */
 const MAX_RECENT_TURNS = 4;
@@ -66,6 +69,7 @@ export function startTurn(step: Step): void {
   turn.startEvent ??= step.event.id;
   setOutcome(step, turn, 'working');
   if (stringAt(step.data, 'trigger') === 'agent') rememberNotice(step, turn);
+  else notePrompt(step, ownString(step.data, 'prompt'));
 }
 
 function rememberNotice({ activity }: Step, turn: Turn): void {
@@ -85,6 +89,7 @@ export function setLatePrompt(step: Step): void {
   if (turn?.prompt !== null) return;
   turn.prompt = stringAt(step.data, 'prompt');
   turn.startEvent = step.event.id;
+  notePrompt(step, ownString(step.data, 'prompt'));
   step.changed({ kind: 'turn', row: turn });
 }
 
@@ -109,15 +114,16 @@ export function continueTurn(step: Step): void {
  */
 export function endTurn(
   step: Step,
-  outcome: 'finished' | 'failed' | 'crashed' | 'cancelled',
+  outcome: Exclude<Turn['outcome'], 'working' | 'unfinished'>,
 ): void {
   const { event, data, time } = step;
   const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
-  turn.error =
-    outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
+  turn.error = endedInError({ outcome })
+    ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason'))
+    : null;
   setOutcome(step, turn, outcome);
 }
 
@@ -165,6 +171,7 @@ function addTurn({ activity, event }: Step, startedAt: number): Turn {
     toolMs: 0,
     waitedMs: 0,
     ...NO_TOKENS,
+    ...NO_WORK,
   };
   recallTurn(activity, turn);
   return turn;

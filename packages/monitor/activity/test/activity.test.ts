@@ -127,7 +127,7 @@ describe('turns', () => {
     ]);
     expect(turns).toMatchObject([
       {
-        outcome: 'failed',
+        outcome: 'limited',
         error: 'usage_limit',
         startedAt: START + 55_000,
         endedAt: START + 60_000,

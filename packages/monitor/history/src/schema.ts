@@ -209,6 +209,8 @@ const DERIVED_TABLES = `
     prompt TEXT, answer TEXT, error TEXT, startEvent TEXT, endEvent TEXT,
     calls INTEGER NOT NULL, failedCalls INTEGER NOT NULL, toolMs INTEGER NOT NULL, waitedMs INTEGER NOT NULL,
     inputTokens INTEGER NOT NULL, outputTokens INTEGER NOT NULL, cacheReadTokens INTEGER NOT NULL, cacheWriteTokens INTEGER NOT NULL,
+    tests TEXT, testsPassed INTEGER, testsFailed INTEGER,
+    changedFiles INTEGER NOT NULL, linesAdded INTEGER NOT NULL, linesRemoved INTEGER NOT NULL, uncommittedFiles INTEGER,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX turns_by_time ON turns (sessionId, startedAt);
@@ -219,6 +221,7 @@ const DERIVED_TABLES = `
     startedAt INTEGER NOT NULL, endedAt INTEGER, ms INTEGER, outcome TEXT NOT NULL, error TEXT, inputDigest TEXT, resultDigest TEXT,
     sameInputAs INTEGER, timesSeen INTEGER NOT NULL, startEvent TEXT, endEvent TEXT,
     exitCode INTEGER, linesAdded INTEGER, linesRemoved INTEGER,
+    errorLine TEXT, tests TEXT, testsPassed INTEGER, testsFailed INTEGER,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX calls_by_time ON calls (startedAt, sessionId, tool, outcome, ms);

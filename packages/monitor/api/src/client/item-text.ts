@@ -21,6 +21,7 @@ const NAMED_FILES = 3;
 
 const ENDS = {
   failed: 'The turn failed',
+  limited: 'Limit reached',
   crashed: 'The agent crashed',
   cancelled: 'The turn was stopped',
   unfinished: 'The turn has no reported end',

@@ -57,7 +57,10 @@ const CONVERSATION_ITEM = Type.Union(
       questions: Type.Array(Type.Object({ question: CONTENT, answer: CONTENT })),
       request: nullable(REQUEST),
     }),
-    item('end', { ...TEXT, outcome: Type.Enum(['failed', 'crashed', 'cancelled', 'unfinished']) }),
+    item('end', {
+      ...TEXT,
+      outcome: Type.Enum(['failed', 'limited', 'crashed', 'cancelled', 'unfinished']),
+    }),
   ],
   { title: 'ConversationItem' },
 );

@@ -29,14 +29,45 @@ export const TOKENS = {
   cacheWriteTokens: NUMBER,
 };
 
+/** Schema of how a turn has ended, in the words that people see. */
+export const OUTCOME = Type.Enum([
+  'done',
+  'stopped',
+  'failed',
+  'crashed',
+  'limited',
+  'interrupted',
+]);
+
+const TEST_COUNTS = { testsPassed: NUMBER_OR_NULL, testsFailed: NUMBER_OR_NULL };
+
+/** Properties that say what came of a turn or a session. */
+export const WORK = {
+  tests: nullable(Type.Enum(['passed', 'failed', 'stale'])),
+  ...TEST_COUNTS,
+  changedFiles: NUMBER,
+  linesAdded: NUMBER,
+  linesRemoved: NUMBER,
+  uncommittedFiles: NUMBER_OR_NULL,
+};
+
 /** Properties of a turn, without its session. */
 export const TURN_PROPERTIES = {
   ...TOKENS,
+  ...WORK,
   number: NUMBER,
   run: nullable(METADATA),
   startedAt: NUMBER,
   endedAt: NUMBER_OR_NULL,
-  outcome: Type.Enum(['working', 'finished', 'failed', 'crashed', 'cancelled', 'unfinished']),
+  outcome: Type.Enum([
+    'working',
+    'finished',
+    'failed',
+    'limited',
+    'crashed',
+    'cancelled',
+    'unfinished',
+  ]),
   prompt: CONTENT,
   answer: CONTENT,
   error: CONTENT,
@@ -68,7 +99,10 @@ export const CALL = Type.Object(
     ms: NUMBER_OR_NULL,
     outcome: Type.Enum(['running', 'completed', 'failed', 'denied', 'unfinished']),
     error: CONTENT,
+    errorLine: CONTENT,
     exitCode: NUMBER_OR_NULL,
+    tests: nullable(Type.Enum(['passed', 'failed'])),
+    ...TEST_COUNTS,
     linesAdded: NUMBER_OR_NULL,
     linesRemoved: NUMBER_OR_NULL,
     inputDigest: nullable(METADATA),

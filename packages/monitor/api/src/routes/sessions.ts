@@ -14,11 +14,11 @@ import {
   prefiltered,
 } from '../schema.js';
 import { FILTER, folders, integer, limit, list, PERSON, SESSION_ID, string } from './parameters.js';
-import { TOKENS, TURN, TURN_PROPERTIES } from './rows.js';
+import { OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from './rows.js';
 
 /**
- * The name of a session. It comes from a label or the folder, which are content. So a caller
- * without the right to content gets the beginning of `session` instead.
+ * The title of a session: the person's, else the agent's, else the first prompt. That's content, so a
+ * caller without the right to content gets the beginning of `session` instead.
  */
 export const SESSION_NAME = prefiltered(Type.String());
 
@@ -26,6 +26,7 @@ export const SESSION_NAME = prefiltered(Type.String());
 export const SESSION = Type.Object(
   {
     ...TOKENS,
+    ...WORK,
     sessionId: NUMBER,
     source: METADATA,
     session: METADATA,
@@ -40,6 +41,7 @@ export const SESSION = Type.Object(
     seenAt: NUMBER,
     callsPending: Type.Optional(Type.Boolean()),
     state: Type.Enum(['ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn']),
+    outcome: nullable(OUTCOME),
     since: NUMBER,
     inferred: Type.Boolean(),
     startedAt: NUMBER,
@@ -73,6 +75,8 @@ export const SESSION = Type.Object(
  * - Up to `seenAt`, a person has seen what the agent did.
  * - `callsPending`: an import has stored its outline, and is still reading its calls.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.
+ * - `outcome` is how its latest turn ended. `tests` is the last test run, and `stale` after a later
+ *   edit. `uncommittedFiles` is null if the agent's commands don't show what it has committed.
  * - `clockAheadMs` is how far its last Event was in the future. That Event counts as of its
  *   arrival.
  * - It has a `phase` while its turn is asked to stop or pause. Only `paused` is confirmed.

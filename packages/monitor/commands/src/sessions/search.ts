@@ -77,6 +77,7 @@ const OUTCOMES = [
   'denied',
   'working',
   'finished',
+  'limited',
   'crashed',
   'cancelled',
   'unfinished',

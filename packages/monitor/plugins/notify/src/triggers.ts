@@ -1,6 +1,7 @@
 import { isTrusted } from '@aepkit/access/principal';
 import {
   computeStatus,
+  endedInError,
   findWaitingRequests,
   type Request,
   type SessionActivity,
@@ -67,7 +68,7 @@ function findTriggers(
   if (typeof turn?.endedAt !== 'number') return [];
   const end = { ...session, id: toTriggerId(sessionId, turn.endEvent), since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
-  if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
+  if (endedInError(turn)) return [{ ...end, reason: 'failed' }];
   // Whoever has resumed the session knows about its crash.
   if (turn.outcome === 'crashed' && state === 'ended') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn'

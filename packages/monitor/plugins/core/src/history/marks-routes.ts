@@ -32,7 +32,7 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
     });
     const ended = turns.filter(
       ({ endedAt, outcome }) =>
-        (endedAt ?? 0) > seenAt && ['finished', 'failed', 'crashed'].includes(outcome),
+        (endedAt ?? 0) > seenAt && ['finished', 'failed', 'limited', 'crashed'].includes(outcome),
     );
     const failed = ended.filter(({ outcome }) => outcome !== 'finished');
 

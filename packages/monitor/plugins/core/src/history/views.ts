@@ -63,10 +63,10 @@ export function viewSession(
   if (activity === undefined) return undefined;
 
   const seenAt = findSeenAt(summary, now);
-  // The name of a session comes from its label or its folder.
+  // The title of a session is content.
   const named = mayReadContent(caller)
     ? { ...activity, label: marks.name ?? activity.label }
-    : { ...activity, label: null, folder: null };
+    : { ...activity, label: null, firstPrompt: null, folder: null };
   return {
     sessionId: summary.sessionId,
     sender: summary.sender,

@@ -119,7 +119,7 @@ it('an import gives a session of Codex the name from its index', async () => {
     writeFileSync(join(past, '../session_index.jsonl'), `${line}\n`);
     await runImport();
     const [summary] = await history.sessions({ session });
-    expect(summary?.activity?.label).toBe('shop · Red shoes');
+    expect(summary?.activity?.label).toBe('Red shoes');
   }, CODEX);
 });
 
