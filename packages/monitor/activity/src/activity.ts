@@ -56,11 +56,23 @@ export interface SessionActivity extends Tokens, Work {
   /** Where the session began. Only present once it has continued in another folder. */
   firstFolder?: string;
   /**
-   * Git branch that the agent works on. It is stored from the capture level `redacted` on.
+   * Top folder of the project in which the session began: its Git repository (the main checkout,
+   * also for a worktree), or else its folder. Null if the capture level has left out the folder.
    */
+  project: string | null;
+  /** Top folder of the checkout that the session works in. Outside of Git, its folder. */
+  worktree: string | null;
+  /**
+   * Whether the project was read from the repository while the session ran. Otherwise it's
+   * inferred, and must not decide who may read the session.
+   */
+  isProjectRecorded: boolean;
+  /** The repository's remote as the agent has reported it, such as `github.com/acme/web`. */
+  remote: string | null;
+  /** Git branch that the agent works on, or the short hash of a detached HEAD. */
   branch: string | null;
-  /** When the branch was last reported. */
-  branchAt: number;
+  /** The latest 32 branches with the time of each switch, oldest first. */
+  branches: { readonly name: string; readonly since: number }[];
   /** Title that the session has in the agent. See `findTitle`. */
   label: string | null;
   /** The first prompt that names a task, as a title. */
@@ -147,8 +159,12 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     lastAt: 0,
     endedAt: null,
     folder: null,
+    project: null,
+    worktree: null,
+    isProjectRecorded: false,
+    remote: null,
     branch: null,
-    branchAt: 0,
+    branches: [],
     clockAheadMs: 0,
     label: null,
     firstPrompt: null,

@@ -15,6 +15,7 @@ import { limitTime, rewindClock } from './clock.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { classifyError, endedInError, toOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
+import { setBranch, setFolder, setProject } from './project.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import type { Turn } from './rows.js';
 import { setLabel } from './title.js';
@@ -140,6 +141,7 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
+  ['session.project', setProject],
   ['session.branch', setBranch],
   ['session.named', (step) => setLabel(step, stringAt(step.data, 'name'))],
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
@@ -172,13 +174,6 @@ const READERS = new Map<string, (step: Step) => void>([
   ['attention.resolved', endRequest],
   ['attention.timeout', endRequest],
 ]);
-
-/** An import can add the branch of the past after that of the present. */
-function setBranch({ activity, data, time }: Step): void {
-  if (time < activity.branchAt) return;
-  activity.branch = stringAt(data, 'branch') ?? activity.branch;
-  activity.branchAt = time;
-}
 
 /** An import can add the model of the past after that of the present. */
 function setModel({ activity, time }: Step, model: string | null): void {
@@ -277,11 +272,7 @@ function correctAnswer(step: Step): void {
 function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
-  const folder = stringAt(data, 'cwd') ?? activity.folder;
-  if (activity.folder !== null && folder !== activity.folder) {
-    activity.firstFolder ??= activity.folder;
-  }
-  activity.folder = folder;
+  setFolder(step);
   setLabel(step, stringAt(data, 'label'));
   setModel(step, stringAt(data, 'gen_ai.request.model'));
   activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;

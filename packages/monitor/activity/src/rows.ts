@@ -184,6 +184,8 @@ export interface Usage extends Readonly<Tokens> {
   readonly run: string | null;
   readonly time: number;
   readonly model: string | null;
+  /** Git branch at that time. Null if none had been reported yet. */
+  readonly branch: string | null;
   /** Speed or service tier that changes the price, such as `fast`. Null: the standard one. */
   readonly tier: string | null;
   /** Requests to the model, if the agent counts them. */

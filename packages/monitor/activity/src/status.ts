@@ -92,6 +92,9 @@ type Identity = Pick<
   | 'agent'
   | 'folder'
   | 'firstFolder'
+  | 'project'
+  | 'worktree'
+  | 'isProjectRecorded'
   | 'branch'
   | 'model'
   | 'startedAt'
@@ -134,6 +137,9 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     agent: activity.agent,
     folder: activity.folder,
     ...(activity.firstFolder === undefined ? {} : { firstFolder: activity.firstFolder }),
+    project: activity.project,
+    worktree: activity.worktree,
+    isProjectRecorded: activity.isProjectRecorded,
     branch: activity.branch,
     model: activity.model,
     startedAt: activity.startedAt,

@@ -1,6 +1,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { memberAt, numberAt, type Step, stringAt } from './activity.js';
+import { findBranchAt } from './project.js';
 import type { Tokens, Usage } from './rows.js';
 import { findTurn } from './turns.js';
 
@@ -38,6 +39,7 @@ export function addUsage(step: Step): void {
       run: step.event.run ?? null,
       time,
       model: part.model ?? activity.model,
+      branch: findBranchAt(activity, time),
       cost: stated,
       currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
     };

@@ -15,6 +15,16 @@ type Answer = Readonly<Partial<Record<'summary' | 'reason', Text>>>;
 export interface VendorData {
   /** A resumed session has ended again. AEP-0002 allows only one `session.ended`. */
   'session.ended': { readonly reason?: Text };
+  /**
+   * The top folders of the session's project and worktree, or the remote of its repository.
+   * `recorded`: the collector has read them from the repository while the session ran.
+   */
+  'session.project': {
+    readonly project?: Text;
+    readonly worktree?: Text;
+    readonly remote?: Text;
+    readonly recorded?: true | undefined;
+  };
   /** The Git branch that the session works on from now on. */
   'session.branch': { readonly branch: string };
   /** The model that the session uses from now on. */
@@ -71,6 +81,7 @@ export type VendorName = keyof VendorData;
 /** The names of all vendor types. */
 export const VENDOR_NAMES = Object.keys({
   'session.ended': true,
+  'session.project': true,
   'session.branch': true,
   'session.model': true,
   'session.named': true,

@@ -35,6 +35,9 @@ export const SESSION = Type.Object(
     name: SESSION_NAME,
     folder: CONTENT,
     firstFolder: Type.Optional(CONTENT),
+    project: CONTENT,
+    worktree: CONTENT,
+    isProjectRecorded: Type.Boolean(),
     branch: CONTENT,
     model: nullable(METADATA),
     pinned: Type.Boolean(),
@@ -72,6 +75,8 @@ export const SESSION = Type.Object(
  * A session.
  * - `sessionId` is its number in this collector. `source` and `session` are those of its Events.
  * - It belongs to its `sender`: `owner`, the name of a token, `anonymous` or `unknown`.
+ * - `project` is the top folder of its Git repository, or else its folder. `worktree` is that of
+ *   its checkout. Unless `isProjectRecorded`, both are inferred.
  * - Up to `seenAt`, a person has seen what the agent did.
  * - `callsPending`: an import has stored its outline, and is still reading its calls.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.

@@ -1,0 +1,104 @@
+// Where a session works: its folder, project, worktree and branch. A project is a Git repository
+// with its worktrees and subfolders, or else a folder. Nothing here looks at the disk.
+import { memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
+
+/** Branches that an activity remembers. The oldest are dropped. */
+const MAX_BRANCHES = 32;
+
+/**
+ * Worktrees that show their repository in their path: `shop/.claude/worktrees/fix`,
+ * `shop/.worktrees/fix` and `shop.worktrees/fix`.
+ */
+const NESTED_WORKTREE =
+  /^(?<project>.+?)(?:[\\/]\.[\w-]+[\\/]|[\\/]?\.)worktrees[\\/][^\\/]+(?=[\\/]|$)/;
+/** A home folder isn't the repository of the worktrees that agents keep in it. */
+const HOME = /^(?:~|\/root|(?:[A-Za-z]:)?[\\/](?:home|Users)[\\/][^\\/]+)(?:[\\/]\..*)?$/;
+
+/** The top folders of a project and of one of its checkouts. */
+export interface Checkout {
+  readonly project: string;
+  readonly worktree: string;
+}
+
+/** Returns the project that the path of a working folder suggests: usually the folder itself. */
+export function guessProject(folder: string): Checkout {
+  const match = NESTED_WORKTREE.exec(folder);
+  const project = match?.groups?.project;
+  if (match !== null && project !== undefined && !HOME.test(project)) {
+    return { project, worktree: match[0] };
+  }
+  const plain = folder.replace(/(?<=[^:])[\\/]$/, '');
+  return { project: plain, worktree: plain };
+}
+
+/** Handles the `cwd` of a start. A session stays in the project in which it began. */
+export function setFolder({ activity, data }: Step): void {
+  const folder = stringAt(data, 'cwd');
+  if (folder === null || folder === activity.folder) return;
+  if (activity.folder !== null) activity.firstFolder ??= activity.folder;
+  activity.folder = folder;
+  if (activity.project === null) Object.assign(activity, guessProject(folder));
+}
+
+/** Handles `x.*.session.project`. A recorded project is final, but its worktree can change. */
+export function setProject({ activity, data }: Step): void {
+  const project = stringAt(data, 'project');
+  activity.remote = stringAt(data, 'remote') ?? activity.remote;
+  if (project === null) return;
+  const isRecorded = memberAt(data, 'recorded') === true;
+  if (activity.isProjectRecorded && !(isRecorded && project === activity.project)) return;
+  activity.project = project;
+  activity.worktree = stringAt(data, 'worktree') ?? activity.worktree;
+  activity.isProjectRecorded = isRecorded;
+}
+
+/** Handles `x.*.session.branch`. An import can add a past branch after the present one. */
+export function setBranch({ activity, data, time }: Step): void {
+  const name = stringAt(data, 'branch');
+  if (name === null) return;
+  activity.branches = [...activity.branches, { name, since: time }]
+    .sort((a, b) => a.since - b.since)
+    .slice(-MAX_BRANCHES);
+  activity.branch = activity.branches.at(-1)?.name ?? null;
+}
+
+/** Returns the branch of a session at a time. Before the first report, it's the first branch. */
+export function findBranchAt({ branches }: SessionActivity, time: number): string | null {
+  return (branches.findLast(({ since }) => since <= time) ?? branches[0])?.name ?? null;
+}
+
+/**
+ * Returns the name of each project: its last folder, with as many parents as it takes to tell it
+ * from the others.
+ *
+ * @example
+ * nameProjects(['~/acme/web', '~/globex/web', '~/shop']).values(); // acme/web, globex/web, shop
+ */
+export function nameProjects(projects: Iterable<string>): ReadonlyMap<string, string> {
+  const endings = new Map(Array.from(projects, (project) => [project, listEndings(project)]));
+  const counts = new Map<string, number>();
+  for (const ending of [...endings.values()].flat()) {
+    counts.set(ending, (counts.get(ending) ?? 0) + 1);
+  }
+  return new Map(
+    Array.from(endings, ([project, names]) => [
+      project,
+      names.find((name) => counts.get(name) === 1) ?? project,
+    ]),
+  );
+}
+
+/** Returns whether a name that a person has typed, such as `web` or `acme/web`, fits a project. */
+export function isProjectNamed(project: string, name: string): boolean {
+  const wanted = name.toLowerCase();
+  return listEndings(project).some((ending) => ending.toLowerCase() === wanted);
+}
+
+/** Returns `web`, `acme/web`, `~/acme/web`. A bare repository loses its `.git`. */
+function listEndings(project: string): string[] {
+  const parts = project
+    .replace(/(?<=[^\\/])\.git$/, '')
+    .split(/[\\/]/)
+    .filter((part) => part !== '');
+  return parts.map((_, index) => parts.slice(-index - 1).join('/'));
+}
