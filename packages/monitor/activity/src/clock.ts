@@ -5,7 +5,7 @@ import type { SessionActivity } from './activity.js';
 /** Clocks of two machines may differ by this much, in milliseconds. */
 export const MAX_CLOCK_SKEW_MS = 60_000;
 
-const TIMES = ['lastAt', 'startedAt', 'branchAt', 'modelAt', 'busyAt', 'readyAt'] as const;
+const TIMES = ['lastAt', 'startedAt', 'modelAt', 'busyAt', 'readyAt'] as const;
 
 /**
  * Returns the time of an Event, or that of its arrival if it claims to be from the future. Both are
@@ -25,6 +25,7 @@ export function rewindClock(activity: SessionActivity, arrivedAt: number): void 
   const limit = (time: number): number => Math.min(time, arrivedAt - MAX_CLOCK_SKEW_MS);
 
   for (const name of TIMES) activity[name] = limit(activity[name]);
+  activity.branches = activity.branches.map(({ name, since }) => ({ name, since: limit(since) }));
   if (activity.endedAt !== null) activity.endedAt = limit(activity.endedAt);
   for (const row of [...activity.recentTurns, ...activity.openCalls]) {
     row.startedAt = limit(row.startedAt);

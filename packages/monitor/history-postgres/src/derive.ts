@@ -76,8 +76,9 @@ const SAVE = `
     WHERE revision = $1 AND EXISTS (SELECT FROM commits WHERE tag = $2) RETURNING revision
   ), saved AS (
     INSERT INTO activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER ()
-    FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, behind boolean)
-    ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, behind = excluded.behind, revision = excluded.revision
+    FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, project text, branch text, behind boolean)
+    ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, project = excluded.project,
+      branch = excluded.branch, behind = excluded.behind, revision = excluded.revision
   ), cleared AS (
     DELETE FROM facts WHERE session = ANY ($5) AND EXISTS (SELECT FROM won)
   ), added AS (
@@ -201,6 +202,8 @@ class Step {
       session,
       json: JSON.stringify(activity),
       folder: activity.folder,
+      project: activity.project,
+      branch: activity.branches[0]?.name,
       behind,
     }));
     const facts = [...this.#facts.values()].filter(({ session }) => !this.#cleared.has(session));

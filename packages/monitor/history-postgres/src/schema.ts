@@ -290,7 +290,7 @@ export const SCHEMA: string = TABLES + DELETE + COMMANDS + COMMIT + MOVE;
  * `@aepkit/activity`. `activities.json` is NULL until an upgrade has rebuilt the session.
  */
 const DERIVED_TABLES = `
-  CREATE TABLE activities (session bigint PRIMARY KEY, json text, folder text, behind boolean NOT NULL, revision bigint NOT NULL);
+  CREATE TABLE activities (session bigint PRIMARY KEY, json text, folder text, project text, branch text, behind boolean NOT NULL, revision bigint NOT NULL);
   CREATE INDEX ON activities (revision);
   CREATE INDEX ON activities (session) WHERE behind;
   CREATE TABLE facts (session bigint, kind text, number bigint, time float8 NOT NULL, data jsonb NOT NULL, PRIMARY KEY (session, kind, number));

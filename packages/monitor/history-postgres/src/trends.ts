@@ -22,13 +22,13 @@ const number = (member: string): string => `(data ->> '${member}')::float8`;
  */
 const USAGE = `
   SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
-    SELECT session AS "sessionId", (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'tier' AS tier, data ->> 'currency' AS currency, min(time) AS time,
+    SELECT session AS "sessionId", (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'tier' AS tier, data ->> 'currency' AS currency, data ->> 'branch' AS branch, min(time) AS time,
       ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
     FROM facts WHERE kind = 'usages' AND ${IN_STEP}
-    GROUP BY session, turn, model, tier, currency, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
+    GROUP BY session, turn, model, tier, currency, branch, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
       ${sizeClass(`${number('inputTokens')} / greatest(${number('requests')}, 1)`)}
     UNION ALL
-    SELECT session, number, NULL, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
+    SELECT session, number, NULL, NULL, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
     FROM facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
   ) AS used ORDER BY "sessionId", turn`;
 
@@ -93,14 +93,17 @@ async function* bySession<Row extends SessionOfPeriod>(
   let after: number | undefined = 0;
   while (after !== undefined) {
     const where = conditions({ ...selectSessions(period), 'session > ?': after });
-    const next = `SELECT session AS "sessionId", agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
+    const next = `SELECT session AS "sessionId", agent, folder, project, branch FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(
       found.map((each) => [each.sessionId, { ...each, agent: unescaped(each.agent) }]),
     );
 
     const rows = await query<Row>(sql, [...sessions.keys()], since, until);
-    for (const row of rows) yield { ...row, ...sessions.get(row.sessionId) };
+    for (const row of rows) {
+      const owner = sessions.get(row.sessionId);
+      yield { ...row, ...owner, branch: row.branch ?? owner?.branch ?? null };
+    }
     after = found[STEP_SESSIONS - 1]?.sessionId;
   }
 }

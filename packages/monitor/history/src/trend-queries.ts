@@ -29,6 +29,9 @@ export interface SessionOfPeriod {
   readonly sessionId: number;
   readonly agent: string;
   readonly folder: string | null;
+  readonly project: string | null;
+  /** For tokens, the branch at their time. Otherwise the first branch of the session. */
+  readonly branch: string | null;
 }
 
 /**
@@ -93,10 +96,10 @@ export function sizeClass(requestTokens: string): string {
  * Adds up only usages that can be priced together. Those with a reported cost stay apart from those
  * that need an estimate. So do those with an unknown number of requests.
  */
-const USAGE = `SELECT turn, min(time) AS time, model, tier, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
+const USAGE = `SELECT turn, min(time) AS time, model, tier, currency, branch, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
     ifnull((SELECT calls FROM turns WHERE sessionId = :sessionId AND number = turn), 0) AS calls
   FROM usages WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
-  GROUP BY turn, time / ${QUARTER_MS}, model, tier, currency, cost IS NULL, requests IS NULL, ${sizeClass('inputTokens / max(requests, 1)')} ORDER BY turn`;
+  GROUP BY turn, time / ${QUARTER_MS}, model, tier, currency, branch, cost IS NULL, requests IS NULL, ${sizeClass('inputTokens / max(requests, 1)')} ORDER BY turn`;
 
 const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS model, NULL AS tier, NULL AS currency, NULL AS requests, NULL AS cost,
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
@@ -206,7 +209,8 @@ function* readSessions(
     [`sender ${IN_LIST}`]: senders,
     'session = ?': sessionId,
   });
-  const sql = `SELECT session AS sessionId, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
+  const sql = `SELECT session AS sessionId, agent, json ->> '$.folder' AS folder, json ->> '$.project' AS project,
+    json ->> '$.branches[0].name' AS branch FROM sessions LEFT JOIN activities USING (session)
     WHERE session > ? AND ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
   let after: number | undefined = 0;
   while (after !== undefined) {
@@ -220,7 +224,7 @@ function* withSession<Row extends SessionOfPeriod>(
   owner: SessionOfPeriod,
   rows: readonly Row[],
 ): Read<Row> {
-  for (const row of rows) yield Object.assign(row, owner);
+  for (const row of rows) yield Object.assign(row, owner, { branch: row.branch ?? owner.branch });
   yield;
 }
 

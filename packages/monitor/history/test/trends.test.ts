@@ -78,6 +78,8 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   expect(usage.find(({ requests }) => requests === 2)).toMatchObject({
     agent: 'claude-code',
     folder: '~/shop',
+    project: '~/shop',
+    branch: null,
     time: START + 180_000,
     outputTokens: 3,
     cacheReadTokens: 2,
@@ -131,6 +133,8 @@ it('the history adds up calls by tool, and finds the questions of a period', asy
       sessionId: 2,
       agent: 'codex',
       folder: '~/blog',
+      project: '~/blog',
+      branch: null,
       askedAt: START + 120_000,
       settledAt: null,
       expiresAt: null,

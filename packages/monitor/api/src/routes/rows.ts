@@ -159,6 +159,7 @@ export const USAGE = Type.Object(
     time: NUMBER,
     model: nullable(METADATA),
     tier: Type.Optional(nullable(METADATA)),
+    branch: CONTENT,
     requests: NUMBER_OR_NULL,
     cacheWrite1hTokens: NUMBER,
     cost: NUMBER_OR_NULL,
