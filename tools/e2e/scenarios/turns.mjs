@@ -29,7 +29,6 @@ export const scenarios = [
         { text: 'All is checked.' },
       ]);
       await t.idle('All is checked.');
-      await t.terminal.waitFor('kumquat');
       await t.agree('at the end', { ...FINISHED, calls: ['completed', 'completed'] });
       await t.finds('kumquat');
     },
