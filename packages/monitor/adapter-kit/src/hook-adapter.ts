@@ -215,6 +215,8 @@ export interface HookAdapter {
   openRun(session: string): string | undefined;
   /** Returns the start of the open run, in milliseconds since 1970. Undefined if none is open. */
   runStartedAt(session: string): number | undefined;
+  /** Returns whether a tool call has started, and nothing has ended it yet. */
+  hasOpenCall(session: string): boolean;
   /** Returns the Events of a hook call. It calls {@link read}, and then {@link place}. */
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
   /**

@@ -179,6 +179,10 @@ export class TableAdapter implements HookAdapter {
     );
   }
 
+  hasOpenCall(session: string): boolean {
+    return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;
+  }
+
   openRun(session: string): string | undefined {
     return this.#sessions.get(session)?.run?.id;
   }

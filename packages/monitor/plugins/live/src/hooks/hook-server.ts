@@ -136,6 +136,8 @@ export class HookServer {
           remedy: 'To fill gaps from the files of your agents, run: aep history import --from all',
         });
       },
+      beforeCall: (record, { principal }) =>
+        principal.isHook === true ? this.#reconciler.beforeCall(record) : undefined,
       consultSources: (record, { principal }) =>
         principal.isHook === true ? this.#reconciler.consultSources(record) : {},
       // Only the agents of the owner can be steered. Others claim a session when it asks.

@@ -71,6 +71,8 @@ export interface HookIngestDeps {
   readonly adapters: { get(agent: string): HookAdapter | undefined; keys(): Iterable<string> };
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
   readonly hub: Pick<Hub, 'ingest'>;
+  /** Stores what other sources have to report before a call is placed. Must not reject. */
+  readonly beforeCall?: (record: HookRecord, from: Ingress) => Promise<void> | undefined;
   /** Returns what other sources know about a call, or will report. Default: nothing. */
   readonly consultSources?: (record: HookRecord, from: Ingress) => PlaceOptions;
   /** Returns the connection that claims the session of a call. Default: none. */
@@ -103,6 +105,7 @@ export function createHookIngest({
   adapters,
   history,
   hub,
+  beforeCall,
   consultSources,
   findClaimant,
   parseLarge,
@@ -294,6 +297,7 @@ export function createHookIngest({
         continue;
       }
       const adapter = findAdapter(agent);
+      await beforeCall?.(group[0].record, from);
       await inOrder(session, async () => {
         const error = findTakenError(session, from);
         if (error !== undefined) {

@@ -18,7 +18,7 @@ import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
 import type { WireEvent } from '@aepkit/envelope';
 import type { Log, State, StateStore } from '@aepkit/plugin';
-import { backgroundTimers, coalesced, delay, ownString } from '@aepkit/utils';
+import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/utils';
 
 import { reopenIfAnswerIsLost } from '../approvals/held-requests.js';
 import type { ReadCall } from '../hooks/read-payload.js';
@@ -40,6 +40,8 @@ const POLL_INTERVAL_MS = 500;
 const MAX_PATH_LENGTH = 4096;
 /** A hook call that is younger than this, in milliseconds, is about the present. */
 const FRESH_CALL_MS = 2000;
+/** How long a hook call may wait for the transcript. The launcher gives up after a second. */
+const CATCH_UP_MS = 500;
 
 /** Dependencies of a {@link Reconciler}. */
 export interface ReconcilerDeps extends TranscriptDeps {
@@ -120,6 +122,17 @@ export class Reconciler {
     await (tracker.polling ?? this.#startPoll(session, tracker, Promise.resolve()));
   }
 
+  /**
+   * Catches up before a turn ends with a tool call still open. If no hook has reported its failure
+   * or denial, the transcript has that by now, and it no longer counts once the turn is over.
+   */
+  async beforeCall(record: HookRecord): Promise<void> {
+    const session = this.#deps.sessions.get(record);
+    if (session === undefined || !endsRun(record) || !isFresh(record)) return;
+    if (this.#deps.adapters.get(record.agent)?.hasOpenCall(record.session) !== true) return;
+    await within(backgroundTimers, CATCH_UP_MS, this.catchUp(session));
+  }
+
   /** Follows the session of a hook call that was stored. */
   hookCalled(record: HookRecord): void {
     const { agent, session, ceiling, ceilings, events } = record;
@@ -162,10 +175,8 @@ export class Reconciler {
     const tracker = this.#deps.sessions.get(record)?.tracker;
     if (tracker === undefined || tracker.hasEnded) return {};
     const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
-    const endsRun = ['run.finished', 'run.failed', 'run.cancelled'].some(has);
     // The commands of now say nothing about a call that has waited in a spool.
-    const isFresh = Date.now() - record.time < FRESH_CALL_MS;
-    const wantsCommands = has('run.cancelled') && isFresh;
+    const wantsCommands = has('run.cancelled') && isFresh(record);
     let observation: Observation | undefined;
     const observe = (): Observation => {
       observation ??= tracker.observe(wantsCommands);
@@ -174,7 +185,7 @@ export class Reconciler {
     const isNewProcess = record.process !== undefined && record.process !== tracker.process;
     return {
       isRestarted: has('session.started') && isNewProcess && observe().state === 'gone',
-      isObserved: endsRun && observe().state !== 'unknown',
+      isObserved: endsRun(record) && observe().state !== 'unknown',
       readsQueue: has('run.started') && tracker.readsQueue(observe),
       commands: wantsCommands ? observe().commands : undefined,
     };
@@ -331,6 +342,14 @@ export class Reconciler {
       );
     });
   }
+}
+
+function isFresh({ time }: HookRecord): boolean {
+  return Date.now() - time < FRESH_CALL_MS;
+}
+
+function endsRun({ events }: HookRecord): boolean {
+  return events.some(({ type }) => ['run.finished', 'run.failed', 'run.cancelled'].includes(type));
 }
 
 function isPath(value: unknown): value is string {

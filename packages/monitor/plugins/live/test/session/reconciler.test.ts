@@ -34,6 +34,7 @@ beforeAll(async () => {
     mkdirSync(dir.file(folder), { recursive: true });
   }
   vi.stubEnv('CLAUDE_CONFIG_DIR', dir.path);
+  vi.stubEnv('CODEX_HOME', dir.file('codex'));
   history = await openHistory({ path: dir.file('history.sqlite') });
 });
 
@@ -77,6 +78,7 @@ async function follow(agent = 'claude-code') {
       adapters,
       history,
       hub: { ingest },
+      beforeCall: (record) => reconciler.beforeCall(record),
       consultSources: (record) => reconciler.consultSources(record),
       onStored: (record) => reconciler.hookCalled(record),
     });
@@ -93,9 +95,9 @@ async function follow(agent = 'claude-code') {
   }
   let collector = await start();
 
-  async function hook(process: string, name: string, members: object = {}) {
+  async function hook(process: string, name: string, members: object = {}, time = BEFORE) {
     const payload = { session_id: session, hook_event_name: name, ...members };
-    const record = { ...loaded.adapter.create(options).read(payload, { time: BEFORE }), process };
+    const record = { ...loaded.adapter.create(options).read(payload, { time }), process };
     const events = await collector.hookIngest.take(record, FROM_TRANSCRIPTS);
     const named = ownString(members, 'transcript_path') ?? transcript;
     collector.reconciler.setPaths(record, { transcript: named, folder: undefined });
@@ -320,6 +322,39 @@ describe('the reconciler, with /proc of Linux', () => {
       expect(await live.look()).toEqual(added);
     },
   );
+
+  it('reads how a call has ended before the end of its turn marks it as unfinished', async () => {
+    // With a stopped clock, the hook call stays fresh and waits for as long as it takes.
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const [live, process] = await Promise.all([follow('codex'), startProcess()]);
+    const path = dir.file('codex', 'sessions', `rollout-${live.session}.jsonl`);
+    const turn = { turn_id: 't1', transcript_path: path };
+    const patch = '*** Begin Patch\n*** Delete File: absent.js\n*** End Patch';
+    const call = { tool_name: 'apply_patch', tool_input: { command: patch }, tool_use_id: 'exec-1' };
+    await live.hook(process.name, 'UserPromptSubmit', turn);
+    await live.hook(process.name, 'PreToolUse', { ...turn, ...call });
+
+    const input = `await tools.apply_patch(${JSON.stringify(patch)})`;
+    const output = ['Script failed\nWall time 0.1 seconds\nOutput:\n', 'Script error:\napply_patch verification failed'];
+    const lines = [
+      ['session_meta', { id: live.session, history_mode: 'paginated' }],
+      ['event_msg', { type: 'task_started', turn_id: 't1' }],
+      ['event_msg', { type: 'user_message', message: 'Go.' }],
+      ['response_item', { type: 'custom_tool_call', call_id: 'c1', name: 'exec', input }],
+      [
+        'response_item',
+        { type: 'custom_tool_call_output', call_id: 'c1', output: output.map((text) => ({ text })) },
+      ],
+    ].map(([type, payload]) => `${JSON.stringify({ timestamp: new Date(), type, payload })}\n`);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, lines.join(''));
+    await live.hook(process.name, 'Stop', turn, Date.now());
+
+    const events = await Array.fromAsync(history.events({ session: live.session }));
+    const status = events.find(({ event }) => event.type === 'x.codex.tool.status');
+    expect(status?.event.data).toMatchObject({ status: 'error', tool: { call_id: 'exec-1' } });
+  });
 
   it('reports a transcript in an unknown format as a signal that does not work', async () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
