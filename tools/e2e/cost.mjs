@@ -11,7 +11,7 @@ import { install } from './lib/install.mjs';
 import { findProcesses } from './lib/processes.mjs';
 import { createStage } from './lib/stage.mjs';
 
-const MAX_RATIO = 1.4;
+const MAX_RATIO = 1.35;
 /** Linux states processor time in ticks of this length. */
 const TICK_MS = 10;
 
@@ -69,7 +69,9 @@ async function measure(agent, rounds) {
   });
   report(`${agent.name}, its processor time`, compare(hooked, 'processorMs'));
   report(`${agent.name}, one call`, compare(hooked, 'callsMs'));
-  if (empty) report(`${agent.name}, one call with empty hooks`, compare(empty, 'callsMs'));
+  if (empty === undefined) return;
+  report(`${agent.name}, a run with empty hooks`, compare(empty, 'runMs'));
+  report(`${agent.name}, one call with empty hooks`, compare(empty, 'callsMs'));
 }
 
 /** If the launcher is empty, the command line of a hook runs `cat >/dev/null` in its place. */
