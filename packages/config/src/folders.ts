@@ -143,7 +143,7 @@ export function withTilde(path: string): string {
 }
 
 /** Returns the absolute form of a path that a person has typed. `~` is the home folder. */
-function expandPath(path: string): string {
+export function expandPath(path: string): string {
   return resolve(isInFolder(path, '~') ? join(homedir(), path.slice(1)) : path);
 }
 
@@ -156,14 +156,22 @@ function expandPath(path: string): string {
 export function folderNames(path: string): readonly string[] {
   const folder = expandPath(path);
   const real = realPath(folder);
-  // The home folder itself can be behind a link.
-  const realHome = realPath(homedir());
-  const byHome = isInFolder(real, realHome) ? join(homedir(), relative(realHome, real)) : real;
-  const names = [folder, real, byHome]
+  const names = [folder, real, throughHome(real)]
     .flatMap((name) => [name, name.normalize('NFC'), name.normalize('NFD')])
     .flatMap(withEitherDriveLetter)
     .flatMap((name) => [withTilde(name), name]);
   return [...new Set(names)];
+}
+
+/** Returns a path without links as sessions store it, with `~` for the home folder. */
+export function toStoredPath(real: string): string {
+  return withTilde(throughHome(real));
+}
+
+/** The home folder itself can be behind a link. */
+function throughHome(real: string): string {
+  const realHome = realPath(homedir());
+  return isInFolder(real, realHome) ? join(homedir(), relative(realHome, real)) : real;
 }
 
 /** Editors on Windows write `c:`, and shells `C:`. */

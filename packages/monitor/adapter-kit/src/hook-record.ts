@@ -168,7 +168,10 @@ const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
   const event = createStrictReader(value, path, EVENT_MEMBERS);
   const type = event.required('type');
-  if (!TYPE.test(type)) return reject(`${path}.type`, 'must be a type that hooks can report');
+  // The project decides which agents may read a session, and any agent can pose as a hook.
+  if (!TYPE.test(type) || vendorName(type) === 'session.project') {
+    return reject(`${path}.type`, 'must be a type that hooks can report');
+  }
 
   const subject = event.identifier('subject');
   const prompt = event.text('prompt');

@@ -35,6 +35,8 @@ export {
   errorEvent,
   modelEvent,
   nameEvent,
+  projectEvent,
+  toRemoteName,
   transcriptStep,
   withExit,
 } from './transcript.js';

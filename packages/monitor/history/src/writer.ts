@@ -2,7 +2,7 @@
 // (too far back in its session) and `unbuffered` (without a place in a session) Events are stored,
 // but never replayed.
 import { UNKNOWN } from '@aepkit/access/principal';
-import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
+import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
 
@@ -69,6 +69,8 @@ interface Added {
   /** An estimate: each character counts as one byte. */
   readonly bytes: number;
   readonly arrivedAt: number;
+  /** False if an old session has only gained its project, which must not delay its deletion. */
+  readonly isUsed: boolean;
 }
 
 /** Where an Event is stored in its session. */
@@ -87,7 +89,7 @@ const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epo
  * the session at the top of all lists, so it has a limit.
  */
 const SUMMARISE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
-  last_offset = ?, last_type = ?, ended = max(ended, ?), bytes = bytes + ?, arrived_at = ? WHERE session = ?`;
+  last_offset = ?, last_type = ?, ended = max(ended, ?), bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
 
 /**
  * Stores Events. The same commit writes the summaries of their sessions. Unless a rebuild is
@@ -159,6 +161,7 @@ export class Writer {
         type,
         Number(ended),
         bytes,
+        added.isUsed ? arrivedAt : null,
         arrivedAt,
         id,
       );
@@ -273,6 +276,7 @@ export class Writer {
       lastTime = time,
       ended = false,
       bytes = 0,
+      isUsed = false,
     } = this.#added.get(session) ?? {};
     session.events += 1;
     this.#added.set(session, {
@@ -283,6 +287,7 @@ export class Writer {
       ended: ended || type === 'session.ended',
       bytes: bytes + json.length,
       arrivedAt: this.#batch.arrivedAt,
+      isUsed: isUsed || vendorName(type) !== 'session.project',
     });
   }
 

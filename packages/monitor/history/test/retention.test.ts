@@ -32,6 +32,15 @@ it('prune goes by the time of arrival, whatever time the Events have', async () 
   expect(await listSessions(history)).toEqual(['imported']);
 });
 
+it('an old session that gains its project is not kept longer', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await arrive(history, '2020-01-01', [at(0, { session: 'old' })]);
+  await history.append([at(1, { session: 'old', type: 'x.a.session.project' })]);
+  await history.prune({ before: Date.parse('2021-01-01') });
+  expect(await listSessions(history)).toEqual([]);
+});
+
 it('prune by size deletes the oldest imported session, although it has arrived last', () => {
   const imported = (sessionId: number, lastTime: number): Unit => {
     const arrival = { arrivedAt: 1000 + sessionId, lastOffset: sessionId };

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 
 import { senderOf, toStranger } from '@aepkit/access';
-import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
+import type { AdapterOptions, Ceilings, HookAdapter } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import {
   countLostCalls,
@@ -30,6 +30,7 @@ import type { Context } from 'hono';
 
 import { Approvals } from '../approvals/approvals.js';
 import { ServerPrompts, type ServerPromptsDeps } from '../approvals/server-prompts.js';
+import { ProjectRecorder } from '../projects/project-recorder.js';
 import { Reconciler } from '../session/reconciler.js';
 import { Sessions } from '../session/sessions.js';
 import { lowerCommand } from '../session/stored-commands.js';
@@ -57,6 +58,8 @@ import { HookSpools, spoolFolders } from './spools.js';
 const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
 /** The start waits this long for sessions to recover, in milliseconds. They continue afterwards. */
 const RECOVERY_MS = 5000;
+
+const REDACTED: Ceilings = { ceiling: 'redacted', ceilings: {} };
 
 /** What a {@link HookServer} needs. */
 export interface HookServerDeps {
@@ -94,6 +97,7 @@ export class HookServer {
   readonly #rejectedCalls = new Map<string, number>();
   readonly #spools: HookSpools;
   readonly #reconciler: Reconciler;
+  readonly #projects: ProjectRecorder;
   readonly #largeCalls: LargeCalls;
   readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
@@ -178,6 +182,13 @@ export class HookServer {
       hookAdapters: adapters,
       flushSpools,
     });
+    this.#projects = new ProjectRecorder({
+      history,
+      hookIngest,
+      host: this.#adapterOptions.host,
+      createAdapter: (agent) => this.#createTranscriptAdapter(agent, REDACTED),
+      log,
+    });
     this.imports = new Imports(state, {
       thread: new Thread<ReadTasks>(
         threadUrl('../transcripts/transcript-thread', import.meta.url),
@@ -206,6 +217,7 @@ export class HookServer {
       history,
       flushSpools,
       sessions,
+      projects: this.#projects,
       agents,
       adapters,
       state,
@@ -309,6 +321,7 @@ export class HookServer {
     const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);
     void this.#spools.watch([...ownSpools, ...otherSpools]);
     void this.#reconciler.watch();
+    void this.#projects.watch();
     // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
     // wait in a spool.
     const closers = await Promise.all(
@@ -357,6 +370,7 @@ export class HookServer {
     // Close the sockets first, so that new hook calls go to the spool.
     const closed = Promise.all(this.#socketClosers.map((close) => close()));
     await Promise.all([this.sessions.close(), this.imports.close(), this.#reconciler.close()]);
+    await this.#projects.close();
     await closed;
     await this.#proofs.removeHookKey();
     await Promise.all([this.#spools.close(), this.#largeCalls.close()]);
@@ -370,9 +384,9 @@ export class HookServer {
   }
 
   /** In a transcript, a call belongs to the turn that it names, even if another one is open. */
-  #createTranscriptAdapter(agent: string): HookAdapter | undefined {
+  #createTranscriptAdapter(agent: string, levels?: Ceilings): HookAdapter | undefined {
     const found = this.#deps.agents.find(({ adapter }) => adapter.agent === agent);
-    return found?.adapter.create({ ...this.#adapterOptions, namedRuns: true });
+    return found?.adapter.create({ ...this.#adapterOptions, ...levels, namedRuns: true });
   }
 
   /** Writes the settings that hook commands obey while no collector runs. */

@@ -22,6 +22,7 @@ import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/u
 
 import { reopenIfAnswerIsLost } from '../approvals/held-requests.js';
 import type { ReadCall } from '../hooks/read-payload.js';
+import type { ProjectRecorder } from '../projects/project-recorder.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import type { LiveSession } from './live-session.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
@@ -46,6 +47,7 @@ const CATCH_UP_MS = 500;
 /** Dependencies of a {@link Reconciler}. */
 export interface ReconcilerDeps extends TranscriptDeps {
   readonly sessions: Sessions;
+  readonly projects: Pick<ProjectRecorder, 'recordLive'>;
   readonly agents: readonly Agent[];
   /** The adapters that take hook calls, by name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
@@ -148,6 +150,8 @@ export class Reconciler {
       this.#signals.set(agent, tracker.signals);
     }
     const start = events.find(({ type }) => type === 'session.started');
+    // A short session can end, and its worktree be deleted, before the first poll.
+    if (start !== undefined) void this.#deps.projects.recordLive({ agent, session });
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 
@@ -253,7 +257,7 @@ export class Reconciler {
     const errors: unknown[] = [];
     await this.#readTranscript(tracker).catch((error: unknown) => errors.push(error));
     this.#reportGauges(tracker);
-    await this.#readBranch(tracker).catch((error: unknown) => errors.push(error));
+    await this.#readCheckout(tracker).catch((error: unknown) => errors.push(error));
     await session
       .store((adapter) => this.#reconcile(tracker, adapter), FROM_TRANSCRIPTS)
       .then((stored) => {
@@ -293,9 +297,11 @@ export class Reconciler {
     if (gauges !== undefined && allowsNumbers) this.#deps.sessions.reportGauges(saved, gauges);
   }
 
-  async #readBranch({ saved, branch, hasEnded }: Tracker): Promise<void> {
-    const changed = hasEnded ? undefined : await branch.findChange(saved.folder);
-    if (changed !== undefined) await storeBranch(this.#deps, saved, changed);
+  async #readCheckout({ saved, checkout, hasEnded }: Tracker): Promise<void> {
+    if (hasEnded) return;
+    const { hasMoved, branch } = await checkout.findChange(saved.folder);
+    if (hasMoved === true) await this.#deps.projects.recordLive(saved);
+    if (branch !== undefined) await storeBranch(this.#deps, saved, branch);
   }
 
   /**

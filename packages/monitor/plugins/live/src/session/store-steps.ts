@@ -218,8 +218,8 @@ export async function storeBranch(
 ): Promise<void> {
   const summaries = await deps.history.sessions({ session });
   const activity = summaries.find((summary) => summary.agent === agent)?.activity;
-  // A capture level that leaves out the folder would leave out the branch, too.
-  if (typeof activity?.folder !== 'string' || activity.branch === branch) return;
+  // A capture level that leaves out the project would leave out the branch, too.
+  if (typeof activity?.project !== 'string' || activity.branch === branch) return;
 
   // A person can change the branch beside an idle agent. That is no sign of life of the agent.
   const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };

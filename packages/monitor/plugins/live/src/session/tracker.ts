@@ -11,7 +11,7 @@ import type { Observer } from '@aepkit/agents/observe';
 import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
 import { BoundedMap, ownString } from '@aepkit/utils';
 
-import { LiveBranch } from './live-branch.js';
+import { LiveCheckout } from './live-checkout.js';
 import { LiveTranscript } from './live-transcript.js';
 import type { SavedSession } from './saved-sessions.js';
 import type { LiveSessionInfo } from './services.js';
@@ -45,7 +45,7 @@ export function isStart({ events }: HookRecord): boolean {
 export class Tracker implements LiveSessionInfo {
   readonly saved: SavedSession;
   readonly transcript: LiveTranscript | undefined;
-  readonly branch = new LiveBranch();
+  readonly checkout = new LiveCheckout();
   /** The signals that have worked in this session. */
   readonly signals = new Set<Signal>();
   /** Name of the session, when it was last stored. */
@@ -129,7 +129,7 @@ export class Tracker implements LiveSessionInfo {
     const { saved } = this;
     const { ceiling, ceilings, events } = record;
     this.#calledAt = Date.now();
-    this.branch.hookCalled();
+    this.checkout.hookCalled();
     saved.levels = { ceiling, ceilings };
     saved.run = record.run ?? saved.run;
     for (const { tool: { call, command } = {} } of events) {

@@ -84,6 +84,7 @@ async function follow(agent = 'claude-code') {
     });
     const table = createSessions({ hookIngest });
     const reconciler: Reconciler = new Reconciler({
+      projects: { recordLive: () => Promise.resolve() },
       sessions: table,
       agents: [loaded],
       adapters,

@@ -36,7 +36,15 @@ async function machine(agent: string, variable: string, folder: string) {
   const parts = createDeps({ adapter, history, hookIngest });
   const place = { state: createStateStore(dir.path), log: SILENT_LOG };
   const sessions = createSessions({ hookIngest });
-  const reconciler = new Reconciler({ ...parts, ...place, sessions, agents: [loaded], adapters });
+  const projects = { recordLive: () => Promise.resolve() };
+  const reconciler = new Reconciler({
+    ...parts,
+    ...place,
+    projects,
+    sessions,
+    agents: [loaded],
+    adapters,
+  });
   await reconciler.load();
   onTestFinished(async () => {
     await reconciler.close();

@@ -128,6 +128,7 @@ export async function withMachine<T>(
   const imports = new Imports(createStateStore(dir.path), deps);
   const agents = [await loadAgent(adapter.agent)];
   const reconciler = new Reconciler({
+    projects: { recordLive: () => Promise.resolve() },
     ...deps,
     sessions: createSessions({ hookIngest }),
     agents,

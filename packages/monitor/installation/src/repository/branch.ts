@@ -1,0 +1,83 @@
+import { join } from 'node:path';
+
+import { ignoreErrors } from '@aepkit/utils';
+
+import { readStart, readText } from './files.js';
+
+const SHORT_HASH_LENGTH = 7;
+/** What `HEAD` contains if the real one is in a reftable. */
+const IN_REFTABLE = 'ref: refs/heads/.invalid';
+/** Git merges tables as they pile up, so it has far fewer. */
+const MAX_TABLES = 32;
+
+/** The kinds of value that a ref has in a reftable. */
+const ONE_HASH = 1;
+const SYMBOLIC = 3;
+
+/**
+ * Returns the current branch, or the short hash of a detached HEAD. Undefined if it can't be read.
+ * Never rejects.
+ *
+ * @param gitDir from {@link findProject}
+ */
+export async function readBranch(gitDir: string): Promise<string | undefined> {
+  const file = await readText(join(gitDir, 'HEAD'));
+  const head = file === IN_REFTABLE ? await readReftables(join(gitDir, 'reftable')) : file;
+  if (/^(?:[\da-f]{40}|[\da-f]{64})$/.test(head)) return head.slice(0, SHORT_HASH_LENGTH);
+  return /^ref: refs\/heads\/([^\s\p{Cc}]{1,255})$/u.exec(head)?.[1];
+}
+
+/** Returns HEAD as its file would have it. The newest table that mentions it counts. */
+async function readReftables(folder: string): Promise<string> {
+  const names = (await readText(join(folder, 'tables.list'))).split('\n').slice(-MAX_TABLES);
+  for (const name of names.filter((each) => /^[\w-]+\.ref$/.test(each)).reverse()) {
+    const table = await readStart(join(folder, name));
+    const head = ignoreErrors(() => findHead(table));
+    if (head !== undefined) return head;
+  }
+  return '';
+}
+
+/**
+ * Finds HEAD in the first block of a table (git-scm.com/docs/reftable). Refs are sorted, so only a
+ * few others, such as `AUTO_MERGE`, come before it. Throws a RangeError if the table is cut.
+ */
+function findHead(table: Buffer): string | undefined {
+  const start = table.readUInt8(4) === 1 ? 24 : 28;
+  if (table.toString('latin1', 0, 4) !== 'REFT' || table[start] !== 'r'.charCodeAt(0)) {
+    return undefined;
+  }
+  const hashBytes = table.toString('latin1', 24, start) === 's256' ? 32 : 20;
+  // A block ends with its restart points of 3 bytes each, and their count.
+  const blockEnd = Math.min(table.readUIntBE(start + 1, 3), table.length);
+  const isWhole = blockEnd < table.length;
+  const end = isWhole ? blockEnd - 2 - 3 * table.readUInt16BE(blockEnd - 2) : blockEnd;
+
+  let offset = start + 4;
+  const readNumber = (high = 0): number => {
+    const byte = table.readUInt8(offset);
+    offset += 1;
+    return byte < 0x80 ? high + byte : readNumber((high + byte - 0x80 + 1) * 0x80);
+  };
+  const readBytes = (count: number): Buffer => {
+    if (offset + count > table.length) throw new RangeError('the table is cut');
+    offset += count;
+    return table.subarray(offset - count, offset);
+  };
+
+  let name = '';
+  while (offset < end && name < 'HEAD') {
+    const prefix = name.slice(0, readNumber());
+    const lengthAndKind = readNumber();
+    const kind = lengthAndKind % 8;
+    name = prefix + readBytes(Math.floor(lengthAndKind / 8)).toString();
+    // The index of the update doesn't matter.
+    readNumber();
+    // A deleted ref has no hash, and an annotated tag has two.
+    const value = readBytes(kind === SYMBOLIC ? readNumber() : kind * hashBytes);
+    if (name === 'HEAD') {
+      return kind === ONE_HASH ? value.toString('hex') : `ref: ${value.toString()}`;
+    }
+  }
+  return undefined;
+}

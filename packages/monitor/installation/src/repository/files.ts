@@ -1,0 +1,37 @@
+import { constants, open, realpath, stat } from 'node:fs/promises';
+import { parse, resolve } from 'node:path';
+
+/** Returns the beginning of a regular file. It's empty for anything else, such as a named pipe. */
+export async function readStart(path: string, maxBytes = 4096): Promise<Buffer> {
+  try {
+    // Merely opening a device can have effects.
+    if (!(await stat(path)).isFile()) return Buffer.alloc(0);
+    // The path may be a pipe by now. On Windows the flag is undefined, which counts as 0.
+    const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    try {
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(maxBytes), 0, maxBytes, 0);
+      return buffer.subarray(0, bytesRead);
+    } finally {
+      await file.close();
+    }
+  } catch {
+    return Buffer.alloc(0);
+  }
+}
+
+/** Returns {@link readStart} as text, without the line break at its end. */
+export async function readText(path: string, maxBytes?: number): Promise<string> {
+  return (await readStart(path, maxBytes)).toString().trimEnd();
+}
+
+/** Returns a path without links. Undefined if it leads nowhere. */
+export function followLinks(path: string | undefined): Promise<string | undefined> {
+  return path === undefined ? Promise.resolve(path) : realpath(path).catch(() => undefined);
+}
+
+/** Resolves a path from a file of Git. Windows would send credentials to a share that it names. */
+export function resolveTarget(base: string, target: string | undefined): string | undefined {
+  if (target === undefined || target === '') return undefined;
+  const path = resolve(base, target);
+  return path.startsWith('\\\\') && parse(path).root !== parse(base).root ? undefined : path;
+}

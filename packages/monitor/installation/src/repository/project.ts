@@ -1,0 +1,129 @@
+import { lstat, opendir, stat } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+
+import { isInFolder, isSamePath } from '@aepkit/config/folders';
+import { realPath } from '@aepkit/utils/files';
+
+import { followLinks, readText, resolveTarget } from './files.js';
+
+const MAX_WORKTREES = 1000;
+const MAX_CONFIG_BYTES = 65_536;
+const STICKY_BIT = 0o1000;
+
+/** The project around a folder. Its paths are absolute, and contain no links. */
+export interface FoundProject {
+  /** Top folder of the main checkout, or a bare repository. Outside of Git, the folder itself. */
+  readonly project: string;
+  /** Top folder of the checkout that contains the folder. Outside of Git, the folder itself. */
+  readonly worktree: string;
+  /** Where that checkout keeps its `HEAD`. Undefined outside of Git, or if `.git` is broken. */
+  readonly gitDir: string | undefined;
+  /** Whether the path exists. If not, the rest describes what is around it. */
+  readonly exists: boolean;
+}
+
+/**
+ * Returns the project around an absolute path, which need not exist. Never rejects.
+ *
+ * A worktree belongs to a repository only if that repository lists it. Otherwise it's a project of
+ * its own, like a submodule. A repository in the home folder itself, or in a folder such as `/tmp`,
+ * doesn't count.
+ */
+export async function findProject(path: string): Promise<FoundProject> {
+  const real = await followLinks(path);
+  const folder = real ?? (await followExisting(path));
+  const top = await findTop(folder);
+  const worktree = top ?? folder;
+  const gitDir = top === undefined ? undefined : await findGitDir(top);
+  const main = gitDir === undefined ? undefined : await findMain(worktree, gitDir);
+  return { project: main ?? worktree, worktree, gitDir, exists: real !== undefined };
+}
+
+/**
+ * Returns the worktrees that a project lists, including deleted ones that Git hasn't pruned. An
+ * agent can add any path to that list, so confirm an entry with {@link findProject} before it
+ * grants access. Never rejects.
+ */
+export async function listWorktrees(project: string): Promise<string[]> {
+  const folder = join((await findGitDir(project)) ?? project, 'worktrees');
+  const worktrees: (string | undefined)[] = [];
+  try {
+    for await (const { name } of await opendir(folder)) {
+      worktrees.push(await readListedPath(join(folder, name)));
+      if (worktrees.length >= MAX_WORKTREES) break;
+    }
+  } catch {
+    // Most repositories have no such folder.
+  }
+  return worktrees.filter((path) => path !== undefined);
+}
+
+/** Returns the addresses of a project's remotes. They can contain passwords. Never rejects. */
+export async function readRemotes(project: string): Promise<string[]> {
+  return await readSetting((await findGitDir(project)) ?? project, 'remote', 'url');
+}
+
+/** Follows the links in the part of a path that exists. */
+async function followExisting(path: string): Promise<string> {
+  const real = await followLinks(path);
+  if (real !== undefined || path === dirname(path)) return real ?? path;
+  return join(await followExisting(dirname(path)), basename(path));
+}
+
+async function findTop(folder: string): Promise<string | undefined> {
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    const marker = await lstat(join(path, '.git')).catch(() => undefined);
+    if (marker !== undefined) return (await isShared(path)) ? undefined : path;
+  }
+  return undefined;
+}
+
+/** Returns whether a folder holds unrelated projects. Sandboxes let agents create `/tmp/.git`. */
+async function isShared(folder: string): Promise<boolean> {
+  const { mode = 0 } = (await stat(folder).catch(() => undefined)) ?? {};
+  const isAbove = (inner: string): boolean => isInFolder(realPath(inner), folder);
+  return (mode & STICKY_BIT) !== 0 || isAbove(homedir()) || isSamePath(realPath(tmpdir()), folder);
+}
+
+async function findGitDir(top: string): Promise<string | undefined> {
+  const marker = join(top, '.git');
+  const stats = await stat(marker).catch(() => undefined);
+  if (stats?.isDirectory() === true) return await followLinks(marker);
+  const target = /^gitdir: (.+)$/.exec(await readText(marker))?.[1];
+  return await followLinks(resolveTarget(top, target));
+}
+
+/**
+ * Returns the project of a linked worktree. Each step needs the consent of the folder it leads to,
+ * where a sandboxed agent can't write. That rules out `commondir`, which can name any repository.
+ */
+async function findMain(worktree: string, gitDir: string): Promise<string | undefined> {
+  if (basename(dirname(gitDir)) !== 'worktrees') return undefined;
+  // Links aren't followed: an agent could put one where a deleted worktree used to be.
+  if (!isSamePath((await readListedPath(gitDir)) ?? '', worktree)) return undefined;
+
+  const repository = dirname(dirname(gitDir));
+  // The repository of a submodule is not inside its checkout, and names it.
+  const [named] = await readSetting(repository, 'core', 'worktree');
+  const checkout = await followLinks(resolveTarget(repository, named ?? '..'));
+  const isCheckout = checkout !== undefined && (await findGitDir(checkout)) === repository;
+  const project = isCheckout ? checkout : repository;
+  return (await isShared(project)) ? undefined : project;
+}
+
+/** Returns the worktree that an entry of `.git/worktrees` stands for. */
+async function readListedPath(entry: string): Promise<string | undefined> {
+  const marker = resolveTarget(entry, await readText(join(entry, 'gitdir')));
+  return marker === undefined ? undefined : dirname(marker);
+}
+
+/** Returns the values of a key in all sections of one kind. Included files aren't read. */
+async function readSetting(gitDir: string, section: string, key: string): Promise<string[]> {
+  const config = await readText(join(gitDir, 'config'), MAX_CONFIG_BYTES);
+  const setting = new RegExp(`^[ \\t]*${key}[ \\t]*=[ \\t]*"?([^"\\r\\n]+)`, 'gim');
+  return config
+    .split(/^\[/m)
+    .filter((text) => /^\w+/.exec(text)?.[0].toLowerCase() === section)
+    .flatMap((text) => Array.from(text.matchAll(setting), ([, value = '']) => value.trim()));
+}

@@ -1,0 +1,273 @@
+// Finds the project of each session of this machine on its disk, and adds it as an Event, so that
+// it outlives the folder and reaches central collectors. Hooks, spools, imports and old histories
+// all show up in the history's changes, so none of them needs code for it.
+import { isAbsolute } from 'node:path';
+
+import { OWNER } from '@aepkit/access';
+import { type Checkout, guessProject, type SessionActivity } from '@aepkit/activity';
+import { deriveIdempotencyKey, type HookAdapter, projectEvent } from '@aepkit/adapter-kit';
+import { expandPath, isInFolder, isSamePath, toStoredPath } from '@aepkit/config/folders';
+import { type AepEvent, sourceUri } from '@aepkit/envelope';
+import type { History, SessionSummary } from '@aepkit/history';
+import { findProject, type FoundProject } from '@aepkit/installation/repository';
+import type { Log } from '@aepkit/plugin';
+import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/producer';
+import { backgroundTimers, BoundedMap, coalesced, delay, ownString, within } from '@aepkit/utils';
+import { Slices } from '@aepkit/utils/slices';
+
+import type { HookIngest } from '../hooks/ingest.js';
+import type { SavedSession } from '../session/saved-sessions.js';
+import type { SessionName } from '../session/session-name.js';
+import { KnownProjects, type LostFolder } from './known-projects.js';
+
+const POLL_INTERVAL_MS = 1000;
+/** For an older session, today's disk is only a hint: its folder may have been reused. */
+const RECORD_WITHIN_MS = 300_000;
+/** A network drive can hang. */
+const DISK_TIMEOUT_MS = 10_000;
+const MAX_SESSIONS = 100_000;
+
+/** Dependencies of a {@link ProjectRecorder}. */
+export interface ProjectRecorderDeps {
+  readonly history: Pick<History, 'changes' | 'revision' | 'sessions'>;
+  readonly hookIngest: Pick<HookIngest, 'add'>;
+  /** The host in the `source` of this machine's sessions. */
+  readonly host: string;
+  /** Creates an adapter for the capture level `redacted`, which an import may have used. */
+  readonly createAdapter: (agent: string) => HookAdapter | undefined;
+  readonly log: Log;
+}
+
+type LocalSession = SessionSummary & { readonly activity: SessionActivity };
+type Finding = Checkout & { readonly recorded?: true };
+
+/** A session whose folder is gone, and the repository that is around that path now. */
+interface LostSession extends LostFolder {
+  readonly name: SessionName;
+  readonly around: Checkout | undefined;
+  /** `size` of the known projects at the last attempt. */
+  triedWith?: number;
+}
+
+/** Gives sessions their projects. */
+export class ProjectRecorder {
+  /** Resolves when the sessions that are stored by now have their projects. Never rejects. */
+  readonly catchUp: () => Promise<void> = coalesced(() => this.#guard(() => this.#readChanges()));
+  readonly #deps: ProjectRecorderDeps;
+  readonly #closing = new AbortController();
+  readonly #known = new KnownProjects();
+  /** By session id: what its activity said when we last read the disk for it. */
+  readonly #examined = new BoundedMap<string>(MAX_SESSIONS);
+  readonly #lost = new Map<number, LostSession>();
+  #revision = 0;
+
+  constructor(deps: ProjectRecorderDeps) {
+    this.#deps = deps;
+  }
+
+  /** Follows the history until `close`. Never rejects. */
+  async watch(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      await this.catchUp();
+      await delay(backgroundTimers, POLL_INTERVAL_MS, signal);
+    }
+  }
+
+  /**
+   * Records the project of a running session without waiting for a backlog, and the worktree of its
+   * current `folder`. Never rejects.
+   */
+  recordLive(live: SessionName & Partial<Pick<SavedSession, 'folder' | 'levels'>>): Promise<void> {
+    return this.#guard(async () => {
+      const session = await this.#find(live);
+      if (session === undefined) return;
+      const { activity } = session;
+      const level = ceilingOf(resolveCeilings(live.levels ?? {}), 'session.started');
+      const current = level === 'redacted' || level === 'full' ? live.folder : undefined;
+      // Hooks that are connected in mid-session never report a start.
+      const first = findFirstFolder(activity) ?? current;
+      if (first !== undefined && !activity.isProjectRecorded && isNew(activity)) {
+        await this.#examine(session, first, findProject);
+      }
+      if (current !== undefined) await this.#followMove(live, current);
+    });
+  }
+
+  /** Settles when the history's changes are no longer read. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.catchUp();
+  }
+
+  async #guard(task: () => Promise<void>): Promise<void> {
+    const { signal } = this.#closing;
+    if (signal.aborted) return;
+    await task().catch((err: unknown) => {
+      if (!signal.aborted) this.#deps.log.warn({ err }, 'cannot store the project of a session');
+    });
+  }
+
+  async #readChanges(): Promise<void> {
+    const { history } = this.#deps;
+    const { signal } = this.#closing;
+    // Most sessions share their folder with others.
+    const found = new Map<string, Promise<FoundProject | undefined>>();
+    const find = (folder: string): Promise<FoundProject | undefined> => {
+      const result = found.get(folder) ?? this.#bounded(findProject(folder));
+      found.set(folder, result);
+      return result;
+    };
+
+    const slices = new Slices();
+    const end = history.revision();
+    while (this.#revision < end && !signal.aborted) {
+      const { sessions, deleted, revision } = await history.changes(this.#revision);
+      for (const sessionId of deleted) this.#lost.delete(sessionId);
+      for (const session of sessions.filter((summary) => this.#isLocal(summary))) {
+        await slices.next();
+        await this.#guard(() => this.#readChange(session, find));
+      }
+      if (revision === this.#revision) break;
+      this.#revision = revision;
+    }
+    await this.#inferLost();
+  }
+
+  async #readChange(session: LocalSession, find: FindProject): Promise<void> {
+    const { activity } = session;
+    const { project, worktree, remote } = activity;
+    const folder = findFirstFolder(activity);
+    if (folder === undefined || project === null || worktree === null) return;
+    // Once a worktree has its repository, a later use of the same path says nothing about it.
+    const isSettled = project !== worktree && project !== guessProject(worktree).project;
+    if (isLocalPath(project))
+      this.#known.add({ project, worktree: isSettled ? worktree : project });
+    const facts = `${folder} ${remote}`;
+    const key = String(session.sessionId);
+    if (activity.isProjectRecorded || isSettled || this.#examined.get(key) === facts) return;
+    this.#examined.set(key, facts);
+    await this.#examine(session, folder, find);
+  }
+
+  async #examine(session: LocalSession, folder: string, find: FindProject): Promise<void> {
+    const { activity, sessionId } = session;
+    const found = await find(folder);
+    if (found === undefined) return;
+    const { project, worktree } = found;
+    if (found.exists) {
+      const isRecorded = found.gitDir !== undefined && isNew(activity);
+      await this.#store(session, { project, worktree, ...(isRecorded ? { recorded: true } : {}) });
+    } else if (this.#lost.size < MAX_SESSIONS) {
+      const name = { agent: session.agent, session: session.session };
+      const around = await findAround(folder, find);
+      this.#lost.set(sessionId, { name, folder, remote: activity.remote, around });
+    }
+  }
+
+  /** An import can bring a repository long after the sessions of its deleted worktrees. */
+  async #inferLost(): Promise<void> {
+    const slices = new Slices();
+    for (const [sessionId, lost] of this.#lost) {
+      if (this.#closing.signal.aborted) return;
+      if (lost.triedWith === this.#known.size) continue;
+      await slices.next();
+      const inferred = await this.#bounded(this.#known.infer(lost));
+      const finding = inferred ?? (lost.triedWith === undefined ? lost.around : undefined);
+      lost.triedWith = this.#known.size;
+      if (inferred !== undefined) this.#lost.delete(sessionId);
+      const session = finding && (await this.#find(lost.name));
+      if (finding && session) await this.#store(session, finding);
+    }
+  }
+
+  async #followMove(name: SessionName, folder: string): Promise<void> {
+    const session = await this.#find(name);
+    if (session?.activity.isProjectRecorded !== true) return;
+    const { project, worktree } = await findProject(folder);
+    await this.#store(session, { project, worktree, recorded: true });
+  }
+
+  async #store(session: LocalSession, finding: Finding): Promise<void> {
+    const { hookIngest, createAdapter } = this.#deps;
+    const project = toStoredPath(finding.project);
+    const worktree = toStoredPath(finding.worktree);
+    const data = { ...finding, project, worktree };
+    if (!addsTo(session.activity, data)) return;
+
+    const payload = { session_id: session.session, hook_event_name: 'Project' };
+    const options = {
+      events: [projectEvent(session.agent, data)],
+      // It's no sign of life of the agent.
+      time: session.activity.lastAt,
+      idempotencyKey: deriveIdempotencyKey(`project ${session.source} ${session.offset}`),
+    };
+    const event = createAdapter(session.agent)?.handle(payload, options).at(-1)?.event;
+    // Redaction can have changed the paths, and another call can have come first.
+    const isStillNew = async (): Promise<boolean> => {
+      const latest = await this.#find(session);
+      return latest !== undefined && addsTo(latest.activity, readFinding(event));
+    };
+    if (event === undefined || !(await isStillNew())) return;
+    await hookIngest.add(session, async (adapter) =>
+      (await isStillNew()) ? adapter.append(session.session, [event]) : [],
+    );
+  }
+
+  async #find({ agent, session }: SessionName): Promise<LocalSession | undefined> {
+    const summaries = await this.#deps.history.sessions({ session });
+    return summaries.filter((each) => this.#isLocal(each)).find((each) => each.agent === agent);
+  }
+
+  /** The paths of other machines and other senders must never be looked up on this disk. */
+  #isLocal(summary: SessionSummary): summary is LocalSession {
+    const { sender, source, agent, session, activity } = summary;
+    if (sender !== OWNER || activity === undefined) return false;
+    return source === sourceUri({ host: this.#deps.host, agent, session });
+  }
+
+  #bounded<T>(read: Promise<T>): Promise<T | undefined> {
+    return within(backgroundTimers, DISK_TIMEOUT_MS, read, this.#closing.signal);
+  }
+}
+
+type FindProject = (folder: string) => Promise<FoundProject | undefined>;
+
+function isNew({ startedAt }: SessionActivity): boolean {
+  return Date.now() - startedAt < RECORD_WITHIN_MS;
+}
+
+function isLocalPath(path: string): boolean {
+  return isAbsolute(path) || isInFolder(path, '~');
+}
+
+/** An agent that poses as its hook can move any session, but can't change where it began. */
+function findFirstFolder({ firstFolder, folder }: SessionActivity): string | undefined {
+  const first = firstFolder ?? folder;
+  return first !== null && isLocalPath(first) ? expandPath(first) : undefined;
+}
+
+/** Returns the repository above a missing folder, or the one that its path names. */
+async function findAround(folder: string, find: FindProject): Promise<Checkout | undefined> {
+  const guess = guessProject(folder);
+  const found = await find(guess.project);
+  if (found?.gitDir === undefined) return undefined;
+  const isWorktree = guess.worktree !== guess.project;
+  return { project: found.project, worktree: isWorktree ? guess.worktree : found.worktree };
+}
+
+/** Returns whether an Event with a finding would change an activity. */
+function addsTo(activity: SessionActivity, { project, worktree, recorded }: Finding): boolean {
+  const isSame = (stored: string | null, path: string): boolean =>
+    stored !== null && isSamePath(expandPath(stored), expandPath(path));
+  const hasProject = isSame(activity.project, project);
+  const hasWorktree = isSame(activity.worktree, worktree);
+  if (activity.isProjectRecorded) return recorded === true && hasProject && !hasWorktree;
+  return recorded === true || !hasProject || !hasWorktree;
+}
+
+function readFinding(event: AepEvent | undefined): Finding {
+  const project = ownString(event?.data, 'project') ?? '';
+  const worktree = ownString(event?.data, 'worktree') ?? '';
+  return { project, worktree, ...(event?.data?.recorded === true ? { recorded: true } : {}) };
+}
