@@ -1,6 +1,7 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
+import type { Ledger } from './ledger.js';
 import type { RecentInput } from './recent-inputs.js';
 import {
   type Call,
@@ -11,6 +12,7 @@ import {
   NO_WORK,
   type Outcome,
   type Request,
+  type TestResult,
   type Tokens,
   type Turn,
   type Usage,
@@ -125,10 +127,20 @@ export interface SessionActivity extends Tokens, Work {
   openRequests: Request[];
   /** Inputs of the latest calls, oldest first. */
   recentInputs: RecentInput[];
+  /** The latest command of the agent itself, not of a subagent. */
+  lastCommand: LastCommand | null;
+  /** The records behind `tests` and the numbers of files. */
+  ledger: Ledger;
 }
 
+/** The properties of a {@link Call} that a list of sessions shows. */
+export type LastCommand = Pick<
+  Call,
+  'number' | 'turn' | 'text' | 'startedAt' | 'outcome' | 'errorLine' | keyof TestResult
+>;
+
 /** A call that has ended, but may turn out to have failed. It names its `Call` row. */
-type UnclearCall = [callId: string, number: number, turn: number | null];
+type UnclearCall = [callId: string, number: number, turn: number | null, errorLine: string | null];
 
 /** Place of an Event in the order of its session. */
 export type EventOrder = readonly [epoch: number, seq: number, id: string];
@@ -140,8 +152,8 @@ export type EventOrder = readonly [epoch: number, seq: number, id: string];
 export type Change =
   | { readonly kind: 'turn'; readonly row: Readonly<Turn> }
   | { readonly kind: 'call'; readonly row: Readonly<Call> }
-  /** A call that counted as completed has failed: set `outcome` of its row. */
-  | { readonly kind: 'failure'; readonly row: Pick<Call, 'number'> }
+  /** A transcript has told how a call really ended: set these properties of its row. */
+  | { readonly kind: 'correction'; readonly row: Pick<Call, 'number'> & Partial<Call> }
   | { readonly kind: 'request'; readonly row: Readonly<Request> }
   | { readonly kind: 'usage'; readonly row: Readonly<Usage> }
   | { readonly kind: 'message'; readonly row: Readonly<Message> }
@@ -195,6 +207,8 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     unclearCalls: [],
     openRequests: [],
     recentInputs: [],
+    lastCommand: null,
+    ledger: { commands: [], files: [], testRuns: [], gitSteps: [], gitForgottenAt: 0 },
   };
 }
 

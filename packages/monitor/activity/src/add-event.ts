@@ -12,6 +12,7 @@ import {
 } from './activity.js';
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, rewindClock } from './clock.js';
+import { noteLastCommand } from './commands.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { classifyError, endedInError, toOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
@@ -85,6 +86,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     changed: (change) => changes.set(change.row, change),
   });
   activity.outcome = toOutcome(activity.recentTurns.at(-1)?.outcome);
+  for (const change of changes.values()) noteLastCommand(activity, change);
   return [...changes.values()];
 }
 

@@ -60,24 +60,3 @@ function listArguments(input: JsonValue | undefined): string | null {
     .slice(0, MAX_ARGUMENTS);
   return listed.length === 0 ? null : stringAt(listed.join(', '));
 }
-
-/**
- * Claude Code and Codex report the exit code in the first lines of the output, Gemini CLI in the
- * last ones.
- */
-const EXIT_CODE =
-  /^(?:Exit code:?|Process exited with code|Command failed with exit code:) (\d{1,3})\.?$/gim;
-
-/** Returns the exit code of a command that failed, if the agent states it. */
-export function findExitCode(result: JsonValue | undefined, error: string | null): number | null {
-  const codesIn = (text: unknown): number[] =>
-    typeof text === 'string'
-      ? Array.from(text.matchAll(EXIT_CODE), (match) => Number(match[1]))
-      : [];
-  // `llmContent` is the output of Gemini CLI. `stringAt` would cut off its end.
-  return (
-    codesIn(error ?? stringAt(result)).at(0) ??
-    codesIn(memberAt(result, 'llmContent')).at(-1) ??
-    null
-  );
-}

@@ -1,26 +1,34 @@
 // Keeps track of the uses of tools. A `Step` has the Event that is being added, and the `activity`
 // that it changes: the state of its session.
 import { numberAt, type Step, stringAt } from './activity.js';
-import { describeInput, findExitCode } from './call-details.js';
+import { describeInput } from './call-details.js';
 import { setDuration } from './call-time.js';
+import { findExitCode, readOutput } from './command-output.js';
+import { endCommand, judgeCommand, startCommand } from './commands.js';
 import { addCommits } from './commits.js';
 import { addEdits, endEdits } from './edits.js';
+import { findErrorLine } from './error-line.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
 import { findInput, findResult } from './payloads.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
 import { type Call, NO_TESTS } from './rows.js';
+import { findToolAction } from './tools.js';
 import { addToTotal, findTurn } from './turns.js';
+import { addChanges } from './work.js';
 
 // These limits keep an activity from growing with its session. The README says what happens beyond
 // each.
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
+const MAX_UNCLEAR_ERRORS = 10;
 
 /** Handles `tool.requested`. */
 export function startCall(step: Step): void {
   const call = addCall(step, step.time);
   call.startEvent = step.event.id;
+  // An import can add a call after the end of its turn. It no longer runs, but its end may follow.
+  if (step.time <= (findTurn(step)?.endedAt ?? -1)) call.outcome = 'unfinished';
   const { openCalls } = step.activity;
   openCalls.push(call);
   if (openCalls.length <= MAX_OPEN_CALLS) return;
@@ -55,14 +63,14 @@ export function endCall(
   call.endEvent = event.id;
   if (open === undefined) call.ms = statedMs;
   else setDuration(step, call, statedMs);
-  readResult(step, call);
+  const errorLine = readResult(step, call);
 
   // A denied call has not run.
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   // A status has counted this failure already.
   if (before === 'failed') return;
-  if (status === 'unknown') rememberUnclear(step, call);
+  if (status === 'unknown') rememberUnclear(step, call, errorLine);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
 }
 
@@ -95,7 +103,8 @@ function findOpenCall({ activity: { openCalls }, event, data }: Step): Call | un
   return openCalls.findLast(({ callId }) => callId === id);
 }
 
-function readResult(step: Step, call: Call): void {
+/** Returns the line that has the error, if the call has failed or may turn out to have. */
+function readResult(step: Step, call: Call): string | null {
   const { data } = step;
   const result = findResult(data);
   call.resultDigest = stringAt(data, 'result_digest');
@@ -103,20 +112,41 @@ function readResult(step: Step, call: Call): void {
   if (call.outcome !== 'denied') {
     call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
   }
-  if (call.outcome === 'failed') call.exitCode = findExitCode(result, call.error);
-  endEdits(step, call, result);
-  addCommits(step, call, result);
+  // Most calls never need their output.
+  let lines: readonly string[] | undefined;
+  const output = (): readonly string[] => (lines ??= readOutput(data));
+  const isCommand = findToolAction(call.tool) === 'command';
+  const mayFail =
+    call.outcome === 'failed' || (isCommand && stringAt(data, 'status') === 'unknown');
+  const errorLine = mayFail ? findErrorLine(output(), isCommand) : null;
+  if (call.outcome === 'failed') {
+    call.exitCode = findExitCode(data, output());
+    call.errorLine = errorLine;
+  }
+
+  // A command edits first, and then tests or commits.
+  const edits = endEdits(step, call, result);
+  if (call.outcome === 'completed') addChanges(step, call, edits);
+  addCommits(step, call, output);
+  endCommand(step, call, output);
   addDelegation(step, call, result);
+  return errorLine;
 }
 
 /**
  * Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see
  * {@link correctCall}.
  */
-function rememberUnclear({ activity: { unclearCalls }, data }: Step, call: Call): void {
+function rememberUnclear(
+  { activity: { unclearCalls }, data }: Step,
+  call: Call,
+  errorLine: string | null,
+): void {
   const id = stringAt(data, 'tool', 'call_id');
   if (id === null) return;
-  unclearCalls.push([id, call.number, call.turn]);
+  unclearCalls.push([id, call.number, call.turn, errorLine]);
+  const older = unclearCalls.at(-MAX_UNCLEAR_ERRORS - 1);
+  if (older !== undefined) older[3] = null;
   if (unclearCalls.length > MAX_UNCLEAR_CALLS) unclearCalls.shift();
 }
 
@@ -129,7 +159,7 @@ export function correctCall(step: Step): void {
   const open = findOpenCall(step);
   if (status === 'denied') denyCall(step, open?.number ?? null, stringAt(step.data, 'reason'));
   else if (open !== undefined) settleCall(step, open, status);
-  else if (status === 'error') failCall(step);
+  else if (status === 'error' || status === 'success') clarifyCall(step, status);
 }
 
 /** The call stays open, because a hook may still report its result. */
@@ -138,18 +168,24 @@ function settleCall(step: Step, call: Call, status: string | null): void {
   if (status !== 'success' && status !== 'error') return;
   call.outcome = status === 'error' ? 'failed' : 'completed';
   call.endedAt = step.time;
+  endCommand(step, call, () => []);
   step.changed({ kind: 'call', row: call });
   if (status === 'error') addToTotal(step, call.turn, 'failedCalls', 1);
 }
 
-function failCall(step: Step): void {
+function clarifyCall(step: Step, status: 'success' | 'error'): void {
   const { activity, data } = step;
   const id = stringAt(data, 'tool', 'call_id');
   const found = activity.unclearCalls.find(([callId]) => callId === id);
   if (found === undefined) return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
-  const [_callId, number, turn] = found;
-  step.changed({ kind: 'failure', row: { number } });
+  const [_callId, number, turn, errorLine] = found;
+  const tests = judgeCommand(step, number, status === 'error' ? 'failure' : status);
+  if (status === 'success') {
+    if (tests !== undefined) step.changed({ kind: 'correction', row: { number, ...tests } });
+    return;
+  }
+  step.changed({ kind: 'correction', row: { number, outcome: 'failed', errorLine, ...tests } });
   addToTotal(step, turn, 'failedCalls', 1);
 }
 
@@ -193,6 +229,7 @@ function addCall(step: Step, startedAt: number): Call {
     endEvent: null,
   };
   addEdits(step, call, diffs);
+  startCommand(step, call, input);
   step.changed({ kind: 'call', row: call });
   return call;
 }

@@ -1,10 +1,7 @@
 // Finds commits and pull requests in the output of calls. Only output counts, because a command
 // alone does not show that it has worked.
-import type { JsonValue } from '@aepkit/envelope';
-import { ownString } from '@aepkit/utils';
-
-import { memberAt, type Step, stringAt } from './activity.js';
-import { findResultText } from './payloads.js';
+import { type Step, stringAt } from './activity.js';
+import { COMMIT_LINE } from './git-commands.js';
 import type { Call, Commit } from './rows.js';
 import { findToolAction } from './tools.js';
 
@@ -12,9 +9,6 @@ import { findToolAction } from './tools.js';
 const MAX_PER_CALL = 100;
 
 const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
-/** Git prints `[main 1a2b3c4] Subject`. Gemini CLI puts `Output: ` before the first line. */
-const COMMIT_LINE =
-  /^(?:Output: )?\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)\n]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/gm;
 const CREATES_REQUEST = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
 const REQUEST_TOOL = /create_(?:pull|merge)_request$/;
 const REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10}\b/g;
@@ -25,13 +19,14 @@ const TITLE_FLAG = /\s(?:--title[\s=]|-t\s)\s*(?:"(?<double>[^"\n]*)"|'(?<single
 type Found = Pick<Commit, 'kind' | 'ref' | 'branch' | 'title'>;
 
 /** Adds the commits and pull requests of a call that has ended. It may have failed afterwards. */
-export function addCommits(step: Step, call: Call, result: JsonValue | undefined): void {
+export function addCommits(step: Step, call: Call, readOutput: () => readonly string[]): void {
   const command = findToolAction(call.tool) === 'command' ? (call.text ?? '') : '';
-  const readOutput = (): string =>
-    ownString(memberAt(step.data, 'error'), 'message') ?? findResultText(result);
+  // The row has only the beginning of a long command.
+  const planned = step.activity.ledger.commands.find((open) => open.call === call.number);
+  const commits = COMMITS.test(command) || planned?.git.some(({ kind }) => kind === 'commit');
 
   const found: Found[] = [];
-  if (COMMITS.test(command)) found.push(...findCommits(readOutput()));
+  if (commits === true) found.push(...findCommits(readOutput()));
   if (CREATES_REQUEST.test(command)) found.push(...findRequests(readOutput(), command));
   if (REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
     found.push(...findRequests(readOutput(), '').slice(0, 1));
@@ -44,8 +39,9 @@ export function addCommits(step: Step, call: Call, result: JsonValue | undefined
   }
 }
 
-function findCommits(output: string): Found[] {
-  return [...output.matchAll(COMMIT_LINE)].slice(0, MAX_PER_CALL).map(({ groups }) => ({
+function findCommits(output: readonly string[]): Found[] {
+  const matches = output.map((line) => COMMIT_LINE.exec(line)).filter((match) => match !== null);
+  return matches.slice(0, MAX_PER_CALL).map(({ groups }) => ({
     kind: 'commit',
     ref: groups?.hash ?? '',
     branch: stringAt(groups?.branch),
@@ -53,8 +49,8 @@ function findCommits(output: string): Found[] {
   }));
 }
 
-function findRequests(output: string, command: string): Found[] {
-  const urls = [...new Set(output.replace(EXISTING_REQUEST, '').match(REQUEST_URL))];
+function findRequests(output: readonly string[], command: string): Found[] {
+  const urls = [...new Set(output.join('\n').replace(EXISTING_REQUEST, '').match(REQUEST_URL))];
   const flag = urls.length === 1 ? TITLE_FLAG.exec(command)?.groups : undefined;
   const title = stringAt(flag?.double ?? flag?.single);
   return urls

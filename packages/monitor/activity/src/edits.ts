@@ -39,15 +39,15 @@ export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): vo
   activity.openEdits = openEdits.slice(-MAX_OPEN_EDITS);
 }
 
-/** Corrects the edits of a call that has ended, as far as its result says more than its input. */
-export function endEdits(step: Step, call: Call, result: JsonValue | undefined): void {
+/** Returns the edits of a call that has ended, corrected by what its result says. */
+export function endEdits(step: Step, call: Call, result: JsonValue | undefined): readonly Edit[] {
   const { activity } = step;
   // Only the result of a command says what it has changed.
   if (call.linesAdded === null && findToolAction(call.tool) === 'command') {
     addEdits(step, call, findFileDiffs(call.tool, undefined, result));
   }
   const edits = activity.openEdits.filter((open) => open.call === call.number);
-  if (edits.length === 0) return;
+  if (edits.length === 0) return edits;
   activity.openEdits = activity.openEdits.filter((open) => open.call !== call.number);
 
   const outcomes = findEditOutcomes(result, edits.length);
@@ -60,4 +60,5 @@ export function endEdits(step: Step, call: Call, result: JsonValue | undefined):
     call.linesRemoved = (call.linesRemoved ?? 0) + edit.linesRemoved - linesRemoved;
     step.changed({ kind: 'edit', row: edit });
   }
+  return edits;
 }

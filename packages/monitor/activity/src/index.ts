@@ -33,6 +33,7 @@ export {
 } from './guardrails.js';
 export { endedInError, OUTCOME_NAMES, toOutcome } from './outcome.js';
 export { OUTCOMES } from './rows.js';
+export { isUncommitted } from './work.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';

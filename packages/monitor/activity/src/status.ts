@@ -1,4 +1,4 @@
-import type { Phase, SessionActivity } from './activity.js';
+import type { LastCommand, Phase, SessionActivity } from './activity.js';
 import { endedInError, toOutcome } from './outcome.js';
 import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
@@ -72,7 +72,10 @@ export function viewTurn<Row extends Readonly<Turn>>(turn: Row, status: SessionS
 }
 
 /** Returns a call as people should see it. In a quiet or ended session, no call runs. */
-export function viewCall<Row extends Readonly<Call>>(call: Row, { state }: SessionStatus): Row {
+export function viewCall<Row extends Pick<Call, 'outcome'>>(
+  call: Row,
+  { state }: SessionStatus,
+): Row {
   const isOver = state === 'quiet' || state === 'ended';
   return isOver && call.outcome === 'running' ? { ...call, outcome: 'unfinished' } : call;
 }
@@ -117,6 +120,8 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
   /** The call that runs now. `usualMs` is how long the last call with the same input took. */
   readonly doing:
     (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
+  /** The latest command, such as the one during which the agent has crashed. */
+  readonly lastCommand: Readonly<LastCommand> | null;
   /** Only while the open turn is asked to stop or pause. */
   readonly phase?: Phase;
   /** The oldest request that waits for an answer. */
@@ -154,6 +159,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
         ? null
         : { ...viewTurn(turn, status), prompt: findOwnPrompt(activity, turn) },
     doing: describeRunningCall(activity, status),
+    lastCommand: activity.lastCommand && viewCall(activity.lastCommand, status),
     ...(phase === undefined ? {} : { phase }),
     asks: request === undefined ? null : { tool: request.tool, text: request.text },
     openRequests: activity.openRequests.length,
@@ -172,7 +178,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
 }
 
 /** Returns only the properties of {@link Work}. */
-export function pickWork(work: Readonly<Work>): Work {
+function pickWork(work: Readonly<Work>): Work {
   const { tests, testsPassed, testsFailed } = work;
   const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = work;
   return {

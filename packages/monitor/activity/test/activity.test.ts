@@ -316,7 +316,7 @@ it('a call fails after its end if only a transcript knows it', () => {
   expect(activity).toMatchObject({ calls: 1, failedCalls: 0 });
   add('run.finished');
   expect(add('x.codex.tool.status', { status: 'error' })).toMatchObject([
-    { kind: 'failure', row: { number: 1 } },
+    { kind: 'correction', row: { number: 1, outcome: 'failed', errorLine: null } },
     { kind: 'turn', row: { failedCalls: 1 } },
   ]);
   expect(add('x.codex.tool.status', { status: 'error' })).toEqual([]);

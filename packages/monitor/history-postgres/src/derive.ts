@@ -234,9 +234,9 @@ class Step {
     if (forgotten !== undefined) recallTurn(activity, forgotten.data as Turn);
 
     for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
-      if (change.kind === 'failure') {
+      if (change.kind === 'correction') {
         const call = await this.#find(session, 'calls', { number: change.row.number });
-        if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });
+        if (call !== undefined) Object.assign(call.data, change.row);
         continue;
       }
       if (change.kind === 'request' && reportsAnswer(event)) {

@@ -376,16 +376,14 @@ export function clearDerived(db: Database, session: number): void {
 }
 
 /**
- * Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `failure`
- * only changes the outcome of an earlier call.
+ * Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `correction`
+ * changes some columns of an earlier call.
  */
 function writeChange(db: Database, session: number, { kind, row }: Change): void {
-  if (kind === 'failure') {
-    db.run(
-      "UPDATE calls SET outcome = 'failed' WHERE sessionId = ? AND number = ?",
-      session,
-      row.number,
-    );
+  if (kind === 'correction') {
+    const columns = Object.keys(row).map((name) => `${name} = ?`);
+    const sql = `UPDATE calls SET ${columns.join()} WHERE sessionId = ? AND number = ?`;
+    db.run(sql, ...Object.values<string | number | null>(row), session, row.number);
     return;
   }
   const { sql, names } = findInsert(kind, row);

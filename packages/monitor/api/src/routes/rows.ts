@@ -84,6 +84,14 @@ export const TURN = Type.Object({ sessionId: NUMBER, ...TURN_PROPERTIES }, { tit
 /** One prompt, and all that the agent did until it stopped. */
 export type Turn = Data<typeof TURN>;
 
+/** Properties that say how a call has ended. */
+export const CALL_RESULT = {
+  outcome: Type.Enum(['running', 'completed', 'failed', 'denied', 'unfinished']),
+  errorLine: CONTENT,
+  tests: nullable(Type.Enum(['passed', 'failed'])),
+  ...TEST_COUNTS,
+};
+
 /** Schema of {@link Call}. */
 export const CALL = Type.Object(
   {
@@ -97,12 +105,9 @@ export const CALL = Type.Object(
     startedAt: NUMBER,
     endedAt: NUMBER_OR_NULL,
     ms: NUMBER_OR_NULL,
-    outcome: Type.Enum(['running', 'completed', 'failed', 'denied', 'unfinished']),
+    ...CALL_RESULT,
     error: CONTENT,
-    errorLine: CONTENT,
     exitCode: NUMBER_OR_NULL,
-    tests: nullable(Type.Enum(['passed', 'failed'])),
-    ...TEST_COUNTS,
     linesAdded: NUMBER_OR_NULL,
     linesRemoved: NUMBER_OR_NULL,
     inputDigest: nullable(METADATA),

@@ -14,7 +14,7 @@ import {
   prefiltered,
 } from '../schema.js';
 import { FILTER, folders, integer, limit, list, PERSON, SESSION_ID, string } from './parameters.js';
-import { OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from './rows.js';
+import { CALL_RESULT, OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from './rows.js';
 
 /**
  * The title of a session: the person's, else the agent's, else the first prompt. That's content, so a
@@ -53,6 +53,15 @@ export const SESSION = Type.Object(
     turn: nullable(Type.Object(TURN_PROPERTIES)),
     doing: nullable(
       Type.Object({ tool: METADATA, text: CONTENT, startedAt: NUMBER, usualMs: NUMBER_OR_NULL }),
+    ),
+    lastCommand: nullable(
+      Type.Object({
+        number: NUMBER,
+        turn: NUMBER_OR_NULL,
+        text: CONTENT,
+        startedAt: NUMBER,
+        ...CALL_RESULT,
+      }),
     ),
     phase: Type.Optional(
       Type.Object({

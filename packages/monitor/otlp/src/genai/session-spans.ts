@@ -23,6 +23,9 @@ import {
   toAttributes,
 } from './span-parts.js';
 
+/** Outcomes that give a span the status of an error. */
+const ERRORS = new Set(['failed', 'limited', 'crashed']);
+
 /** An activity changes only its latest rows, so older ones can be forgotten. */
 const MAX_ROWS = 300;
 const MAX_SUBAGENTS = 100;
@@ -110,7 +113,8 @@ export class SessionSpans {
       case 'request':
         this.#changeWait(step, row);
         break;
-      case 'failure':
+      case 'correction':
+        if (row.outcome !== 'failed') break;
         this.#addFailure(step, this.#rows.get(`call ${row.number}`), null);
         break;
       case 'usage': {
@@ -150,7 +154,8 @@ export class SessionSpans {
         input: readText(data, 'args', 'args_redacted'),
       };
     });
-    if (call.outcome === 'running') return;
+    // A call that an import adds after its turn is `unfinished` until its end follows.
+    if (call.outcome === 'running' || call.startEvent === step.event.id) return;
 
     const isItsEnd = call.endEvent === step.event.id;
     const output = isItsEnd ? readText(data, 'result', 'result_redacted') : undefined;
@@ -192,7 +197,7 @@ export class SessionSpans {
   }
 
   #endRow(step: Step, span: RowSpan, parts: SpanParts): void {
-    const hasFailed = parts.outcome === 'failed';
+    const hasFailed = ERRORS.has(parts.outcome);
     if (span.state !== 'open') {
       if (hasFailed) this.#addFailure(step, span, parts.error);
       return;
@@ -221,7 +226,7 @@ export class SessionSpans {
   #addSpan({ event, spans }: Step, place: Place, parts: SpanParts): void {
     const { name, startMs, endMs, attributes, outcome } = parts;
     const { agent, session } = this.#activity;
-    const hasFailed = outcome === 'failed';
+    const hasFailed = ERRORS.has(outcome);
     const errorType = ownString(own(event.data, 'error'), 'type') ?? '_OTHER';
     spans.push({
       ...place,

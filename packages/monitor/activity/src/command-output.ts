@@ -1,0 +1,81 @@
+// Reads what a command has printed, and how it has ended, from the forms of all agents.
+import type { JsonValue } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
+
+import { memberAt, numberAt } from './activity.js';
+import { findResult, findResultText } from './payloads.js';
+
+/** Of a longer output, only the beginning and the end are read. Summaries are at the end. */
+const MAX_CHARS = 64_000;
+const MAX_LINE_CHARS = 2000;
+
+// eslint-disable-next-line no-control-regex -- the escape sequences of terminals
+const COLOR = /\u001b\[[\d;?]{0,30}[A-Za-z]/g;
+/** Turborepo, pnpm and Docker Compose name the origin of each line. */
+const ORIGIN = /^(?:[\w@/.-]{1,60}[: ]test[\w:-]{0,30}: |[\w.-]{1,60}-\d+ {1,20}\| )/;
+/** Gemini CLI and Qwen Code label the first line. */
+const LABEL = /^Output: ?/;
+
+/** Returns the lines of a call's output and error, as a terminal would show them. */
+export function readOutput(data: JsonValue | undefined): string[] {
+  const result = findResult(data);
+  const text = [
+    ownString(memberAt(data, 'error'), 'message'),
+    ownString(result, 'output') ?? findResultText(result),
+    ownString(result, 'stderr'),
+  ]
+    .filter((part) => part !== undefined && part !== '')
+    .join('\n');
+  const read =
+    text.length > MAX_CHARS
+      ? `${text.slice(0, MAX_CHARS / 2)}\n${text.slice(-MAX_CHARS / 2)}`
+      : text;
+  return read
+    .replace(COLOR, '')
+    .split(/\r?\n|\r/)
+    .map((line) => line.slice(0, MAX_LINE_CHARS).replace(LABEL, '').replace(ORIGIN, '').trimEnd());
+}
+
+/** Members of an input or a result that say that a command runs on after its call. */
+const BACKGROUND_MEMBERS = [
+  'run_in_background',
+  'is_background',
+  'isBackground',
+  'background',
+  'detach',
+  'backgroundTaskId',
+  'interrupted',
+];
+/** The same, in the words of Codex, Copilot CLI, Gemini CLI, Claude Code and Kimi Code. */
+const STILL_RUNS =
+  /^(?:Process running with session ID|<command (?:with|started in) |Command (?:moved to|(?:is )?running in) (?:the )?background|Command did not complete within|Background (?:command|shell|task) started)/i;
+
+/** Whether the input or the result of a call says that it ends before its command does. */
+export function isDetached(value: JsonValue | undefined, output: readonly string[] = []): boolean {
+  return (
+    BACKGROUND_MEMBERS.some((name) => Boolean(memberAt(value, name))) ||
+    memberAt(value, 'mode') === 'async' ||
+    output.some((line) => STILL_RUNS.test(line))
+  );
+}
+
+const EXIT_CODE =
+  /^(?:Exit code:?|(?:Command failed: )?(?:Process|Command) exited with code|Command failed with exit code:) (\d{1,3})\.?$/i;
+/** Number of lines that an agent puts before or after an output. */
+const FRAME_LINES = 6;
+
+/**
+ * Returns the exit code of a command that has failed, if the agent states it. Claude Code and Codex
+ * do so before the output, and the others after it.
+ */
+export function findExitCode(
+  data: JsonValue | undefined,
+  output: readonly string[],
+): number | null {
+  const end = output.slice(-FRAME_LINES).toReversed();
+  const isAtEnd = memberAt(findResult(data), 'llmContent') !== undefined;
+  const code = [...(isAtEnd ? [] : output.slice(0, FRAME_LINES)), ...end]
+    .map((line) => EXIT_CODE.exec(line)?.[1])
+    .find((digits) => digits !== undefined);
+  return code === undefined ? numberAt(findResult(data), 'exitCode') : Number(code);
+}

@@ -1,0 +1,115 @@
+// Follows the command lines that run tests or Git. Each is read at its start, because a call's row
+// has only the beginning of a long one.
+import type { JsonValue } from '@aepkit/envelope';
+import { elementsOf, quoteWord } from '@aepkit/utils';
+
+import { type Change, memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
+import { isDetached } from './command-output.js';
+import { judgeGit, planGit, readGitOutput } from './git-commands.js';
+import { resolvePath } from './paths.js';
+import { findResult, findString } from './payloads.js';
+import type { Call, TestResult } from './rows.js';
+import { parseShell } from './shell.js';
+import { type Exit, judgeTests, planTests, readTestOutput } from './test-runs.js';
+import { findToolAction } from './tools.js';
+import { addVerdict } from './work.js';
+
+const MAX_OPEN_COMMANDS = 10;
+/** The shell couldn't start the program, or it was stopped by `timeout` or a signal. */
+const CUT_SHORT = new Set([124, 126, 127, 129, 130, 137, 141, 143]);
+
+/** Returns the command line in the input of a call that runs one. */
+function findCommandLine(input: JsonValue | undefined): string | undefined {
+  const line = typeof input === 'string' ? input : findString(input, 'command', 'cmd');
+  if (line !== undefined) return line;
+  const strings = (name: string): string[] =>
+    elementsOf(memberAt(input, name)).filter((item) => typeof item === 'string');
+  // Cline runs several lines, and fails if one of them does.
+  const lines = strings('commands').map((each) => `(${each}\n)`);
+  return lines.join(' && ') || strings('command').map(quoteWord).join(' ') || undefined;
+}
+
+export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
+  if (findToolAction(call.tool) !== 'command') return;
+  const commands = parseShell(findCommandLine(input) ?? '');
+  const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
+  const tests = planTests(commands);
+  const git = planGit(
+    commands,
+    folder === null ? activity.folder : resolvePath(folder, activity.folder),
+  );
+  if (tests === undefined && git.length === 0) return;
+
+  const command = { call: call.number, tests, git, isDetached: isDetached(input) };
+  activity.ledger.commands = [...activity.ledger.commands, command].slice(-MAX_OPEN_COMMANDS);
+}
+
+/** Takes the output of a call that has ended, and gives the call its test result. */
+export function endCommand(step: Step, call: Call, readOutput: () => readonly string[]): void {
+  const { activity } = step;
+  const command = activity.ledger.commands.find((open) => open.call === call.number);
+  if (command === undefined || call.outcome === 'denied') return;
+  const output = readOutput();
+  command.ended = {
+    time: step.time,
+    call: call.number,
+    turn: call.turn,
+    tests: command.tests && readTestOutput(output),
+    git: readGitOutput(output),
+  };
+  const runsOn = command.isDetached || isDetached(findResult(step.data), output);
+  const exit = runsOn ? 'unknown' : findExit(step, call);
+  Object.assign(call, judgeCommand(step, call.number, exit));
+  // After a status from a transcript, the call stays open: a hook may still bring its output.
+  if (!activity.openCalls.includes(call) && stringAt(step.data, 'status') !== 'unknown') {
+    activity.ledger.commands = activity.ledger.commands.filter((open) => open !== command);
+  }
+}
+
+function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exit {
+  const status = stringAt(data, 'status');
+  if (outcome === 'failed') {
+    // Without a code, the tool itself has failed, as with a timeout.
+    if (exitCode === null) return event.type === 'tool.failed' ? 'unknown' : 'failure';
+    return CUT_SHORT.has(exitCode) ? 'unknown' : 'failure';
+  }
+  // VS Code reports every command of its terminal as a success.
+  const isSuccess = (status ?? 'success') === 'success' && tool !== 'run_in_terminal';
+  return isSuccess ? 'success' : 'unknown';
+}
+
+/**
+ * Records what the command of a call has done, and returns its test result. It's called again
+ * if a transcript tells the exit status that a hook has left out.
+ */
+export function judgeCommand(step: Step, call: number, exit: Exit): TestResult | undefined {
+  const command = step.activity.ledger.commands.find((open) => open.call === call);
+  if (command?.ended === undefined) return undefined;
+
+  const { tests: testOutput, git: gitOutput, ...moment } = command.ended;
+  const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, exit);
+  addVerdict(step, moment, { tests, git: judgeGit(command.git, gitOutput, exit) });
+  return tests;
+}
+
+/** Keeps `lastCommand` of an activity up to date with a row that has changed. */
+export function noteLastCommand(activity: SessionActivity, { kind, row }: Change): void {
+  const last = activity.lastCommand;
+  if (kind === 'correction' && row.number === last?.number) Object.assign(last, row);
+  if (kind !== 'call' || row.subagent !== null || findToolAction(row.tool) !== 'command') return;
+  if (last !== null && row.number !== last.number && row.startedAt < last.startedAt) return;
+  if (last !== null && row.number < last.number && row.startedAt === last.startedAt) return;
+  const { number, turn, text, startedAt, outcome, errorLine, tests, testsPassed, testsFailed } =
+    row;
+  activity.lastCommand = {
+    number,
+    turn,
+    text,
+    startedAt,
+    outcome,
+    errorLine,
+    tests,
+    testsPassed,
+    testsFailed,
+  };
+}

@@ -1,0 +1,65 @@
+// Picks the line of a failure's output that a person would quote.
+import { cutText } from '@aepkit/utils';
+
+const MAX_CHARS = 300;
+
+/** What agents put around an output. Qwen Code repeats the command, and labels its error. */
+const FRAME =
+  /^(?:Exit code|Process (?:exited|Group)|Command(?::| exited| failed with exit)|Chunk ID|Wall time|Original token count|Directory:|Signal:|Background PIDs|Error: \(none\)|\((?:empty|no output)\)$|<\/?\w+>$)/i;
+/** Lines that can have the word "error" without stating one. */
+const NOISE = [
+  // Tests that have passed, commands that a script echoes, source code and stack frames.
+  /^(?:[✓✔√>$]|ok\b|PASS\b|\(pass\)|--- PASS|=== RUN|\d+ ?\||at |File "|Traceback|(?:throw|raise|except|catch) )|(?:\.\.\. ok|PASSED)\b/,
+  /^(?:\S+ )?\W{0,3}(?:warn(?:ing)?|note|hint|help|info|debug)\b|Warning: /i,
+  // Tools that only pass on the failure of another.
+  /^npm (?:ERR!|error) ?(?:$|code |errno |path |command |syscall |Lifecycle |workspace |location |A complete log|Failed at)|ELIFECYCLE|^error Command failed|^g?make(?:\[\d+\])?: \*\*\* \[|^error: (?:test failed|script ".*" exited|could not compile|aborting due|\|-$)/i,
+  /^[\W_]*(?:FAILURES|ERRORS|failures|failing tests|Failed Tests \d+|Failed examples)?[\W_]*$/,
+];
+
+/** Signs of an error, from the most telling one. The first line with the best sign wins. */
+const SIGNS = [
+  // A cause in the environment explains the failed assertions that follow from it.
+  /\bE(?:CONN[A-Z]+|ADDRINUSE|ACCES|NOSPC|NOTFOUND|TIMEDOUT)\b|(?:command|\d: \S+:) not found|[Cc]onnection refused|Cannot find (?:module|package)|No module named|No space left/,
+  /^(?:E {2,}\S|(?:[\w.$:]{0,80}(?:Error|Exception)(?: \[\w+\])?|error(?:\[\w+\])?|ERROR|fatal|FATAL|panic): \S)|\berror (?:TS|CS)\d+|\d: (?:fatal )?error\b|^\d+:\d+ +error /,
+  /^assertion .*failed|^Failed asserting|^expect\(|^[Ee]xpected\b|^\S+\.go:\d+(?::\d+)?: |^npm (?:ERR!|error) /,
+  /^(?:[✖✕✗✘×●]|not ok\b|--- FAIL|#\s+Failed test)|\*\*\*Failed|panicked at/,
+  /\b(?:error|fatal|cannot|can't|could not|unable to|denied|not found|no such|invalid|timed out|rejected|CONFLICT)\b/i,
+  /\bfail(?:ed|ure|s)?\b/i,
+];
+/** These announce the details on the next line. */
+const CONTINUES = /:$|^[Ee]xpected: /;
+
+/**
+ * Returns the line that states the error, or else the last one. Null if there is only an exit code.
+ *
+ * @param isCommand false for the error of another tool, which begins with what matters
+ */
+export function findErrorLine(output: readonly string[], isCommand: boolean): string | null {
+  const lines = output
+    .map((line) =>
+      line
+        .slice(0, 2 * MAX_CHARS)
+        .replace(/<\/?tool_use_error>/g, '')
+        .trim(),
+    )
+    .filter((line) => line !== '' && !FRAME.test(line));
+  if (!isCommand) return shorten(lines[0]);
+
+  const telling = lines.filter((line) => !NOISE.some((noise) => noise.test(line)));
+  for (const sign of SIGNS) {
+    const at = telling.findIndex((line) => sign.test(line));
+    const line = telling[at];
+    if (line === undefined) continue;
+    return shorten(CONTINUES.test(line) ? `${line} ${telling[at + 1] ?? ''}` : line);
+  }
+  return shorten(telling.at(-1));
+}
+
+function shorten(line: string | undefined): string | null {
+  if (line === undefined) return null;
+  const text = line
+    .replace(/^E {2,}/, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+  return cutText(text, MAX_CHARS).toWellFormed();
+}

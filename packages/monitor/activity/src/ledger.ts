@@ -1,0 +1,27 @@
+// The records from which `work.ts` sums up a turn or a session.
+import type { ChangedFile, GitStep, Moment } from './changed-files.js';
+import type { GitOutput, GitPlan } from './git-commands.js';
+import type { TestResult } from './rows.js';
+import type { TestOutput, TestPlan } from './test-runs.js';
+
+/** A command line that runs tests or Git, while its call is open or its exit status unknown. */
+export interface OpenCommand {
+  readonly call: number;
+  readonly tests: TestPlan | undefined;
+  readonly git: readonly GitPlan[];
+  readonly isDetached: boolean;
+  /** Set once its call has ended. */
+  ended?: Moment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
+}
+
+/** Each list has a limit, which the README states. */
+export interface Ledger {
+  commands: OpenCommand[];
+  files: ChangedFile[];
+  /** The last test run of each turn. */
+  testRuns: (TestResult & Moment)[];
+  /** The latest steps, oldest first, for edits that arrive after them. */
+  gitSteps: GitStep[];
+  /** Time of the last step that has left `gitSteps`. */
+  gitForgottenAt: number;
+}

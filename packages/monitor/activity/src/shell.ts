@@ -1,0 +1,205 @@
+// Reads a command line as a POSIX shell would, far enough to say which programs it runs, and whose
+// exit status it returns. Nothing is expanded.
+import { unwrap } from './shell-wrappers.js';
+
+/** A program with its arguments. */
+export interface ShellCommand {
+  /**
+   * Never empty. Quotes, redirections and wrappers such as `timeout 60` or `npx` are removed, and
+   * the program has no folder.
+   */
+  readonly words: readonly string[];
+  /** Whether it reads the output of the command before it. */
+  readonly isPiped: boolean;
+  /** Whether it runs only if the command before it has succeeded, or failed. */
+  readonly isConditional: boolean;
+  /** Whether the line can only succeed if this command has. A pipe, `;`, `||` or `&` hides that. */
+  readonly setsStatus: boolean;
+}
+
+const MAX_CHARS = 200_000;
+const MAX_COMMANDS = 200;
+const MAX_DEPTH = 8;
+
+const SHELLS = /^(?:ba|z|da|k|fi)?sh$|^(?:pwsh|powershell)$/;
+const SCRIPT_FLAG = /^-(?:[a-z]*c|Command)$/;
+/** After these, a command's status belongs to a condition or a loop. */
+const KEYWORDS = new Set(['if', 'then', 'elif', 'else', 'while', 'until', 'do', '!']);
+/** Commands that prepare or decorate the real ones, and are never why a line fails. */
+const INCIDENTAL = new Set([
+  'cd',
+  'pushd',
+  'popd',
+  'export',
+  'unset',
+  'set',
+  'echo',
+  'printf',
+  'true',
+  'source',
+  '.',
+  'clear',
+  'pwd',
+  'sleep',
+]);
+
+/** Whether a command only prepares or decorates the others of its line, as `cd` and `echo` do. */
+export function isIncidental({ words: [program = ''] }: ShellCommand): boolean {
+  return INCIDENTAL.has(program);
+}
+
+/** Returns the commands of a line in their order, including those inside `bash -c` and `( )`. */
+export function parseShell(line: string): ShellCommand[] {
+  const commands = new Parser(line.slice(0, MAX_CHARS), 0).readList();
+  // What we haven't read may decide the status.
+  const isWhole = line.length <= MAX_CHARS && commands.length < MAX_COMMANDS;
+  return isWhole ? commands : commands.slice(0, MAX_COMMANDS).map(hide);
+}
+
+const hide = (command: ShellCommand): ShellCommand => ({ ...command, setsStatus: false });
+
+const SPACE = /(?:[ \t\r]|\\\r?\n)*(?:#.*)?/y;
+const OPERATOR = /&&|\|\||\|&?|;;?|&(?!>)|\n/y;
+const REDIRECTION = /(?:\d?(?:<<<|<<-?|[<>]&|>>|>\||[<>](?!\())|&>>?)[ \t]*/y;
+const OPENING = /\(|\{(?=\s)/y;
+const CLOSING = /\)|\}(?![^\s;&|)])/y;
+/** A part of a word: plain, in single quotes, or escaped. */
+const PART = /([^\s;&|()<>'"\\`$]+|\$(?![('])|`[^`]*`?)|\$?'([^']*)'?|\\\r?\n|\\([^]?)/y;
+const QUOTED_PART = /([^"\\$]+|\$(?!\())|\\\n|\\(["\\$`])|(\\)/y;
+const SUBSTITUTION = /[$<>]\(/y;
+
+class Parser {
+  readonly #text: string;
+  #depth: number;
+  #at = 0;
+  #hasPipefail = false;
+  /** The words that end the here-documents of the current line. */
+  #delimiters: string[] = [];
+
+  constructor(text: string, depth: number) {
+    this.#text = text;
+    this.#depth = depth;
+  }
+
+  /** Reads up to the end of the text, or of the group that has just opened. */
+  readList(): ShellCommand[] {
+    let commands: ShellCommand[] = [];
+    /** The operator before the next command, and where the current pipeline has begun. */
+    let operator = ';';
+    let pipeline = 0;
+    while (this.#at < this.#text.length && commands.length < MAX_COMMANDS) {
+      this.#take(SPACE);
+      if (this.#take(CLOSING) !== null) break;
+      const next = this.#take(OPERATOR)?.[0];
+      if (next === '\n') this.#skipHereDocuments();
+      if (next === '&') commands = commands.map(hide);
+      // A line can break after an operator.
+      if (next !== undefined && (next !== '\n' || operator === '')) operator = next;
+      if (next !== undefined || this.#at >= this.#text.length) continue;
+
+      const isPiped = operator === '|' || operator === '|&';
+      if (!isPiped) pipeline = commands.length;
+      const hiddenFrom = this.#findHidden(operator, isPiped ? pipeline : 0);
+      commands = commands.map((command, index) => (index < hiddenFrom ? command : hide(command)));
+      commands.push(...join(this.#readCommand(), operator, isPiped));
+      operator = '';
+    }
+    return commands;
+  }
+
+  /** Returns the index from which an operator hides the status of earlier commands. */
+  #findHidden(operator: string, start: number): number {
+    const keepsStatus = operator === '&&' || (this.#hasPipefail && operator === '|');
+    return keepsStatus ? Infinity : start;
+  }
+
+  #readCommand(): ShellCommand[] {
+    const group = this.#take(OPENING) === null ? undefined : this.#readGroup();
+    const all = this.#readWords();
+    if (group !== undefined) return group;
+
+    const start = all.findIndex((word) => !KEYWORDS.has(word));
+    const words = unwrap(all.slice(Math.max(0, start)));
+    const [program] = words;
+    if (program === undefined) return [];
+    if (program === 'set' && words.includes('pipefail')) this.#hasPipefail = !words.includes('+o');
+
+    const flag = SHELLS.test(program) ? words.findIndex((word) => SCRIPT_FLAG.test(word)) : -1;
+    const commands =
+      flag < 0 || this.#depth >= MAX_DEPTH
+        ? [{ words, isPiped: false, isConditional: false, setsStatus: true }]
+        : new Parser(words[flag + 1] ?? '', this.#depth + 1).readList();
+    return start === 0
+      ? commands
+      : commands.map((each) => ({ ...hide(each), isConditional: true }));
+  }
+
+  #readGroup(): ShellCommand[] {
+    if (this.#depth >= MAX_DEPTH) this.#at = this.#text.length;
+    this.#depth += 1;
+    const commands = this.readList();
+    this.#depth -= 1;
+    return commands;
+  }
+
+  #readWords(): string[] {
+    const words: string[] = [];
+    for (;;) {
+      this.#take(SPACE);
+      const redirection = this.#take(REDIRECTION)?.[0];
+      const start = this.#at;
+      const word = this.#readWord();
+      if (redirection === undefined && this.#at === start) break;
+      if (redirection === undefined) words.push(word);
+      else if (/^\d?<<(?!<)/.test(redirection)) this.#delimiters.push(word);
+    }
+    // Such as a form feed. Without this, the same character would be read forever.
+    this.#take(/[^\S\n]/y);
+    return words;
+  }
+
+  #readWord(): string {
+    let word = '';
+    let isQuoted = false;
+    for (;;) {
+      const part = this.#take(isQuoted ? QUOTED_PART : PART);
+      if (part !== null) word += part[1] ?? part[2] ?? part[3] ?? '';
+      else if (this.#take(/"/y) !== null) isQuoted = !isQuoted;
+      else if (this.#take(SUBSTITUTION) === null) return word;
+      else {
+        // Its output is only an argument, so its commands don't count.
+        this.#readGroup();
+        word += '$()';
+      }
+    }
+  }
+
+  #skipHereDocuments(): void {
+    for (const delimiter of this.#delimiters) {
+      let line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+      while (line !== '' && line.trim() !== delimiter) line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+    }
+    this.#delimiters = [];
+  }
+
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const match = pattern.exec(this.#text);
+    if (match !== null) this.#at = pattern.lastIndex;
+    return match;
+  }
+}
+
+/** Returns the commands that follow an operator. After `||`, a success doesn't show that they ran. */
+function join(
+  commands: readonly ShellCommand[],
+  operator: string,
+  isPiped: boolean,
+): ShellCommand[] {
+  return commands.map((command) => ({
+    words: command.words,
+    isPiped: command.isPiped || isPiped,
+    isConditional: command.isConditional || operator === '&&' || operator === '||',
+    setsStatus: command.setsStatus && operator !== '||',
+  }));
+}

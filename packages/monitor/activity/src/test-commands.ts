@@ -1,0 +1,95 @@
+// Recognizes the commands that run tests.
+import { skipFlags, unwrap } from './shell-wrappers.js';
+
+/**
+ * `surely`: it's a test run, whatever it prints. `possibly`: it's one if its output has the summary
+ * of a test runner, as with `make check` or `./run-tests.sh`.
+ */
+export type RunsTests = 'surely' | 'possibly' | 'no';
+
+const anyOf = (names: string): RegExp => new RegExp(`^(?:${names.trim().split(/\s+/).join('|')})$`);
+
+/** Programs that do nothing but run tests. */
+const RUNNERS = anyOf(`jest vitest mocha ava tap tape uvu jasmine cucumber(?:-js)? pytest(?:-3)?
+  py\\.test unittest nose2 nosetests behave rspec phpunit pest paratest behat bats prove ctest
+  gotestsum ginkgo busted Invoke-Pester`);
+/** Programs that run tests with a subcommand. */
+const WITH_SUBCOMMAND = new RegExp(
+  `^(?:${[
+    '(?:go|dotnet|swift|mix|deno|bun|dart|flutter|zig|playwright|ng|react-scripts|rails|hatch|rye) test',
+    '(?:stack|cabal|lein|bazel|bazelisk|meson|forge|gleam|dune|django-admin|manage\\.py|artisan) test',
+    'cargo (?:\\+\\S+ )?(?:test|t|nextest run)',
+    'cypress run|karma start|crystal spec|zig build test|dune runtest|rebar3 (?:eunit|ct)',
+    '(?:node|tsx) (?:\\S+ ){0,8}--test|xcodebuild (?:\\S+ ){0,20}test',
+  ].join('|')}) `,
+);
+const INTERPRETERS = anyOf('python[\\d.]* py php ruby perl node tsx (?:ba|z)?sh');
+const PACKAGE_MANAGERS = anyOf('npm pnpm yarn bun composer');
+const MANAGER_FLAGS = anyOf('-[CFwd] --(?:filter|prefix|dir|cwd|workspace|working-dir)');
+/** Programs whose arguments are the names of tasks. */
+const TASK_RUNNERS = anyOf('g?make just task mise rake turbo nx lerna mvnw? gradlew? sbt ant poe');
+const TASK_FLAGS = anyOf('-[CfFpP] -pl --(?:filter|scope|tests|directory|file|projects?)');
+const CONTAINERS = anyOf('docker docker-compose podman kubectl');
+
+const TEST_TASK = /(?:^|[:_/.-])(?:tests?|specs?|e2e|unit)(?:$|[:_-])|[a-z]Test$|^test[A-Z]|^t$/;
+const OTHER_TASK =
+  /watch|lint|type|format|build|compile|setup|seed|clean|report|install|gen|serve|start|deploy|db|[:_-](?:ui|open|up|down|env)$|Classes$/i;
+const CHECK_TASK = /^(?:check|ci|verify|validate|coverage|install|package|build|all)(?:$|:)/;
+const TEST_FILE = /(?:^|[\\/_.-])(?:tests?|specs?)[\w.-]{0,100}\.(?:sh|py|rb|[cm]?[jt]s|php)$/;
+/** With these, a runner lists, compiles or explains its tests, or never ends. */
+const NO_RUN = anyOf(`-h --help --version --list(?:-?[tT]ests)? -list --collect-only --co --no-run
+  --dry-run --fixtures --markers --show-?[cC]onfig --show-only --clearCache --init --watch(?:All)?
+  -DskipTests(?:=true)? -Dmaven\\.test\\.skip(?:=true)?`);
+const NO_RUN_LINE =
+  /^(?:vitest (?:list|init|bench|watch)|go test (?:\S+ ){0,8}-c|ctest (?:\S+ ){0,8}-N|make -n|gradlew? (?:\S+ ){0,8}-x test) /;
+const MAX_WORDS = 40;
+
+/** Returns whether a command runs tests. Its words are those of a `ShellCommand`. */
+export function runsTests(all: readonly string[]): RunsTests {
+  const words = all.slice(0, MAX_WORDS);
+  const [program = '', ...rest] = words;
+  const line = `${words.join(' ')} `;
+  if (rest.some((word) => NO_RUN.test(word)) || NO_RUN_LINE.test(line)) return 'no';
+  if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'surely';
+  if (PACKAGE_MANAGERS.test(program)) return checkScript(program, rest);
+  if (TASK_RUNNERS.test(program)) return checkTasks(program, rest);
+  if (INTERPRETERS.test(program)) return runsTests(unwrap(skipFlags(rest)));
+  return isPossible(program, rest) ? 'possibly' : 'no';
+}
+
+function isPossible(program: string, rest: readonly string[]): boolean {
+  if (!CONTAINERS.test(program))
+    return TEST_FILE.test(program) || /^(?:tox|nox|test\w+)$/.test(program);
+  // A container can also fail to start, so its status alone says nothing.
+  const startsProgram = rest.includes('run') || rest.includes('exec');
+  return startsProgram && rest.some((word) => RUNNERS.test(word) || /\b(?:py)?test\b/.test(word));
+}
+
+function checkScript(manager: string, args: readonly string[]): RunsTests {
+  const [first = '', ...rest] = skipFlags(args, MANAGER_FLAGS);
+  if (first === 'workspace') return checkScript(manager, rest.slice(1));
+  if (first === 'exec') return runsTests(unwrap(skipFlags(rest)));
+  const isRun = first === 'run' || first === 'run-script';
+  const words = isRun ? skipFlags(rest, MANAGER_FLAGS) : [first, ...rest];
+  // `pnpm vitest` runs a program, and `npm run jest` a script that is named after one.
+  const asProgram = PACKAGE_MANAGERS.test(words[0] ?? '') ? 'no' : runsTests(words);
+  if (asProgram !== 'no') return asProgram;
+  // Without `run`, these are the manager's own subcommands.
+  return !isRun && /^(?:install|ci)$/.test(first) ? 'no' : checkTask(words[0] ?? '');
+}
+
+function checkTasks(program: string, args: readonly string[]): RunsTests {
+  const tasks = args.filter(
+    (word, index) => !/^-|=/.test(word) && !TASK_FLAGS.test(args[index - 1] ?? ''),
+  );
+  const found = tasks.map(checkTask);
+  if (program.startsWith('mvn') && tasks.includes('verify')) return 'surely';
+  if (!found.includes('surely')) return found.includes('possibly') ? 'possibly' : 'no';
+  // If `make lint test` fails, that may be the linter.
+  return tasks.some((task) => /lint|format|typecheck/.test(task)) ? 'possibly' : 'surely';
+}
+
+function checkTask(name: string): RunsTests {
+  if (TEST_TASK.test(name)) return OTHER_TASK.test(name) ? 'possibly' : 'surely';
+  return CHECK_TASK.test(name) ? 'possibly' : 'no';
+}

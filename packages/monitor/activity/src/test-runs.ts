@@ -1,0 +1,99 @@
+// Decides whether a test run has passed: by its exit status if the command line doesn't hide that,
+// and else by its output. When neither settles it, there is no result.
+import { NO_TESTS, type TestResult } from './rows.js';
+import { isIncidental, type ShellCommand } from './shell.js';
+import { runsTests } from './test-commands.js';
+import { findTestSummary, type TestSummary } from './test-summary.js';
+
+/** How a command line has ended. `unknown` if the agent doesn't say, or if it was cut short. */
+export type Exit = 'success' | 'failure' | 'unknown';
+
+/** What a command line says about its test run. */
+export interface TestPlan {
+  /** Number of commands that surely run tests. With 0, only a summary makes it a test run. */
+  readonly runners: number;
+  /** Whether the line's success means that the tests have passed, and its failure the opposite. */
+  readonly showsSuccess: boolean;
+  readonly showsFailure: boolean;
+  /** How much of the output gets through its pipes. */
+  readonly output: 'all' | 'end' | 'some';
+}
+
+/** What the output of a test run says. */
+export interface TestOutput {
+  readonly summary: TestSummary | undefined;
+  /** The runner wasn't found, or has found no tests. */
+  readonly hasNotRun: boolean;
+  /** Something around the runner has failed, such as another package or a check of coverage. */
+  readonly hasOtherFailure: boolean;
+}
+
+const NOT_RUN =
+  /Missing script: |no test specified|Command "[\w:-]+" not found|No rule to make target|No module named '?(?:pytest|nose2)\b|(?:command|\d: \S+:) not found|^(?:No tests? (?:files )?(?:were )?found|=* ?no tests ran)|^(?:\S+ ){0,3}cd: |^Tests are skipped/;
+const NO_TEST_FILES = /\[no test(?: files|s to run)\]$/;
+const OTHER_FAILURE =
+  /ELIFECYCLE|^npm (?:ERR!|error) |^error(?: Command failed|: (?:test failed|could not compile))|^g?make\S*: \*\*\*|BUILD FAIL|run failed: |(?:does not meet|not met).*threshold|threshold.* not met|Required test coverage .* not reached|KeyboardInterrupt|^Terminated$/;
+
+/** Returns the plan of a command line. Undefined if it runs no tests. */
+export function planTests(commands: readonly ShellCommand[]): TestPlan | undefined {
+  const candidates = commands.filter(({ words }) => runsTests(words) !== 'no');
+  const runners = candidates.filter(({ words }) => runsTests(words) === 'surely');
+  const tests = runners.length > 0 ? runners : candidates;
+  if (tests.length === 0) return undefined;
+
+  const filters = commands.filter(
+    ({ isPiped, words }) => isPiped && words[0] !== 'tee' && words[0] !== 'cat',
+  );
+  const whenFiltered = filters.every(({ words }) => words[0] === 'tail') ? 'end' : 'some';
+  const canFail = commands.filter(
+    (command) => command.setsStatus && !command.isPiped && !isIncidental(command),
+  );
+  return {
+    runners: runners.length,
+    showsSuccess: tests.every(({ setsStatus }) => setsStatus),
+    showsFailure: canFail.length > 0 && canFail.every((command) => tests.includes(command)),
+    output: filters.length === 0 ? 'all' : whenFiltered,
+  };
+}
+
+export function readTestOutput(output: readonly string[]): TestOutput {
+  const summary = findTestSummary(output);
+  const says = (pattern: RegExp): boolean => output.some((line) => pattern.test(line.trim()));
+  const isEmpty = summary?.passed === 0 && !summary.hasFailures;
+  return {
+    summary,
+    hasNotRun: isEmpty || (summary === undefined && (says(NOT_RUN) || says(NO_TEST_FILES))),
+    hasOtherFailure: says(OTHER_FAILURE),
+  };
+}
+
+/** Returns the result of a call. Undefined if it has turned out to be no test run. */
+export function judgeTests(plan: TestPlan, output: TestOutput, exit: Exit): TestResult | undefined {
+  const { summary, hasNotRun } = output;
+  if (plan.runners === 0 && summary === undefined) return undefined;
+  const tests = hasNotRun ? null : decide(plan, output, exit);
+  if (tests === null) return NO_TESTS;
+
+  // Counts that lack the failure, or a part of the run, would mislead.
+  const hasCounts =
+    summary !== undefined &&
+    (tests === 'passed' || (summary.failed ?? 0) > 0) &&
+    (plan.output === 'all' ||
+      summary.spread === 'line' ||
+      (summary.spread === 'lines' && plan.output === 'end'));
+  return hasCounts
+    ? { tests, testsPassed: summary.passed, testsFailed: summary.failed }
+    : { ...NO_TESTS, tests };
+}
+
+function decide(plan: TestPlan, output: TestOutput, exit: Exit): TestResult['tests'] {
+  const { summary, hasOtherFailure } = output;
+  const hasFailures = summary?.hasFailures === true;
+  // A script can swallow the runner's status, and a passing test can print another's failure.
+  if (exit === 'success' && plan.showsSuccess) return hasFailures ? null : 'passed';
+  if (hasFailures) return 'failed';
+  if (exit === 'failure' && plan.showsFailure && plan.runners > 0) return 'failed';
+
+  if (summary === undefined || summary.count < plan.runners || hasOtherFailure) return null;
+  return summary.spread !== 'line' && plan.output === 'some' ? null : 'passed';
+}

@@ -1,0 +1,119 @@
+// Reads the summaries that test runners print.
+
+/** The sum of the summaries in an output. */
+export interface TestSummary {
+  /** Null unless every summary has counts. */
+  readonly passed: number | null;
+  readonly failed: number | null;
+  readonly hasFailures: boolean;
+  /** Number of summaries. */
+  readonly count: number;
+  /** Where the result is: in one line, in the last few, or after each suite. A filter may drop some. */
+  readonly spread: 'line' | 'lines' | 'suites';
+}
+
+interface Format {
+  readonly line: RegExp;
+  /** Returns the tests that have passed and failed. Default: from words such as `3 passed`. */
+  readonly read?: (line: string) => readonly [passed: number, failed: number];
+  readonly spread?: TestSummary['spread'];
+}
+
+const PASSED =
+  /(?<!\d)(\d{1,9}) (?:passed|passing|pass)\b|(?:Passed:|succeeded:?|^[ℹ#] pass) +(\d{1,9})/g;
+const FAILED =
+  /(?<!\d)(\d{1,9}) (?:(?:tests? )?fail(?:ed|ing|ures?)?|errors?)\b(?!:)|(?:[Ff]ail(?:ed|ures)|[Ee]rrors)[:=] *(\d{1,9})|^[ℹ#] fail (\d{1,9})/g;
+const SKIPPED =
+  /(?<!\d)(\d{1,9}) (?:skip(?:s|ped)|pending|excluded)\b|(?:Skipped|Incomplete): (\d{1,9})|with (\d{1,9}) tests? skipped/g;
+const TOTAL = /(?:^|Tests: |Tests run: |OK \(|out of |Executed )(\d{1,9})/;
+
+function sum(line: string, pattern: RegExp): number {
+  return [...line.matchAll(pattern)].reduce(
+    (total, match) => total + Number(match[1] ?? match[2] ?? match[3]),
+    0,
+  );
+}
+
+const fromWords = (line: string) => [sum(line, PASSED), sum(line, FAILED)] as const;
+
+function fromTotal(line: string): readonly [passed: number, failed: number] {
+  const failed = sum(line, FAILED);
+  return [Math.max(0, Number(TOTAL.exec(line)?.[1] ?? 0) - failed - sum(line, SKIPPED)), failed];
+}
+
+const FORMATS: readonly Format[] = [
+  // Jest, Vitest and Pest; pytest; Deno; nextest; dotnet; sbt.
+  { line: /^Tests:? +\d+ (?:passed|failed|skipped|todo|total)/ },
+  {
+    line: /^(?:=+ )?(?:\d+ (?:passed|failed|skipped|deselected|x\w+|warnings?|errors?|rerun|subtests \w+),? )+in [\d.]+ ?s/,
+  },
+  { line: /^(?:ok|FAILED) \| \d+ passed/ },
+  { line: /^Summary \[.{1,20}\] [\d/]+ tests? run: / },
+  { line: /^(?:Passed|Failed)! +- Failed: |^Test summary: total: /, spread: 'suites' },
+  {
+    line: /^\[info\] Tests: succeeded \d+/,
+    read: (line) => fromWords(line.replace('failed ', 'failed:')),
+  },
+  // Cargo; Node; Mocha, Bun and Playwright.
+  { line: /^test result: (?:ok|FAILED)\. /, spread: 'suites' },
+  { line: /^[ℹ#] (?:pass|fail) +\d+$/, spread: 'lines' },
+  { line: /^\d+ (?:passing|failing|pass|fail|passed|failed)(?: \([\d.]+\w+\))?$/, spread: 'lines' },
+  // RSpec, Minitest, ExUnit and Jasmine; PHPUnit; Maven's total; Gradle; CTest.
+  {
+    line: /^\d+ (?:examples?|runs|tests?|specs?), (?:\d+ assertions, )?\d+ failures?/,
+    read: fromTotal,
+  },
+  { line: /^OK \(\d+ tests?, |^Tests: \d+, Assertions: /, read: fromTotal },
+  {
+    line: /^(?:\[\w+\] )?Tests run: \d+, Failures: \d+, Errors: \d+, Skipped: \d+$/,
+    read: fromTotal,
+    spread: 'suites',
+  },
+  { line: /^\d+ tests? completed, \d+ failed/, read: fromTotal },
+  { line: /^\d+% tests passed, /, read: (line) => fromTotal(line.slice(line.indexOf(','))) },
+];
+
+/** Results without counts: Go, prove, Dart and Swift. */
+const PASSES =
+  /^ok +\t\S+\t(?!.*no tests to run)|^Result: PASS$|All tests passed!$|^Test Suite 'All tests' passed/;
+/** Failures that the counts may lack, such as a file that doesn't compile, or a package. */
+const FAILS =
+  /^FAIL(?:\t|$)|^--- FAIL: |^Result: FAIL$|Some tests failed\.$|^Test Suite 'All tests' failed|^FAILED \(\w+=\d|^Test (?:Suites:|Files) +\d+ failed|^Errors +\d+ errors?$|^[ℹ#] cancelled [1-9]|^not ok \d+ (?!.*# TODO)/;
+const UNITTEST_TOTAL = /^Ran (\d{1,9}) tests? in [\d.]+s$/;
+
+/** Returns what the summaries in an output say. Undefined if it has none. */
+export function findTestSummary(output: readonly string[]): TestSummary | undefined {
+  const lines = output.map((line) => line.trim()).filter((line) => line !== '');
+  const found = lines.flatMap((line, index) => readLine(line, lines[index - 1] ?? ''));
+  const isFailing = lines.some((line) => FAILS.test(line));
+  if (found.length === 0 && !isFailing) return undefined;
+
+  const total = (name: 'passed' | 'failed'): number | null =>
+    found.length === 0 || found.some((each) => each[name] === null)
+      ? null
+      : found.reduce((count, each) => count + (each[name] ?? 0), 0);
+  return {
+    passed: total('passed'),
+    failed: total('failed'),
+    hasFailures: isFailing || found.some(({ failed }) => (failed ?? 0) > 0),
+    count: found.length,
+    spread: found.find(({ spread }) => spread !== 'line')?.spread ?? 'line',
+  };
+}
+
+type Line = Pick<TestSummary, 'passed' | 'failed' | 'spread'>;
+
+function readLine(line: string, before: string): Line[] {
+  const ran = UNITTEST_TOTAL.exec(before)?.[1];
+  if (ran !== undefined) {
+    const failed = sum(line.replace(/expected failures=\d+/, ''), FAILED);
+    const skipped = Number(/skipped=(\d{1,9})/.exec(line)?.[1] ?? 0);
+    return [{ passed: Math.max(0, Number(ran) - failed - skipped), failed, spread: 'line' }];
+  }
+  const format = FORMATS.find((each) => each.line.test(line));
+  if (format === undefined) {
+    return PASSES.test(line) ? [{ passed: null, failed: null, spread: 'suites' }] : [];
+  }
+  const [passed, failed] = (format.read ?? fromWords)(line);
+  return [{ passed, failed, spread: format.spread ?? 'line' }];
+}
