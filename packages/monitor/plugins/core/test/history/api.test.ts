@@ -64,7 +64,7 @@ describe('/api/sessions', () => {
       sessions: [
         {
           sessionId: 1,
-          name: 'shop',
+          name: 'Add a test',
           folder: '~/code/shop',
           state: 'working',
           turn: { prompt: 'Add a test' },
@@ -163,7 +163,7 @@ describe('/api/find', () => {
     const { body } = await get('find/counts?text=make');
     expect(body).toMatchObject({
       hits: 1,
-      sessions: { 1: { name: 'shop' } },
+      sessions: { 1: { name: 'Add a test' } },
       by: {
         sessionId: { 1: 1 },
         tool: { Bash: 1 },
@@ -192,7 +192,7 @@ describe('/api/find', () => {
           call: { outcome: 'running' },
         },
       ],
-      sessions: [{ sessionId: 1, name: 'shop' }],
+      sessions: [{ sessionId: 1, name: 'Add a test' }],
     });
   });
 
@@ -355,7 +355,7 @@ describe('names, pins and what was seen', () => {
     expect(JSON.stringify(await get('sessions/1', {}))).not.toContain('Shop');
     await put('sessions/1/marks', { name: null, pinned: false });
     expect((await get('sessions/1')).body).toMatchObject({
-      session: { name: 'shop', pinned: false },
+      session: { name: 'Add a test', pinned: false },
     });
   });
 
