@@ -1698,6 +1698,9 @@ importers:
       '@aepkit/control':
         specifier: workspace:*
         version: link:../../../control
+      '@aepkit/otlp':
+        specifier: workspace:*
+        version: link:../../otlp
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../../../tools/testkit

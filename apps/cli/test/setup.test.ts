@@ -125,6 +125,7 @@ it(
       sessions: 0,
       turns: 0,
       calls: 0,
+      damagedFiles: [],
       unknownLines: 0,
       events: 0,
       eventsWithText: 0,

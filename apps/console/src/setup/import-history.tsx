@@ -1,6 +1,11 @@
 // The step of set-up that imports past sessions from the transcripts of agents.
 import type { ImportProgress, Transcripts } from '@aepkit/api';
-import { describeLeftOut, describeProgress, describeResult } from '@aepkit/api/import-text';
+import {
+  describeLeftOut,
+  describeProgress,
+  describeResult,
+  stageFraction,
+} from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { useEffect, useState } from 'preact/hooks';
 
@@ -88,7 +93,7 @@ export function ImportHistory({ mayStart }: { mayStart: boolean }) {
       )}
       {isRunning && (
         <p class="wrap apart">
-          <progress max={job.bytes} value={job.bytesDone} aria-label="Import" />
+          <progress value={stageFraction(job)} aria-label="Import" />
           <span class="grow">{describeProgress(job)}</span>
           <button class="text-btn" onClick={() => run(stop)}>
             Stop

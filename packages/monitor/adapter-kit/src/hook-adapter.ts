@@ -92,11 +92,11 @@ export interface ReadOptions {
   /** Events of this call, in place of those that the adapter maps its hook to. */
   readonly events?: readonly HookEvent[] | undefined;
   /**
-   * Whether the Events of this call are stored already, and the record only has to bring its
-   * session to the state after them. That is several times faster. Do not store its Events for
-   * which `isTurnDetail` is true: they lack their payload. Default false.
+   * Selects the types of Events that you won't store. Those for which `isTurnDetail` is true then
+   * lack their payload, which is faster. They still advance their session, and their secrets are
+   * still removed from later text. Default: none.
    */
-  readonly isStored?: boolean | undefined;
+  readonly omits?: ((type: string) => boolean) | undefined;
 }
 
 /** How the Events of a call are made. */

@@ -206,10 +206,10 @@ export function recordEvent(
 }
 
 /**
- * Like {@link recordEvent}, for `ReadOptions.isStored`. Of the details of a turn, it keeps only
- * what a session remembers. So their content need not be redacted.
+ * Like {@link recordEvent}, for `ReadOptions.omits`. Of the details of a turn, it keeps only what a
+ * session remembers.
  */
-export function recordStoredEvent(
+export function recordOmittedEvent(
   event: HookEvent,
   context: CallContext,
   options: LowerOptions,
@@ -220,8 +220,7 @@ export function recordStoredEvent(
   const needsPayload = tool === undefined ? type.startsWith('tool.') : !hasId;
   if (needsPayload || !isTurnDetail(type)) return recordEvent(event, context, options);
 
-  // The lines that follow may repeat a secret from this one.
-  options.redactor.learn?.(type === 'tool.requested' ? tool?.input : event.data);
+  learnSecrets(type, buildData(event, type, context), tool, options);
   const data = defined({
     tool: tool && defined({ name: tool.name, call_id: tool.call }),
     subagent: ownString(event.data, 'subagent') ?? context.subagent,
@@ -234,6 +233,26 @@ export function recordStoredEvent(
     tool: tool && defined({ name: tool.name, call: tool.call }),
     outsideRun,
   });
+}
+
+/**
+ * Finds every secret that {@link lowerCall} would, since later text may repeat one. `learn` alone
+ * isn't enough: it only skims, and misses a password in a table, for example.
+ */
+function learnSecrets(
+  type: string,
+  data: JsonObject,
+  tool: ToolCall | undefined,
+  { ceilings: { ceiling, ceilings }, redactor }: LowerOptions,
+): void {
+  if (vendorName(type) === 'run.usage') return;
+  const isRedacted = ceilingOf({ ceiling, ceilings }, type) === 'redacted';
+  const kept = isRedacted && tool !== undefined ? withoutFiles(type, data, tool) : data;
+  if (!isRedacted || kept !== data) redactor.learn?.(data);
+
+  // `args_redacted` is a part of `args`, and the others are ids.
+  const { tool: _tool, message_id: _id, args_redacted: _args, ...content } = kept;
+  if ([ceiling, ...Object.values(ceilings)].includes('redacted')) redactor.value(content);
 }
 
 function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {

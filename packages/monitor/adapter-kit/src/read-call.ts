@@ -20,7 +20,7 @@ import {
   type HookEvent,
   type LowerOptions,
   recordEvent,
-  recordStoredEvent,
+  recordOmittedEvent,
 } from './hook-event.js';
 import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
 import { isIdempotencyKey } from './idempotency-key.js';
@@ -67,8 +67,10 @@ export function readCall(
     { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
     secrets.of(call.session, options.stranger),
   );
-  const record = options.isStored === true ? recordStoredEvent : recordEvent;
-  const recorded = kept.map((event) => record(event, context, limited));
+  const recorded = kept.map((event) => {
+    const isOmitted = options.omits?.(event.type ?? context.defaultType) === true;
+    return (isOmitted ? recordOmittedEvent : recordEvent)(event, context, limited);
+  });
   const waiting = { original: kept, cwd: call.text('cwd') };
 
   return defined({

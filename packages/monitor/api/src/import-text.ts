@@ -9,6 +9,7 @@ import type { ImportProgress, LeftOutReason } from './routes/transcripts.js';
 const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: string]>> = {
   link: ['link', 'aepkit does not follow links'],
   unreadable: ['file', 'not readable. The log of the collector says why'],
+  damaged: ['line', 'damaged'],
   cut: ['last line', 'the file ends in the middle of it'],
   'long-line': ['line', 'more than 8 MB, even with its long strings cut'],
   empty: ['file', 'no prompt and no answer'],
@@ -25,13 +26,22 @@ export function formatBytes(bytes: number): string {
   return `${value < 10 ? value.toFixed(1) : Math.round(value)} ${unit}`;
 }
 
-/** Returns the state of a running import, such as `12 sessions, 4.2 MB/s, about 3 min left`. */
+/** Returns how much of its current stage an import has done, from 0 to 1. */
+export function stageFraction(progress: ImportProgress): number {
+  const { stage, bytes, bytesDone, outlineBytesDone } = progress;
+  return bytes === 0 ? 0 : (stage === 'outlines' ? outlineBytesDone : bytesDone) / bytes;
+}
+
+/** Returns the state of a running import, such as `Step 2 of 2: calls, about 3 min left`. */
 export function describeProgress(progress: ImportProgress): string {
-  const { sessions, bytesPerSecond, remainingMs } = progress;
-  const parts = [formatCount(sessions, 'session')];
-  if (bytesPerSecond !== null) parts.push(`${formatBytes(bytesPerSecond)}/s`);
-  if (remainingMs !== null) parts.push(`about ${formatDuration(Math.max(remainingMs, 1000))} left`);
-  return parts.join(', ');
+  const { stage, remainingMs, outlineRemainingMs } = progress;
+  const sessions = formatCount(progress.sessions, 'session');
+  const format = (ms: number): string => formatDuration(Math.max(ms, 1000));
+  const left = remainingMs === null ? '' : `, about ${format(remainingMs)} left`;
+  if (stage === 'calls') return `Step 2 of 2: calls${left}`;
+  if (stage !== 'outlines') return `${sessions}${left}`;
+  if (remainingMs === null || outlineRemainingMs === null) return `Step 1 of 2: ${sessions}`;
+  return `Step 1 of 2: ${sessions}, about ${format(outlineRemainingMs)} left (${format(remainingMs)} in all)`;
 }
 
 /** Returns what an import has stored, in one or two sentences. */
@@ -53,12 +63,15 @@ export function describeResult(progress: ImportProgress): string {
 
 /** Returns a line for each reason why an import has left something out. They contain paths. */
 export function describeLeftOut(progress: ImportProgress): string[] {
-  const { leftOut, unknownLines, unknownVersions } = progress;
+  const { leftOut, damagedFiles, unknownLines, unknownVersions } = progress;
   const lines = leftOut.map(({ reason, count, example }) => {
     const [noun, why] = LEFT_OUT[reason];
     const place = example === null ? '' : ` ${count === 1 ? 'See' : 'For example:'} ${example}`;
     return `Left out ${formatCount(count, noun)}: ${why}.${place}`;
   });
+  const named = leftOut.map(({ example }) => example);
+  const others = damagedFiles.filter((path) => path !== null && !named.includes(path));
+  lines.push(...others.map((path) => `Also damaged: ${path}`));
   if (unknownLines === 0) return lines;
   const unknown = `${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood`;
   return [

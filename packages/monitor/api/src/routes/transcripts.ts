@@ -42,10 +42,19 @@ export const TRANSCRIPTS = Type.Object({
  */
 export type Transcripts = Data<typeof TRANSCRIPTS>;
 
-const LEFT_OUT_REASON = Type.Enum(['link', 'unreadable', 'cut', 'long-line', 'empty', 'copies']);
+const LEFT_OUT_REASON = Type.Enum([
+  'link',
+  'unreadable',
+  'damaged',
+  'cut',
+  'long-line',
+  'empty',
+  'copies',
+]);
 /**
  * Why an import has left something out.
  * - `link`, `unreadable`: a file or folder that is a link, or cannot be read.
+ * - `damaged`: a line is not JSON.
  * - `cut`: a file ends in the middle of its last line.
  * - `long-line`: a line has more than 8 MB, even with its long strings cut.
  * - `empty`: a file has no prompt and no answer.
@@ -55,6 +64,7 @@ export type LeftOutReason = Data<typeof LEFT_OUT_REASON>;
 
 const IMPORT_PROGRESS = Type.Object({
   state: Type.Enum(['running', 'done', 'stopped', 'failed']),
+  stage: nullable(Type.Enum(['outlines', 'calls'])),
   startedAt: NUMBER,
   endedAt: NUMBER_OR_NULL,
   files: NUMBER,
@@ -63,6 +73,8 @@ const IMPORT_PROGRESS = Type.Object({
   bytesDone: NUMBER,
   bytesPerSecond: NUMBER_OR_NULL,
   remainingMs: NUMBER_OR_NULL,
+  outlineBytesDone: NUMBER,
+  outlineRemainingMs: NUMBER_OR_NULL,
   error: CONTENT,
   sessions: NUMBER,
   turns: NUMBER,
@@ -73,18 +85,25 @@ const IMPORT_PROGRESS = Type.Object({
   events: NUMBER,
   eventsWithText: NUMBER,
   leftOut: Type.Array(Type.Object({ reason: LEFT_OUT_REASON, count: NUMBER, example: CONTENT })),
+  damagedFiles: Type.Array(CONTENT),
   unknownLines: NUMBER,
   unknownVersions: Type.Array(Type.String()),
 });
 /**
  * State of an import. If it has `failed`, the Events until then are stored, and the collector tries
  * again until the import is stopped.
- * - `filesDone`, `bytesDone`: they include files that an earlier import has read.
- * - `bytesPerSecond`, `remainingMs`: average rate, and the time left at that rate. Null at first.
+ * - `stage`: `outlines` until every session is listed with its prompts, answers and tokens, then
+ *   `calls`. Null if the import reads each file whole, as it does for the latest day.
+ * - `filesDone`, `bytesDone`: what is stored completely, by this import or an earlier one.
+ *   `outlineBytesDone` also counts the files whose outline is stored.
+ * - `bytesPerSecond`: average rate of reading. Null at first, as are the estimates.
+ * - `remainingMs`, `outlineRemainingMs`: estimated time until the end of the import, and of its
+ *   first stage.
  * - `sessions`, `turns`, `calls`, `answers`, the tokens and `events`: only those that were not in
  *   the history yet.
  * - `eventsWithText`: Events of earlier imports that have got the text of a higher capture level.
  * - `leftOut`: by reason, how much was left out, and the path of the first case.
+ * - `damagedFiles`: the first 100 files that could not be read completely.
  * - `unknownLines`: lines that aepkit does not understand. `unknownVersions` has name and version
  *   of the agents that wrote them.
  */

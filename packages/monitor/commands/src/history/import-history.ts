@@ -8,6 +8,7 @@ import {
   describeProgress,
   describeResult,
   formatBytes,
+  stageFraction,
 } from '@aepkit/api/import-text';
 import { CliError, escapeText, findEndpoint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
@@ -29,6 +30,7 @@ interface PastFlags {
 
 /** Time between two requests for the progress, in milliseconds. */
 const POLL_MS = 200;
+const OUTLINED = 'Sessions, costs, prompts and answers are ready to use. Now reading the calls.';
 const STOPPED = 'Stopped before the end. Run it again to continue.';
 
 /** Content that an import stores, by the setting `capture`. */
@@ -109,6 +111,10 @@ async function followImport(
     if (latest.import === null) {
       throw new CliError('the collector was restarted. To see the rest, run the command again');
     }
+    if (progress.stage === 'outlines' && latest.import.stage === 'calls') {
+      context.showProgress('');
+      context.say(OUTLINED);
+    }
     progress = latest.import;
   }
   context.showProgress('');
@@ -144,9 +150,8 @@ function foundLines({ agents, capture, keepsUp }: Transcripts): string[] {
 }
 
 function progressLine(progress: ImportProgress): string {
-  const { bytes, bytesDone } = progress;
-  const percent = bytes === 0 ? 0 : Math.floor((100 * bytesDone) / bytes);
-  return `${'█'.repeat(percent / 5).padEnd(20, '░')} ${percent} %  ${describeProgress(progress)}`;
+  const percent = Math.floor(100 * stageFraction(progress));
+  return `${'█'.repeat(percent / 10).padEnd(10, '░')} ${percent}%  ${describeProgress(progress)}`;
 }
 
 /** Returns the result for people. */

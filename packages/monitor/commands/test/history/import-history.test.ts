@@ -15,6 +15,7 @@ import { aepIn, createContext, startCollector } from '../support.js';
 
 const STOPPED = {
   state: 'stopped',
+  stage: null,
   startedAt: 0,
   endedAt: 1,
   files: 3,
@@ -23,6 +24,9 @@ const STOPPED = {
   bytesDone: 3,
   bytesPerSecond: null,
   remainingMs: null,
+  outlineBytesDone: 6,
+  outlineRemainingMs: null,
+  damagedFiles: [],
   leftOut: [{ reason: 'unreadable', count: 1, example: '/past/\u001b.jsonl' }],
   eventsWithText: 0,
   error: null,
@@ -78,8 +82,9 @@ it('import --from says what it will store, imports past sessions once, adds text
     0,
     [
       'Imported 4 sessions with 7 turns, 6 calls and 114,240 tokens.',
+      expect.stringMatching(/^Left out 1 line: damaged\. See .*0a\.jsonl$/),
       expect.stringMatching(/^Left out 4 answers: copied from another session/),
-      '2 lines were not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.',
+      '1 line was not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.',
     ],
   ]);
   expect(JSON.parse((await runImport('--json')).stdout)).toMatchObject({
@@ -103,7 +108,8 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
   await using home = await tempDir();
   const states = [
     { state: 'running', bytes: 0, bytesDone: 0, sessions: 0, turns: 0 },
-    { state: 'running', sessions: 2, bytesPerSecond: 4_200_000, remainingMs: 90_000 },
+    { state: 'running', stage: 'outlines', remainingMs: 90_000, outlineRemainingMs: 8000 },
+    { state: 'running', stage: 'calls', remainingMs: 80_000 },
     { state: 'done', leftOut: [] },
   ];
   const answers = [
@@ -120,8 +126,10 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
   expect(host.written.stderr.split('\r\u001b[K').slice(1)).toEqual([
-    '░░░░░░░░░░░░░░░░░░░░ 0 %  0 sessions',
-    '██████░░░░░░░░░░░░░░ 33 %  2 sessions, 4.2 MB/s, about 1 min 30 s left',
+    '░░░░░░░░░░ 0%  0 sessions',
+    '██████░░░░ 66%  Step 1 of 2: 1 session, about 8 s left (1 min 30 s in all)',
+    expect.stringContaining('ready to use'),
+    '███░░░░░░░ 33%  Step 2 of 2: calls, about 1 min 20 s left',
     '',
   ]);
   expect(host.written.stdout).toBe('Imported 1 session with 1 turn, 0 calls and 2 tokens.\n');

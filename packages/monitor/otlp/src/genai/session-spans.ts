@@ -3,7 +3,9 @@ import {
   type Call,
   type Change,
   emptyActivity,
+  findForgottenRun,
   isNext,
+  recallTurn,
   type Request,
   type SessionActivity,
   type Turn,
@@ -29,6 +31,8 @@ const ERRORS = new Set(['failed', 'limited', 'crashed']);
 /** An activity changes only its latest rows, so older ones can be forgotten. */
 const MAX_ROWS = 300;
 const MAX_SUBAGENTS = 100;
+/** An import adds calls to any turn of a session, after the last one has ended. */
+const MAX_TURNS = 10_000;
 
 /** The place of a span in its trace. */
 type Place = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
@@ -39,6 +43,8 @@ interface RowSpan {
   /** The prompt or the arguments, until the span has ended. */
   input: string | undefined;
   state: 'open' | 'ended' | 'failed';
+  /** For a call that arrived after its turn had ended: when that was. */
+  readonly turnEndedAt?: number | undefined;
 }
 
 interface Subagent {
@@ -65,6 +71,8 @@ interface Step {
 export class SessionSpans {
   readonly #activity: SessionActivity;
   readonly #rows = new BoundedMap<RowSpan>(MAX_ROWS);
+  /** By their run. They have no texts. */
+  readonly #endedTurns = new BoundedMap<Turn>(MAX_TURNS);
   readonly #subagents = new BoundedMap<Subagent>(MAX_SUBAGENTS);
   /** The root span of the latest turn that was looked up. Its ids take time to compute. */
   #root: { readonly name: string; readonly link: SpanLink } | undefined;
@@ -92,6 +100,8 @@ export class SessionSpans {
    * @throws RangeError unless {@link isNext} is true
    */
   add(event: AepEvent): Span[] {
+    const forgotten = this.#endedTurns.get(findForgottenRun(this.#activity, event) ?? '');
+    if (forgotten !== undefined) recallTurn(this.#activity, forgotten);
     const changes = addEvent(this.#activity, event);
     const step: Step = { event, time: timeMs(event.time), spans: [] };
     if (event.type === 'delegation.subagent.started') this.#startSubagent(step);
@@ -129,6 +139,12 @@ export class SessionSpans {
 
   #changeTurn(step: Step, turn: Turn): void {
     const { data, traceparent } = step.event;
+    const before = this.#endedTurns.get(turn.run ?? '');
+    if (turn.run !== null && turn.outcome !== 'working') {
+      this.#endedTurns.set(turn.run, { ...turn, prompt: null, answer: null, error: null });
+    }
+    // Only its totals have changed, and its span is out.
+    if (before?.number === turn.number && before.outcome === turn.outcome) return;
     const span = this.#findRow(`turn ${turn.number}`, () => ({
       place: { ...this.#findRoot(turn.run ?? turn.number), links: toLinks(traceparent) },
       input: readText(data, 'prompt'),
@@ -152,14 +168,26 @@ export class SessionSpans {
       return {
         place: isBelowSubagent ? { ...place, parentSpanId: subagent.spanId } : place,
         input: readText(data, 'args', 'args_redacted'),
+        turnEndedAt: this.#findTurnEnd(call),
       };
     });
     // A call that an import adds after its turn is `unfinished` until its end follows.
     if (call.outcome === 'running' || call.startEvent === step.event.id) return;
 
+    // Had the Events come in order, the end of the turn would have ended this span.
+    if (span.state === 'open' && step.time > (span.turnEndedAt ?? Infinity)) {
+      const cut = { ...call, outcome: 'unfinished', endedAt: null, error: null } as const;
+      const texts = { input: span.input, output: undefined };
+      this.#endRow(step, span, describeCall(cut, span.turnEndedAt ?? step.time, texts));
+    }
     const isItsEnd = call.endEvent === step.event.id;
     const output = isItsEnd ? readText(data, 'result', 'result_redacted') : undefined;
     this.#endRow(step, span, describeCall(call, step.time, { input: span.input, output }));
+  }
+
+  #findTurnEnd({ turn, startedAt }: Call): number | undefined {
+    const endedAt = this.#activity.recentTurns.find(({ number }) => number === turn)?.endedAt ?? -1;
+    return startedAt <= endedAt ? endedAt : undefined;
   }
 
   #changeWait(step: Step, request: Request): void {

@@ -16,6 +16,7 @@ import { findRoutes } from './find-routes.js';
 import { importRoutes } from './import-routes.js';
 import { addLimitedRoutes, type People } from './limited-history.js';
 import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
+import { reportingOpened } from './outlines.js';
 import { PRICE_SETTINGS } from './own-prices.js';
 import { createPrices, type Prices } from './prices.js';
 import { requestRoutes } from './request-routes.js';
@@ -39,12 +40,17 @@ export const DECISIONS = defineService<Decide>('@aepkit/plugin-core/decisions');
 /** Estimates the cost of tokens, with the setting `prices`. */
 export const PRICES = defineService<Prices>('@aepkit/plugin-core/prices');
 
+/** Adds a listener for the name of each session with `callsPending` that someone opens. */
+export const OPENED_OUTLINES = defineService<(listener: (session: string) => void) => void>(
+  '@aepkit/plugin-core/opened-outlines',
+);
+
 /** Adds the routes that read and change the history. Each file beside this one serves a subject. */
 export const historyApiPlugin = definePlugin({
   name: 'history-api',
   settings: PRICE_SETTINGS,
   needs: { api: API, history: HISTORY },
-  provides: [DECISIONS, PRICES],
+  provides: [DECISIONS, PRICES, OPENED_OUTLINES],
   doctor: (_values, context) => checkClock(context),
   setup(host, values, { api, history }) {
     const { hub } = host;
@@ -53,12 +59,15 @@ export const historyApiPlugin = definePlugin({
     const prices = createPrices(values.prices);
     host.provide(PRICES, prices);
 
+    const listeners: ((session: string) => void)[] = [];
+    host.provide(OPENED_OUTLINES, (listener) => void listeners.push(listener));
+
     // Only a database that several collectors share has `sync`. Requests do not wait there: another
     // collector may derive the rows, at its own pace.
     const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
     const readPeople = (): People => host.access.people();
     addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
-      readingRoutes(add, limited, prices);
+      readingRoutes(reportingOpened(add, limited, listeners), limited, prices);
       requestRoutes(add, limited, hub);
     });
     addLimitedRoutes(api, { history, readPeople }, (add, limited) => {

@@ -3,7 +3,7 @@ import { AGENTS } from '@aepkit/agents';
 import { type CommandSettings, parseCeilings } from '@aepkit/hook-client/protocol';
 import type { Installation } from '@aepkit/installation';
 import { definePlugin, defineService, optional, toBatchLimits } from '@aepkit/plugin';
-import { API } from '@aepkit/plugin-core';
+import { API, OPENED_OUTLINES } from '@aepkit/plugin-core';
 import { REDACTION } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
@@ -47,6 +47,7 @@ export const hooksPlugin = definePlugin({
     data: DATA_FOLDER,
     redaction: REDACTION,
     program: optional(PROGRAM),
+    onOpened: optional(OPENED_OUTLINES),
   },
   provides: [TRACE_STEPS, LIVE_SESSIONS, SESSIONS, HOOK_SOCKET],
   check(values) {
@@ -59,7 +60,7 @@ export const hooksPlugin = definePlugin({
     yield* checkAgents(values.data, context);
     yield* checkCalls(values.data);
   },
-  async setup(host, values, { api, history, data, redaction, program }) {
+  async setup(host, values, { api, history, data, redaction, program, onOpened }) {
     host.mapErrors(mapHookError);
     // Collectors that share a database take no hook calls, so they have no live sessions.
     if (values.store !== undefined) {
@@ -71,6 +72,7 @@ export const hooksPlugin = definePlugin({
         hookIngest: { add: () => Promise.resolve([]) },
         markArmed: () => undefined,
       });
+      onOpened?.((session) => void server.imports.prioritize(session));
       agentsRoute(api);
       previewRoute(api, []);
       host.provide(TRACE_STEPS, undefined);

@@ -8,11 +8,14 @@ import type { FileEnd } from './read-file.js';
 
 /** Maximum number of agent versions that the progress names for unknown lines. */
 const MAX_VERSIONS = 20;
+const MAX_DAMAGED_FILES = 100;
+const DAMAGE: readonly LeftOutReason[] = ['unreadable', 'damaged', 'cut', 'long-line'];
 
 /** Returns the progress of an import that starts now. */
 export function createProgress(): ImportProgress {
   return {
     state: 'running',
+    stage: null,
     startedAt: Date.now(),
     endedAt: null,
     files: 0,
@@ -21,6 +24,8 @@ export function createProgress(): ImportProgress {
     bytesDone: 0,
     bytesPerSecond: null,
     remainingMs: null,
+    outlineBytesDone: 0,
+    outlineRemainingMs: null,
     error: null,
     sessions: 0,
     turns: 0,
@@ -31,6 +36,7 @@ export function createProgress(): ImportProgress {
     events: 0,
     eventsWithText: 0,
     leftOut: [],
+    damagedFiles: [],
     unknownLines: 0,
     unknownVersions: [],
   };
@@ -60,6 +66,9 @@ export function countLeftOut(
   const known = totals.leftOut.find((each) => each.reason === reason);
   if (known === undefined) totals.leftOut = [...totals.leftOut, { reason, count, example: path }];
   else known.count += count;
+
+  if (!DAMAGE.includes(reason) || totals.damagedFiles.includes(path)) return;
+  totals.damagedFiles = [...totals.damagedFiles, path].slice(0, MAX_DAMAGED_FILES);
 }
 
 /** Counts what a file had besides its Events. */
@@ -80,25 +89,47 @@ export function countFileEnd(
 /** Before this time, in milliseconds, the start of the thread would dominate the rate. */
 const FIRST_RATE_MS = 1000;
 
-/** Measures the rate of an import, from the moment at which it knows which files it can skip. */
-export class RateMeter {
+/** The time that a byte takes in each kind of reading, relative to reading it whole. Measured. */
+const COSTS = { whole: 1, outline: 0.4, calls: 0.85 } as const;
+
+/** A kind of reading. */
+export type Pass = keyof typeof COSTS;
+
+/** Counts what an import has read, and estimates the time that is left. */
+export class ProgressMeter {
   readonly #progress: ImportProgress;
   readonly #startedAt = performance.now();
-  readonly #skippedBytes: number;
+  #bytesRead = 0;
+  /** These are bytes, weighted by {@link COSTS}. */
+  #workDone = 0;
+  #workLeft = 0;
+  #outlineWorkLeft = 0;
 
   constructor(progress: ImportProgress) {
     this.#progress = progress;
-    this.#skippedBytes = progress.bytesDone;
   }
 
-  /** Sets the bytes that are done, the rate and the time that is left. */
-  update(bytesDone: number): void {
+  /** Adds bytes that have to be read. `isFirst`: the first stage includes them. */
+  plan(pass: Pass, bytes: number, isFirst: boolean): void {
+    this.#workLeft += COSTS[pass] * bytes;
+    if (pass !== 'outline') this.#progress.bytesDone -= bytes;
+    if (!isFirst) return;
+    this.#outlineWorkLeft += COSTS[pass] * bytes;
+    this.#progress.outlineBytesDone -= bytes;
+  }
+
+  /** Counts planned bytes as read. A negative number takes them back. */
+  advance(pass: Pass, bytes: number, isFirst: boolean): void {
     const progress = this.#progress;
+    this.plan(pass, -bytes, isFirst);
+    this.#bytesRead += bytes;
+    this.#workDone += COSTS[pass] * bytes;
+
     const ms = performance.now() - this.#startedAt;
-    const bytesPerMs = (bytesDone - this.#skippedBytes) / ms;
-    progress.bytesDone = bytesDone;
-    if (ms < FIRST_RATE_MS || bytesPerMs <= 0) return;
-    progress.bytesPerSecond = Math.round(1000 * bytesPerMs);
-    progress.remainingMs = Math.round((progress.bytes - bytesDone) / bytesPerMs);
+    if (ms < FIRST_RATE_MS || this.#workDone < 1) return;
+    const toMs = (work: number): number => Math.max(0, Math.round((work * ms) / this.#workDone));
+    progress.bytesPerSecond = Math.round((1000 * this.#bytesRead) / ms);
+    progress.remainingMs = toMs(this.#workLeft);
+    progress.outlineRemainingMs = progress.stage === null ? null : toMs(this.#outlineWorkLeft);
   }
 }

@@ -16,6 +16,7 @@ import {
 import { loadAgent } from '@aepkit/agents';
 import { readSessionName } from '@aepkit/agents/observe';
 import {
+  findSubagentTranscripts,
   readCwd,
   type Transcript,
   TRANSCRIPT_FORMATS,
@@ -25,7 +26,7 @@ import { completeSteps } from '@aepkit/agents/unreported-usage';
 import type { LeftOutReason } from '@aepkit/api';
 import { isInFolder } from '@aepkit/config/folders';
 import { EnvelopeError } from '@aepkit/envelope';
-import type { Redactor } from '@aepkit/redaction';
+import { type Redactor, SessionSecrets } from '@aepkit/redaction';
 import { ownString, tryParseJson } from '@aepkit/utils';
 
 import {
@@ -34,6 +35,7 @@ import {
   createCheckpoint,
   matchesCheckpoint,
 } from './checkpoint.js';
+import { isOutlineType, isTokens, toOutlineLevels } from './outline.js';
 
 /**
  * A batch ends at this number of steps, or of characters in its lines. Batches are small, because
@@ -44,6 +46,9 @@ const MAX_BATCH_STEPS = 100;
 const MAX_BATCH_CHARS = 250_000;
 /** It also ends after this much of the file, so that the progress moves. */
 const MAX_BATCH_BYTES = 4 * 1024 ** 2;
+
+/** Levels of subagents below a session whose transcripts are searched for secrets. */
+const MAX_SUBAGENT_DEPTH = 4;
 
 /** A transcript to read. */
 export interface FileRequest {
@@ -58,6 +63,10 @@ export interface FileRequest {
    * calls, messages and tokens, which are nearly all of the work. Default: none.
    */
   readonly stored?: Checkpoint | undefined;
+  /** Whether only the outline is wanted. Default false. */
+  readonly isOutline?: boolean | undefined;
+  /** Number of lines whose outline is stored, so that their tokens can be skipped. Default 0. */
+  readonly outlinedLines?: number | undefined;
 }
 
 /** The Events of some lines. */
@@ -86,18 +95,16 @@ export async function* readBatches(
   request: FileRequest,
   redactor: Redactor,
 ): AsyncGenerator<Batch, void> {
-  const { file, levels, stored } = request;
-  const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
-  if (format === undefined) throw new RangeError(`${file.agent} has no transcripts`);
+  const { file, levels, stored, isOutline = false, outlinedLines = 0 } = request;
   const hasStoredLines = stored !== undefined && (await matchesCheckpoint(file, levels, stored));
-  // An adapter remembers the open turn and calls, and links Events to them. Each file gets a new
-  // adapter, so that other files cannot affect the links. In a transcript, a call belongs to the
-  // turn that it names, even if another one is open.
-  const { adapter } = await loadAgent(file.agent);
-  const conversion = new Conversion(
-    hasStoredLines ? request : { ...request, stored: undefined },
-    format.createReader(file.path, await readCwd(file), file.modifiedAt),
-    adapter.create({ host: 'localhost', ...levels, redactor, namedRuns: true }),
+  const conversion = await createConversion(
+    {
+      ...request,
+      levels: isOutline ? toOutlineLevels(levels) : levels,
+      stored: hasStoredLines ? stored : undefined,
+      outlinedLines: outlinedLines > 0 && (await hasGrown(file)) ? 0 : outlinedLines,
+    },
+    { redactor, secrets: new SessionSecrets(), searched: new Set([file.path]), depth: 0 },
   );
 
   try {
@@ -107,6 +114,33 @@ export async function* readBatches(
     yield { events: conversion.take(), offset: file.bytes };
     throw error;
   }
+}
+
+/** What a file shares with the transcripts of its subagents. */
+interface Redaction {
+  readonly redactor: Redactor;
+  readonly secrets: SessionSecrets;
+  /** Paths of the files whose secrets are known. */
+  readonly searched: Set<string>;
+  /** Above 0, the file is that of a subagent, and is only read for its secrets. */
+  readonly depth: number;
+}
+
+async function createConversion(request: FileRequest, redaction: Redaction): Promise<Conversion> {
+  const { file, levels } = request;
+  const { redactor, secrets } = redaction;
+  const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
+  if (format === undefined) throw new RangeError(`${file.agent} has no transcripts`);
+  // An adapter remembers the open turn and calls, and links Events to them. Each file gets a new
+  // adapter, so that other files cannot affect the links. In a transcript, a call belongs to the
+  // turn that it names, even if another one is open.
+  const { adapter } = await loadAgent(file.agent);
+  return new Conversion(
+    request,
+    format.createReader(file.path, await readCwd(file), file.modifiedAt),
+    adapter.create({ host: 'localhost', ...levels, redactor, secrets, namedRuns: true }),
+    redaction,
+  );
 }
 
 async function* convertLines(
@@ -133,6 +167,7 @@ async function* convertLines(
 
   // In a file that the agent still writes, more may follow of the last line and the last turn.
   if (isQuiet && !(await hasGrown(file))) await conversion.finish(isCut);
+  await conversion.addNames();
   yield { ...takeBatch(file.bytes), end: conversion.describe() };
 }
 
@@ -161,6 +196,11 @@ class Conversion {
   readonly #adapter: HookAdapter;
   readonly #lines: ReadLine[] = [];
   readonly #leftOut: Partial<Record<LeftOutReason, number>> = {};
+  readonly #redaction: Redaction;
+  /** The steps that start sessions. The file of a subagent has none. */
+  readonly #starts: TranscriptStep[] = [];
+  /** The result of `TranscriptReader.subagents` that was searched last, as JSON. */
+  #subagents: string | undefined;
   #checkpoint: Checkpoint;
   #lineCount = 0;
   #steps = 0;
@@ -169,7 +209,13 @@ class Conversion {
   #unknownLines = 0;
   #unknownVersion: string | undefined;
 
-  constructor(request: FileRequest, reader: TranscriptReader, adapter: HookAdapter) {
+  constructor(
+    request: FileRequest,
+    reader: TranscriptReader,
+    adapter: HookAdapter,
+    redaction: Redaction,
+  ) {
+    this.#redaction = redaction;
     this.#request = request;
     this.#reader = reader;
     this.#adapter = adapter;
@@ -200,13 +246,25 @@ class Conversion {
 
     // `readTranscript` gives an empty string in place of a line that is too long.
     if (line === '') {
-      this.#leftOut['long-line'] = (this.#leftOut['long-line'] ?? 0) + 1;
+      this.#leaveOut('long-line');
       return;
     }
-    this.#chars += line.length;
+    // An outline keeps little of its lines.
+    const { isOutline = false, outlinedLines = 0 } = this.#request;
+    this.#chars += isOutline ? line.length / 4 : line.length;
     const steps = this.#reader.read(line);
-    if (steps === undefined) this.#countUnknown(this.#reader.version);
-    else await this.#addSteps(steps, isStored);
+    if (steps !== undefined)
+      await this.#addSteps(steps, isStored, this.#lineCount <= outlinedLines);
+    else if (isJson(line)) this.#countUnknown(this.#reader.version);
+    else this.#leaveOut('damaged');
+  }
+
+  /** Adds the names that are kept outside of the file. Call it last, when all secrets are known. */
+  async addNames(): Promise<void> {
+    for (const start of this.isOtherProject ? [] : this.#starts) {
+      const steps = await findName(this.#request.file, start);
+      this.#lines.push({ steps, version: this.#reader.version, isStored: false });
+    }
   }
 
   /** Adds what the reader has left open. */
@@ -231,8 +289,12 @@ class Conversion {
     };
   }
 
-  async #addSteps(steps: readonly TranscriptStep[], isStored: boolean): Promise<void> {
-    const { file, project } = this.#request;
+  async #addSteps(
+    steps: readonly TranscriptStep[],
+    isStored: boolean,
+    isOutlined = false,
+  ): Promise<void> {
+    const { file, project, isOutline = false } = this.#request;
     const start = steps.find(({ payload }) => payload.hook_event_name === 'SessionStart');
     this.#hasSteps ||= steps.length > 0;
     if (start !== undefined && project !== undefined) {
@@ -241,18 +303,61 @@ class Conversion {
     }
     if (this.isOtherProject) return;
 
-    const name = start === undefined ? [] : await findName(file, start);
-    const completed = await completeSteps(file, this.#reader, steps);
-    this.#lines.push({ steps: [...completed, ...name], version: this.#reader.version, isStored });
-    this.#steps += completed.length;
+    if (start !== undefined) this.#starts.push(start);
+    const needed = steps.filter((step) => this.#needs(step, isOutlined));
+    if (needed.length === 0) return;
+    await this.#learnFromSubagents();
+    const completed = await completeSteps(file, this.#reader, needed);
+    this.#lines.push({ steps: completed, version: this.#reader.version, isStored });
+    this.#steps += (isOutline ? completed.filter(isTokens) : completed).length;
   }
 
-  #toRecords({ steps, version, isStored }: ReadLine): HookRecord[] {
+  /** All steps but tokens affect the ids, links and redaction of later Events. */
+  #needs(step: TranscriptStep, isOutlined: boolean): boolean {
+    if (isTokens(step)) return !isOutlined && this.#redaction.depth === 0;
+    // A subagent adds only its tokens to an outline.
+    return this.#request.isOutline !== true || this.#starts.length > 0;
+  }
+
+  /** An answer can repeat a secret that only the transcript of a subagent shows to be one. */
+  async #learnFromSubagents(): Promise<void> {
+    const { file, levels } = this.#request;
+    const { searched, depth } = this.#redaction;
+    const place = this.#reader.subagents?.();
+    if (place === undefined || JSON.stringify(place) === this.#subagents) return;
+    this.#subagents = JSON.stringify(place);
+    const isRedacted = [levels.ceiling, ...Object.values(levels.ceilings)].includes('redacted');
+    if (!isRedacted || depth === MAX_SUBAGENT_DEPTH) return;
+
+    for (const subagent of await findSubagentTranscripts(file, place)) {
+      if (searched.has(subagent.path)) continue;
+      searched.add(subagent.path);
+      const request = { file: subagent, isQuiet: true, levels };
+      // The import names an unreadable file when its turn comes.
+      await createConversion(request, { ...this.#redaction, depth: depth + 1 })
+        .then((conversion) => Array.fromAsync(convertLines(request, conversion)))
+        .catch(() => undefined);
+    }
+  }
+
+  /**
+   * Returns which types of Events a line doesn't give. Stored lines still give their sessions and
+   * turns, which `StoredSession` has to match.
+   */
+  #omits({ isStored }: ReadLine): ((type: string) => boolean) | undefined {
+    if (this.#redaction.depth > 0) return () => true;
+    if (this.#request.isOutline === true) return (type) => !isOutlineType(type);
+    return isStored ? isTurnDetail : undefined;
+  }
+
+  #toRecords(line: ReadLine): HookRecord[] {
+    const { steps, version } = line;
+    const omits = this.#omits(line);
     const records: HookRecord[] = [];
     try {
       for (const { id, time, payload, events } of steps) {
         const idempotencyKey = toStepIdempotencyKey(this.#adapter.agent, id);
-        records.push(this.#adapter.read(payload, { idempotencyKey, time, events, isStored }));
+        records.push(this.#adapter.read(payload, { idempotencyKey, time, events, omits }));
       }
     } catch (error) {
       if (!isRejection(error)) throw error;
@@ -261,17 +366,20 @@ class Conversion {
     return records;
   }
 
-  /** Stored lines still give their sessions and turns, which `StoredSession` has to match. */
-  #toEvents(record: HookRecord, { version, isStored }: ReadLine): string[] {
+  #toEvents(record: HookRecord, line: ReadLine): string[] {
+    const omits = this.#omits(line);
     try {
       const events = this.#adapter.place(record);
-      const wanted = isStored ? events.filter(({ event }) => !isTurnDetail(event.type)) : events;
-      return wanted.map(({ json }) => json);
+      return events.filter(({ event }) => omits?.(event.type) !== true).map(({ json }) => json);
     } catch (error) {
       if (!isRejection(error)) throw error;
-      this.#countUnknown(version);
+      this.#countUnknown(line.version);
       return [];
     }
+  }
+
+  #leaveOut(reason: LeftOutReason): void {
+    this.#leftOut[reason] = (this.#leftOut[reason] ?? 0) + 1;
   }
 
   #countUnknown(version: string | undefined): void {

@@ -29,7 +29,15 @@ import { isKeptUp } from '../../src/transcripts/new-files.js';
 import type { ReadThread } from '../../src/transcripts/open-file.js';
 import { readBatches } from '../../src/transcripts/read-file.js';
 import type { ReadTasks } from '../../src/transcripts/read-tasks.js';
-import { CLAUDE, CODEX, findRecordings, GEMINI, said, withMachine } from './transcript-support.js';
+import {
+  CLAUDE,
+  CODEX,
+  findRecordings,
+  GEMINI,
+  said,
+  untilEnd,
+  withMachine,
+} from './transcript-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -402,10 +410,6 @@ function writeSession(past: string, id: string, daysAgo: number, members: object
   return path;
 }
 
-async function untilEnd(imports: Imports, state = 'done'): Promise<void> {
-  await expect.poll(() => imports.progress()?.state, { timeout: 20_000, interval: 5 }).toBe(state);
-}
-
 /** Returns the sessions in the order in which Events were stored for them. */
 async function listArrivals(history: History): Promise<(string | undefined)[]> {
   const names = (await Array.fromAsync(history.events())).map(({ event }) => event.session);
@@ -459,7 +463,7 @@ it('after an import, the collector adds sessions without hooks, and reads no fil
 it('an import that a full disk has ended continues by itself, unless a person stops it', async () => {
   await withMachine(async ({ imports, deps, history, past, data }) => {
     writeOnly(past, {});
-    for (const [days, id] of ['a', 'b', 'c'].entries()) writeSession(past, id, days + 1);
+    for (const [index, id] of ['a', 'b', 'c'].entries()) writeSession(past, id, 1 + index / 10);
     const { add } = deps.hookIngest;
     const storeOneBatch = () =>
       vi

@@ -189,3 +189,7 @@ export async function withMachine<T>(
 export function said(events: readonly AepEvent[]): readonly string[] {
   return events.map(({ seq: _seq, ...event }) => JSON.stringify(event)).sort();
 }
+
+export async function untilEnd(imports: Imports, state = 'done'): Promise<void> {
+  await expect.poll(() => imports.progress()?.state, { timeout: 20_000, interval: 5 }).toBe(state);
+}

@@ -25,12 +25,13 @@ it('an import stores sessions, turns, calls and tokens, and another one nothing'
       answers: 12,
       inputTokens: 113_707,
       outputTokens: 533,
-      unknownLines: 2,
+      unknownLines: 1,
+      damagedFiles: [expect.stringContaining('00000000000a.jsonl') as string],
       unknownVersions: ['claude-code 2.1.150'],
     });
     expect(await runImport()).toMatchObject({ events: 0, filesDone: 5, unknownLines: 0 });
     // With a new date, the files are read again.
-    expect(await runImport(true)).toMatchObject({ events: 0, unknownLines: 2 });
+    expect(await runImport(true)).toMatchObject({ events: 0, unknownLines: 1 });
     const turns = await history.rows('turns', { limit: 20 });
     expect(
       turns.map(({ prompt, outcome, inputTokens }) => [prompt, outcome, inputTokens]),
