@@ -1,4 +1,21 @@
-// Gateways and clouds spell the name of a model in their own ways.
+// Gateways and clouds spell a model's name in their own ways, and agents switch to a new model
+// weeks before any price list has it.
+
+/** Ids of the makers in the price library whose models carry a version in their names. */
+export const MAKERS = ['anthropic', 'openai', 'google', 'x-ai', 'moonshotai', 'deepseek', 'zai'];
+
+/** The name of a series. Gateways put their own words in front of it. */
+const SERIES = /(?:claude|gpt|gemini|grok|kimi|deepseek|glm)-.*/;
+/** Series whose makers sell them at the same price in most places. */
+const SAME_PRICE_SERIES = /(?:claude|gpt|gemini)-.*/;
+/** Words that say how long the model thinks, how fast it is, or which context it has. */
+const VARIANTS = 'thinking|minimal|low|medium|high|xhigh|max|fast|1m';
+const VARIANT_SUFFIX = new RegExp(String.raw`(?:-(?:${VARIANTS})|:\w+|@\w+)+$`);
+/** Words that don't change the family: dates, release stages and variants. */
+const FILLER = new RegExp(String.raw`^(?:\d+|v\d|latest|preview|exp|${VARIANTS})$`);
+/** The `5-6` of `claude-opus-5-6` or the `k2.5` of `kimi-k2.5`, but no date or size. */
+const VERSION = /-[kv]?(\d{1,2})(?:[.-](\d{1,2}))?(?=-|$)/;
+const DATE_OR_TAG = /(?:-20\d\d-\d\d-\d\d|[:@[]).*/;
 
 /** A name to look for, and the price list that may have it. */
 export interface Spelling {
@@ -7,11 +24,6 @@ export interface Spelling {
   readonly providerId?: string;
 }
 
-/** Families whose makers sell them at the same price in most places. */
-const FAMILY = /(?:claude|gpt|gemini)-.*/;
-/** Ends of names that say how long the model thinks, or which context it has. */
-const VARIANT = /(?:-(?:thinking|minimal|low|medium|high|xhigh|max|fast|1m)|:\w+|@\w+)+$/;
-
 /** Returns the names under which a model may be listed, the most exact one first. */
 export function findSpellings(name: string): readonly Spelling[] {
   const model = name.toLowerCase();
@@ -19,8 +31,9 @@ export function findSpellings(name: string): readonly Spelling[] {
   if (model.endsWith(':free')) return [routed];
 
   const last = model.slice(model.lastIndexOf('/') + 1);
-  const family = FAMILY.exec(last)?.[0];
-  const plain = family === undefined ? [] : [family, withVersionLast(family.replace(VARIANT, ''))];
+  const family = SAME_PRICE_SERIES.exec(last)?.[0];
+  const plain =
+    family === undefined ? [] : [family, withVersionLast(family.replace(VARIANT_SUFFIX, ''))];
   return [
     { model },
     // By the name alone, the library finds neither `codex-mini-latest` nor `us.anthropic.…`.
@@ -40,4 +53,36 @@ function withVersionLast(model: string): string {
 /** Returns the tier that is part of a name, as in `claude-opus-4.8-fast`. */
 export function findTierInName(name: string): string | undefined {
   return /(?:claude|gpt)-.*-fast$/i.test(name) ? 'fast' : undefined;
+}
+
+interface ParsedName {
+  readonly name: string;
+  /** Such as `claude`. */
+  readonly series: string;
+  /** Such as `claude-opus`. */
+  readonly family: string;
+  readonly version: number;
+}
+
+/**
+ * Returns the newest listed model of the same family, such as `claude-opus-5-5` for
+ * `claude-opus-5-6`. A new family gets the newest model of its series.
+ */
+export function findRelative(model: string, listed: readonly string[]): string | undefined {
+  const wanted = parseName(model);
+  if (wanted === undefined) return undefined;
+  const newestFirst = listed
+    .flatMap((name) => parseName(name) ?? [])
+    .filter(({ series }) => series === wanted.series)
+    .sort((a, b) => b.version - a.version);
+  return (newestFirst.find(({ family }) => family === wanted.family) ?? newestFirst[0])?.name;
+}
+
+function parseName(name: string): ParsedName | undefined {
+  const plain = SERIES.exec(name.toLowerCase())?.[0].replace(DATE_OR_TAG, '') ?? '';
+  const [, major, minor = '0'] = VERSION.exec(plain) ?? [];
+  if (major === undefined) return undefined;
+  const words = plain.replace(VERSION, '').split('-');
+  const family = words.filter((word) => !FILLER.test(word)).join('-');
+  return { name, series: words[0] ?? '', family, version: Number(`${major}.${minor}`) };
 }

@@ -1,8 +1,7 @@
 import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
-import { findRelative, MAKERS } from './model-families.js';
-import { findSpellings, findTierInName } from './model-names.js';
+import { findRelative, findSpellings, findTierInName, MAKERS } from './model-names.js';
 import { findOwnPrice, parseOwnPrice } from './own-prices.js';
 
 /** Tokens that were used with one model. `Usage` of `@aepkit/activity` is one. */
