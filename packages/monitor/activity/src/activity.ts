@@ -94,6 +94,8 @@ export interface SessionActivity extends Tokens, Work {
   phase?: Phase;
   /** Number of calls when the latest pause was asked for. Only later ones wait in that pause. */
   callsBeforePause?: number;
+  /** Absent if the next request can't reuse a cached prompt, as after a compaction. */
+  lastResponse?: LastResponse;
   /** Session of the agent that started this one. */
   parent: string | null;
   turns: number;
@@ -138,6 +140,11 @@ export type LastCommand = Pick<
   Call,
   'number' | 'turn' | 'text' | 'startedAt' | 'outcome' | 'errorLine' | keyof TestResult
 >;
+
+/** The latest response of a model, whose prompt stays in the cache for `cacheMs`. */
+export interface LastResponse extends Pick<Usage, 'time' | 'model' | 'inputTokens'> {
+  readonly cacheMs: number;
+}
 
 /** A call that has ended, but may turn out to have failed. It names its `Call` row. */
 type UnclearCall = [callId: string, number: number, turn: number | null, errorLine: string | null];

@@ -209,6 +209,7 @@ function addCall(step: Step, startedAt: number): Call {
     turn,
     tool,
     text: describeInput(isPatch ? diffs.map(({ path }) => path).join(', ') : input),
+    command: null,
     subagent: stringAt(data, 'subagent'),
     callId: stringAt(data, 'tool', 'call_id'),
     startedAt,

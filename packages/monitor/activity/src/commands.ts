@@ -4,6 +4,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, quoteWord } from '@aepkit/utils';
 
 import { type Change, memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
+import { nameCommand } from './command-name.js';
 import { isDetached } from './command-output.js';
 import { judgeGit, planGit, readGitOutput } from './git-commands.js';
 import { resolvePath } from './paths.js';
@@ -32,6 +33,7 @@ function findCommandLine(input: JsonValue | undefined): string | undefined {
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
   if (findToolAction(call.tool) !== 'command') return;
   const commands = parseShell(findCommandLine(input) ?? '');
+  call.command = nameCommand(commands);
   const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
   const tests = planTests(commands);
   const git = planGit(

@@ -1,6 +1,7 @@
 export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
+export { isNegativeAnswer } from './command-name.js';
 export { isCurrent } from './current.js';
 export {
   formatMinutesLeft,
@@ -39,7 +40,7 @@ export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
 export { findFileDiffs } from './file-diffs.js';
 export { findMessageText } from './messages.js';
-export { shortenPaths } from './paths.js';
+export { resolvePath, shortenPaths } from './paths.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
 export { findQuestions } from './questions.js';

@@ -42,6 +42,7 @@ export function addAnswer(step: Step): void {
 
 /** Handles `session.compacted`. */
 export function addCompaction(step: Step): void {
+  delete step.activity.lastResponse;
   addMessage(step, { kind: 'compaction' });
 }
 

@@ -97,6 +97,8 @@ export interface Call extends TestResult {
   readonly tool: string;
   /** Command, file or query that the agent gave to the tool. Null if the input was not stored. */
   readonly text: string | null;
+  /** For a shell command, its program and subcommand, such as `docker build`. Otherwise null. */
+  command: string | null;
   /** Id of the subagent that made the call. Null: the agent itself. */
   readonly subagent: string | null;
   /** The agent's own id of the call. */
@@ -195,6 +197,12 @@ export interface Usage extends Readonly<Tokens> {
    * minutes.
    */
   readonly cacheWrite1hTokens: number;
+  /**
+   * If this answers a reply that came after the prompt cache had expired: the input that the cache
+   * would have supplied, and the time since the response before. Otherwise 0.
+   */
+  readonly expiredTokens: number;
+  readonly idleMs: number;
   /**
    * Cost as the agent states it, and its currency (ISO 4217). If an Event reports several models,
    * its first row has the whole cost, and the others have 0.

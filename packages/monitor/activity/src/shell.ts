@@ -44,7 +44,7 @@ const INCIDENTAL = new Set([
 ]);
 
 /** Whether a command only prepares or decorates the others of its line, as `cd` and `echo` do. */
-export function isIncidental({ words: [program = ''] }: ShellCommand): boolean {
+export function isIncidental({ words: [program = ''] }: Pick<ShellCommand, 'words'>): boolean {
   return INCIDENTAL.has(program);
 }
 

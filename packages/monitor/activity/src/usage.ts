@@ -1,6 +1,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { memberAt, numberAt, type Step, stringAt } from './activity.js';
+import { memberAt, numberAt, type SessionActivity, type Step, stringAt } from './activity.js';
+import { findCacheMiss, rememberResponse } from './cache-misses.js';
 import { findBranchAt } from './project.js';
 import type { Tokens, Usage } from './rows.js';
 import { findTurn } from './turns.js';
@@ -42,13 +43,29 @@ export function addUsage(step: Step): void {
       branch: findBranchAt(activity, time),
       cost: stated,
       currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
+      expiredTokens: 0,
+      idleMs: 0,
     };
+    trackCache(activity, turn, usage, index);
     step.changed({ kind: 'usage', row: usage });
     addTokens(activity, part);
     if (turn === undefined) continue;
     addTokens(turn, part);
     step.changed({ kind: 'turn', row: turn });
   }
+}
+
+function trackCache(
+  activity: SessionActivity,
+  turn: Tokens | undefined,
+  usage: Usage,
+  index: number,
+): void {
+  // Further items of an Event are side requests to other models.
+  if (index > 0) return;
+  const isFirstOfTurn = turn?.inputTokens === 0;
+  if (isFirstOfTurn) Object.assign(usage, findCacheMiss(activity.lastResponse, usage));
+  rememberResponse(activity, usage);
 }
 
 function addTokens(total: Tokens, part: Tokens): void {

@@ -17,7 +17,7 @@ import { findSessions, move, senders } from './senders.js';
 import { SharedLog } from './shared-log.js';
 import { SharedRouter } from './shared-router.js';
 import { sqlInteger } from './sql.js';
-import { tools, usage, waits } from './trends.js';
+import { notableCalls, tools, usage, waits } from './trends.js';
 
 /** Options of {@link openPostgresHistory}. */
 export interface PostgresOptions extends Pick<HistoryOptions, 'buffer' | 'sessions'> {
@@ -164,6 +164,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     search: (query) => search(read, query),
     usage: (period) => usage(read, period),
     waits: (period) => waits(read, period),
+    notableCalls: (period) => notableCalls(read, period),
     tools: (period) => tools(read, period),
     deletedPosition: (session) => deletedPosition(read, session),
     checkpoint: (name) => checkpoint(db.log, name),

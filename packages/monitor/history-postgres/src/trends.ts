@@ -1,6 +1,13 @@
 // The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a
 // session. Its details are JSON in `data`.
-import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
+import type {
+  NotableCall,
+  PeriodQuery,
+  SessionOfPeriod,
+  ToolTotals,
+  TurnUsage,
+  Wait,
+} from '@aepkit/history';
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
@@ -35,6 +42,12 @@ const USAGE = `
 const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
   FROM facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
 
+const NOTABLE_CALLS = `SELECT session AS "sessionId", data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${number('ms')} AS ms,
+    CASE WHEN data ->> 'outcome' = 'failed' THEN data ->> 'text' END AS text, (data ->> 'text' IS NOT NULL)::int AS "hasInput",
+    data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${number('exitCode')} AS "exitCode"
+  FROM facts WHERE kind = 'calls' AND ${IN_STEP}
+    AND (data ->> 'command' IS NOT NULL OR data ->> 'outcome' = 'failed' OR data ->> 'text' IS NULL) ORDER BY session, number`;
+
 /** Returns the tokens of a period, by session and turn. */
 export function usage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsage> {
   return bySession(query, USAGE, period);
@@ -43,6 +56,11 @@ export function usage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsag
 /** Returns the questions of a period. */
 export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
   return bySession(query, WAITS, period);
+}
+
+/** Returns the commands and failures of a period. */
+export function notableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {
+  return bySession(query, NOTABLE_CALLS, period);
 }
 
 /** Adds up the calls of a period by tool. */

@@ -17,7 +17,7 @@ import type {
   SessionSummary,
   StoredRow,
 } from './session-queries.js';
-import type { PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
+import type { NotableCall, PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
 
 /** Size of a store, and its work since it was opened. */
 export interface HistoryStats {
@@ -80,6 +80,8 @@ export interface HistoryReader {
    * Returns the questions that agents asked people in a period, by session, read in small pieces.
    */
   waits(query: PeriodQuery): AsyncIterable<Wait>;
+  /** Returns the commands and failures of a period, by session, read in small pieces. */
+  notableCalls(query: PeriodQuery): AsyncIterable<NotableCall>;
   /** Adds up the calls of a period by tool. The tool with the most time comes first. */
   tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
   /**

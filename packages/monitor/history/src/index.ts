@@ -25,4 +25,11 @@ export type {
   StoredRow,
 } from './session-queries.js';
 export type { SessionMarks } from './marks.js';
-export type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
+export type {
+  NotableCall,
+  PeriodQuery,
+  SessionOfPeriod,
+  ToolTotals,
+  TurnUsage,
+  Wait,
+} from './trend-queries.js';

@@ -221,7 +221,7 @@ const DERIVED_TABLES = `
     startedAt INTEGER NOT NULL, endedAt INTEGER, ms INTEGER, outcome TEXT NOT NULL, error TEXT, inputDigest TEXT, resultDigest TEXT,
     sameInputAs INTEGER, timesSeen INTEGER NOT NULL, startEvent TEXT, endEvent TEXT,
     exitCode INTEGER, linesAdded INTEGER, linesRemoved INTEGER,
-    errorLine TEXT, tests TEXT, testsPassed INTEGER, testsFailed INTEGER,
+    command TEXT, errorLine TEXT, tests TEXT, testsPassed INTEGER, testsFailed INTEGER,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX calls_by_time ON calls (startedAt, sessionId, tool, outcome, ms);
@@ -241,6 +241,7 @@ const DERIVED_TABLES = `
     sessionId INTEGER NOT NULL, number INTEGER NOT NULL, turn INTEGER, run TEXT, time INTEGER NOT NULL, model TEXT, requests INTEGER,
     inputTokens INTEGER NOT NULL, outputTokens INTEGER NOT NULL, cacheReadTokens INTEGER NOT NULL, cacheWriteTokens INTEGER NOT NULL,
     cacheWrite1hTokens INTEGER NOT NULL, cost REAL, currency TEXT, tier TEXT, branch TEXT,
+    expiredTokens INTEGER NOT NULL, idleMs INTEGER NOT NULL,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
   CREATE INDEX usages_by_time ON usages (time);

@@ -1,6 +1,6 @@
 // Reports over a period. A `yield` without a value lets the `Reader` pause a long query, so that
 // other requests are served.
-import type { Request, Usage } from '@aepkit/activity';
+import type { Call, Request, Usage } from '@aepkit/activity';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import type { Read } from './reader.js';
@@ -49,6 +49,17 @@ export interface TurnUsage extends SessionOfPeriod, Omit<Usage, 'number' | 'run'
 export type Wait = SessionOfPeriod &
   Readonly<Pick<Request, 'askedAt' | 'settledAt' | 'expiresAt' | 'outcome'>>;
 
+/**
+ * A call that ran a command or failed, or whose input wasn't stored. `text` is only read for a
+ * failure, but `hasInput` always says whether there is one.
+ */
+export interface NotableCall extends SessionOfPeriod, Readonly<Pick<Call, NotableColumn>> {
+  readonly hasInput: 0 | 1;
+}
+
+type NotableColumn =
+  'tool' | 'command' | 'text' | 'startedAt' | 'ms' | 'outcome' | 'errorLine' | 'exitCode';
+
 /** All calls of one tool. */
 export interface ToolTotals {
   readonly tool: string;
@@ -77,13 +88,15 @@ const LONG_REQUESTS = [512_000, 272_000, 256_000, 200_000, 128_000, 100_000];
  */
 const BUCKETS = 40;
 
-/** Counts of tokens that a usage has. */
+/** The columns of a usage that add up, and are 0 for a turn without tokens. */
 export const TOKENS: readonly string[] = [
   'inputTokens',
   'outputTokens',
   'cacheReadTokens',
   'cacheWriteTokens',
   'cacheWrite1hTokens',
+  'expiredTokens',
+  'idleMs',
 ];
 
 /** Returns SQL for the size class of a request: the highest of the limits that it exceeds, or 0. */
@@ -105,6 +118,10 @@ const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS 
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
   FROM turns WHERE sessionId = :sessionId AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
+const NOTABLE_CALLS = `SELECT tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, ms, outcome, errorLine, exitCode
+  FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
+    AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
+
 const CALLS_BETWEEN = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
 const CALLS = `SELECT sessionId, tool, ms, outcome = 'failed' ${CALLS_BETWEEN}`;
 
@@ -125,12 +142,26 @@ export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
   for (const owner of readSessions(db, query)) {
     const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
     yield* withSession(owner, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
-    const last =
-      db.value('SELECT max(number) FROM usages WHERE sessionId = ?', owner.sessionId) ?? 0;
-    for (let after = 0; after < last; after += STEP_ROWS) {
+    for (const after of listSteps(db, 'usages', owner.sessionId)) {
       yield* withSession(owner, db.all<TurnUsage>(USAGE, { ...period, after }));
     }
   }
+}
+
+/** See {@link History.notableCalls}. */
+export function* notableCalls(db: Database, query: PeriodQuery): Read<NotableCall> {
+  for (const owner of readSessions(db, query)) {
+    const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
+    for (const after of listSteps(db, 'calls', owner.sessionId)) {
+      yield* withSession(owner, db.all<NotableCall>(NOTABLE_CALLS, { ...period, after }));
+    }
+  }
+}
+
+/** Returns the numbers after which the steps through a session's rows begin. */
+function listSteps(db: Database, table: 'usages' | 'calls', sessionId: number): number[] {
+  const last = db.value(`SELECT max(number) FROM ${table} WHERE sessionId = ?`, sessionId) ?? 0;
+  return Array.from({ length: Math.ceil(last / STEP_ROWS) }, (_, step) => step * STEP_ROWS);
 }
 
 /** See {@link History.waits}. */

@@ -159,3 +159,34 @@ it('tokens of an unknown number of requests do not make a short request look lon
     150_000, 150_000,
   ]);
 });
+
+it('the history finds the commands and failures of a period, and what cold caches have cost', async () => {
+  await using store = await testStore();
+  const call = (name: string, args?: object) => ({ tool: { name }, args_redacted: args });
+  const error = { message: 'Exit code 2\nfatal: no remote' };
+  await store.history.append(
+    session('shop', '~/shop', [
+      ['run.started', 'r1'],
+      ['x.a.run.usage', 'r1', answer('big', 1000)],
+      ['tool.completed', 'r1', { ...call('Bash', { command: 'make -j all' }), duration_ms: 5 }],
+      ['tool.completed', 'r1', call('Read', { file_path: 'a.ts' })],
+      ['tool.failed', 'r1', { ...call('Bash', { command: 'git push -f' }), error }],
+      ['tool.completed', 'r1', call('Bash')],
+      ['run.started', 'r2'],
+      ['x.a.run.usage', 'r2', answer('big', 1200)],
+    ]),
+  );
+  await store.history.caughtUp();
+
+  expect(await all(store.history.notableCalls(ALL_TIME))).toMatchObject([
+    { command: 'make all', text: null, hasInput: 1, ms: 5, outcome: 'completed', folder: '~/shop' },
+    { command: 'git push', text: 'git push -f', errorLine: 'fatal: no remote', exitCode: 2 },
+    { tool: 'Bash', command: null, hasInput: 0, startedAt: START + 6 * 60_000 },
+  ]);
+  const minute = { since: START + 5 * 60_000, until: START + 6 * 60_000 };
+  expect(await all(store.history.notableCalls(minute))).toMatchObject([{ command: 'git push' }]);
+  expect(await all(store.history.usage(ALL_TIME))).toMatchObject([
+    { expiredTokens: 0, idleMs: 0 },
+    { expiredTokens: 999, idleMs: 6 * 60_000 },
+  ]);
+});

@@ -110,6 +110,7 @@ export const CALL = Type.Object(
     exitCode: NUMBER_OR_NULL,
     linesAdded: NUMBER_OR_NULL,
     linesRemoved: NUMBER_OR_NULL,
+    command: CONTENT,
     inputDigest: nullable(METADATA),
     resultDigest: nullable(METADATA),
     sameInputAs: NUMBER_OR_NULL,

@@ -43,6 +43,7 @@ export function limitHistory<H extends HistoryReader>(history: H, senders: reado
     events: (query) => history.events({ ...query, senders }),
     usage: (query) => history.usage({ ...query, senders }),
     waits: (query) => history.waits({ ...query, senders }),
+    notableCalls: (query) => history.notableCalls({ ...query, senders }),
     tools: (query) => history.tools({ ...query, senders }),
     gaps: async (sessionId) => ((await isOwn({ sessionId })) ? history.gaps(sessionId) : []),
     deletedPosition: () => Promise.resolve(undefined),
