@@ -26,7 +26,7 @@ import {
 } from './span-parts.js';
 
 /** Outcomes that give a span the status of an error. */
-const ERRORS = new Set(['failed', 'limited', 'crashed']);
+const ERRORS = new Set<string | undefined>(['failed', 'limited', 'crashed']);
 
 /** An activity changes only its latest rows, so older ones can be forgotten. */
 const MAX_ROWS = 300;
