@@ -39,7 +39,7 @@ export function findRecordings(agent: string): string {
   );
 }
 
-interface Machine {
+export interface Machine {
   readonly history: History;
   readonly deps: TranscriptDeps & ImportDeps;
   /** The data folder. */
@@ -64,7 +64,7 @@ interface Machine {
   readonly events: () => Promise<readonly AepEvent[]>;
 }
 
-interface MachineOptions {
+export interface MachineOptions {
   readonly ceiling?: Capture;
 }
 
