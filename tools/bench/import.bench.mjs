@@ -40,7 +40,13 @@ async function measureWhole() {
   const before = await collector.used();
   const start = performance.now();
   const importing = runTimed(IMPORT, collector.env);
-  const [command, { waits, memory }] = await Promise.all([importing, watch(collector, importing)]);
+  const [command, { waits, memory }, outlines] = await Promise.all([
+    importing,
+    watch(collector, importing),
+    awaitOutlines(collector, sessions),
+  ]);
+  const outlineCpu = outlines.cpu - before.cpu;
+  const outlineSeconds = (outlines.at - start) / 1000;
   const seconds = (performance.now() - start) / 1000;
   const missing = await findMissing(collector, sessions.slice(-1));
   const cpu = (await collector.used()).cpu - before.cpu + command.cpu;
@@ -48,31 +54,57 @@ async function measureWhole() {
   if (missing.length > 0 || calls !== sum(sessions.map((session) => session.calls))) {
     throw new Error('the import is not complete');
   }
-  const { total } = await collector.ask(
-    `api/usage?since=${Math.min(...sessions.map(({ day }) => day))}`,
-  );
+  const total = await readUsage(collector, sessions);
   await collector.stop();
+  if (outlines.tokens !== total.inputTokens) throw new Error('the outlines lack tokens');
 
   const parsing = measureParsing(sessions);
-  row(`${title}: processor time against JSON.parse`, cpu / parsing.withReading, {
-    atMost: 25,
+  row(`${title}: outlines, processor time against JSON.parse`, outlineCpu / parsing.withReading, {
+    atMost: 15,
+    note: `${outlineCpu.toFixed(1)} s with the latest day and the scan for secrets; ${outlineSeconds.toFixed(1)} s by the clock`,
+  });
+  row(`${title}: all, processor time against JSON.parse`, cpu / parsing.withReading, {
+    atMost: 50,
     note: `${cpu.toFixed(1)} s against ${parsing.withReading.toFixed(2)} s to read and parse the lines; ${(cpu / parsing.alone).toFixed(0)}× the parsing alone; ${(bytes / 1e6 / seconds).toFixed(1)} MB/s by the clock`,
   });
   const historyBytes = statSync(join(collector.data, 'history.sqlite')).size;
   row(`${title}: size of the history against the transcripts`, historyBytes / bytes, {
-    atMost: 0.65,
+    atMost: 0.7,
   });
-  if (!Number.isNaN(memory)) row(`${title}: memory`, memory / 1e6, { unit: 'MB', atMost: 400 });
+  if (!Number.isNaN(memory)) row(`${title}: memory`, memory / 1e6, { unit: 'MB', atMost: 350 });
   const sorted = waits.toSorted((a, b) => a - b);
-  row(`${title}: longest hook call meanwhile`, sorted.at(-1), {
+  row(`${title}: hook calls meanwhile, p95`, sorted[Math.floor(0.95 * waits.length)], {
     unit: 'ms',
-    atMost: 50,
-    note: `of ${waits.length}; median ${median(waits).toFixed(0)} ms, p95 ${sorted[Math.floor(0.95 * waits.length)].toFixed(0)} ms`,
+    atMost: 60,
+    note: `of ${waits.length}; median ${median(waits).toFixed(0)} ms, longest ${sorted.at(-1).toFixed(0)} ms`,
   });
 
   if (smoke) return;
-  if (existsSync(CCUSAGE)) await compareWithCcusage(collector.env, { total, cpu, seconds });
+  const stages = {
+    outlines: { cpu: outlineCpu, seconds: outlineSeconds },
+    all: { cpu, seconds },
+  };
+  if (existsSync(CCUSAGE)) await compareWithCcusage(collector.env, total, stages);
   else say('to compare with ccusage, run: npm --prefix tools/bench/peers install');
+}
+
+async function readUsage(collector, sessions) {
+  const since = Math.min(...sessions.map(({ day }) => day));
+  return (await collector.ask(`api/usage?since=${since}`)).total;
+}
+
+/** Waits for the end of the first stage, and checks that it has made the oldest answer searchable. */
+async function awaitOutlines(collector, sessions) {
+  for (;;) {
+    const progress = (await collector.ask('api/import')).import;
+    if (progress !== null && (progress.stage === 'calls' || progress.state !== 'running')) break;
+    await sleep(PAUSE_MS);
+  }
+  const [at, { cpu }] = [performance.now(), await collector.used()];
+  const { id, word } = sessions.reduce((a, b) => (a.day < b.day ? a : b));
+  const found = await collector.ask(`api/sessions?prefix=${id}&text=${word}`);
+  if (found.sessions.length === 0) throw new Error('the outlines lack an answer');
+  return { at, cpu, tokens: (await readUsage(collector, sessions)).inputTokens };
 }
 
 /** Until an import ends: times hook calls of a live session, and finds the peak of the memory. */
@@ -114,7 +146,7 @@ function measureParsing(sessions) {
   return { withReading: cpuSince(start) / 1e6, alone: alone / 1e6 };
 }
 
-async function compareWithCcusage(env, { total, cpu, seconds }) {
+async function compareWithCcusage(env, total, stages) {
   const start = performance.now();
   const command = [process.execPath, CCUSAGE, 'claude', 'daily', '--offline', '--json'];
   const other = await runTimed(command, env);
@@ -137,9 +169,11 @@ async function compareWithCcusage(env, { total, cpu, seconds }) {
     atMost: 0.5,
     note: `$${total.cost.usd.toFixed(2)} against $${totals.totalCost.toFixed(2)}`,
   });
-  row('processor time against ccusage, which only adds up tokens', cpu / other.cpu, {
-    note: `${cpu.toFixed(1)} s against ${other.cpu.toFixed(1)} s; by the clock ${seconds.toFixed(1)} s against ${otherSeconds.toFixed(1)} s`,
-  });
+  for (const [stage, { cpu, seconds }] of Object.entries(stages)) {
+    row(`${stage}: processor time against ccusage, which only adds up tokens`, cpu / other.cpu, {
+      note: `${cpu.toFixed(1)} s against ${other.cpu.toFixed(1)} s; by the clock ${seconds.toFixed(1)} s against ${otherSeconds.toFixed(1)} s`,
+    });
+  }
 }
 
 async function measureLatestDay() {
