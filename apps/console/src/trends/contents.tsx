@@ -102,7 +102,7 @@ function summarizeCost({ cost, inputTokens }: UsageSums, days: number): PanelCon
   const guess = cost.guessedUsd > 0 ? ` ${GUESS_NOTE}` : '';
   const period = days === 1 ? 'today' : `in ${days} days`;
   return {
-    headline: `${atLeast}${formatCost(cost)} ${period}`,
+    headline: `${atLeast}${formatCost({ ...cost, unpricedTokens: 0 })} ${period}`,
     note:
       cost.estimatedUsd > 0
         ? `An estimate at list prices. With a flat-rate plan, you do not pay this.${guess}`

@@ -88,20 +88,27 @@ export function formatCallDuration(ms: number): string {
   return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
 }
 
-/** A cost, and the part of it for which a new model was priced like a relative. */
+/** A cost, and what is uncertain about it. */
 interface GuessedCost {
   readonly usd: number | null;
+  /** The part for which a new model was priced like a relative. */
   readonly guessedUsd?: number;
+  /** Tokens that `usd` leaves out, because their price is unknown. */
+  readonly unpricedTokens?: number;
 }
 
-/** Returns US dollars: `$1.20`, `<$0.01`, `~$1.20` if a price is guessed, or a dash if unknown. */
+/**
+ * Returns US dollars: `$1.20`, `<$0.01`, `~$1.20` if a price is guessed, `$1.20+` if one is
+ * missing, or a dash if all are.
+ */
 export function formatCost(cost: number | GuessedCost | null | undefined): string {
   const parts: GuessedCost = typeof cost === 'number' ? { usd: cost } : (cost ?? { usd: null });
-  const { usd, guessedUsd = 0 } = parts;
+  const { usd, guessedUsd = 0, unpricedTokens = 0 } = parts;
   if (usd === null) return '–';
-  if (usd > 0 && usd < 0.01) return '<$0.01';
+  const more = unpricedTokens > 0 ? '+' : '';
+  if (usd > 0 && usd < 0.01 && more === '') return '<$0.01';
   const amount = usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
-  return guessedUsd > 0 ? `~${amount}` : amount;
+  return `${guessedUsd > 0 ? '~' : ''}${amount}${more}`;
 }
 
 /** Explains the `~` of {@link formatCost}. */

@@ -24,6 +24,11 @@ it('formatCallDuration shows tenths of a second below ten seconds', () => {
   ]);
 });
 
+it('formatCost marks a sum that leaves out tokens without a price', () => {
+  const costs = [0.04, 0.001, null].map((usd) => ({ usd, unpricedTokens: 12_700_000 }));
+  expect(costs.map(formatCost)).toEqual(['$0.04+', '$0.00+', '–']);
+});
+
 it('formatCost shows neither a tiny nor an unknown cost as zero', () => {
   expect([1234.5, 0, 0.001, null].map(formatCost)).toEqual(['$1,234.50', '$0.00', '<$0.01', '–']);
 });

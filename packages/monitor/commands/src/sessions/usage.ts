@@ -154,13 +154,14 @@ function formatCells({
 }: UsageSums): string[] {
   const tokens = inputTokens + outputTokens;
   const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)} %`;
-  const unpricedMark = cost.usd !== null && cost.unpricedTokens > 0 ? '+' : ' ';
+  const price = formatCost(cost);
   return [
     tokens === 0 ? '–' : formatTokens(tokens),
     cached,
     turns.toLocaleString('en'),
     calls.toLocaleString('en'),
-    formatCost(cost) + unpricedMark,
+    // The digits line up, with or without the mark for a missing price.
+    price.endsWith('+') ? price : `${price} `,
   ];
 }
 
