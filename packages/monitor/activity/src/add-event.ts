@@ -261,11 +261,16 @@ function correctEnd(step: Step): void {
   endTurn(step, classifyError(step.data));
 }
 
-/** A hook has made the agent continue after the end of its turn. The last answer counts. */
+/**
+ * The agent has continued after the end of its turn, and the last answer counts. With `is_answer`,
+ * a transcript says that the turn has finished after all.
+ */
 function correctAnswer(step: Step): void {
   addAnswer(step);
   const turn = findTurn(step);
-  if (turn?.outcome !== 'finished' || step.time < (turn.endedAt ?? 0)) return;
+  if (turn === undefined || turn.endedAt === null || step.time < turn.endedAt) return;
+  const isResumed = step.event.data?.is_answer === true && step.time > turn.endedAt;
+  if (turn.outcome !== 'finished' && !isResumed) return;
   turn.endEvent = null;
   endTurn(step, 'finished');
 }

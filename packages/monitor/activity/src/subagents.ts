@@ -6,13 +6,13 @@ import { findResultText, findString } from './payloads.js';
 
 /** Codex has JSON in a string. OpenCode has a tag around the report, and Kimi Code lines. */
 const SUBAGENT_ID =
-  /^(?:\{"agent_id":"|<task id="|<subagent sessionID="|(?:task_id: .*\nstatus: .*\n)?agent_id: )([\w-]{1,200})["\n]/;
+  /^(?:\{"agent_id":"|<task id="|<subagent sessionID="|(?:task_id: .*\nstatus: .*\n)?agent_id: |Background agent launched .*\n(?:task_id|agentId): )([\w-]{1,200})["\n ]/;
 const REPORT_LINES = /^agent_id: .*\n(?:\w+: .*\n)*\n\[summary\]\n|\n\nresume_hint: .*$/g;
 const REPORT_TAGS =
   /^<(?:task|subagent) [^>\n]*>\s*(?:<task_result>)?|(?:<\/task_result>\n)?<\/(?:task|subagent)>$/g;
 /** Such a result only says that the subagent has started. */
 const STARTED =
-  /^(?:\{"(?:agent_id|task_name)":|<(?:task|subagent) [^>\n]*state="running"|task_id: )/;
+  /^(?:\{"(?:agent_id|task_name)":|<(?:task|subagent) [^>\n]*state="running"|task_id: |Agent started in background|Background agent launched)/;
 
 /** Returns the id of the subagent in the result of the call that has started it. */
 export function findSubagentId(result: JsonValue | undefined): string | null {

@@ -58,6 +58,8 @@ export interface VendorData {
       /** The part of `cache_write` that the cache keeps for an hour. */
       readonly cache_write_1h?: Count;
     }[];
+    /** What the agent says that they cost, as in `run.finished`. */
+    readonly cost?: { readonly total: number; readonly currency: string };
   };
   /** A prompt that a person typed during the turn. */
   'message.submitted': { readonly text: string };

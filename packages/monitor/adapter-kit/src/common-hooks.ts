@@ -182,6 +182,7 @@ function usage(agent: string, call: HookCall): HookEvent {
     cacheRead: call.count('cacheRead'),
     cacheWrite: call.count('cacheWrite'),
     cacheWrite1h: call.count('cacheWrite1h'),
+    usd: Number(call.value('usd')) || undefined,
   });
 }
 

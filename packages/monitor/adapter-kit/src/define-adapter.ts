@@ -6,7 +6,9 @@
 import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { AdapterOptions, HookAdapter, TerminalPrompt } from './hook-adapter.js';
+import type { HookEvent } from './hook-event.js';
 import { createOutput, findTerminalPrompt } from './questions.js';
+import { type CallDescription, describeCall } from './read-call.js';
 import { TableAdapter } from './table-adapter.js';
 
 /** The adapter of an agent. */
@@ -15,6 +17,11 @@ export interface AdapterDefinition extends Pick<HookAdapter, 'agent' | 'question
   readonly hooks: readonly string[];
   /** Hooks that can answer a question, and when the terminal asks it. */
   readonly questions: Readonly<Record<string, TerminalPrompt>>;
+  /**
+   * Returns what a hook call says, unredacted. `events` replace those from the table. Throws
+   * {@link AdapterError} `invalid-payload`.
+   */
+  describe(payload: unknown, events?: readonly HookEvent[]): CallDescription;
   /** Creates an adapter with a state of its own. Throws RangeError for invalid options. */
   create(options: AdapterOptions): HookAdapter;
 }
@@ -50,6 +57,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     questions: Object.fromEntries(terminals),
     question: (payload) => findTerminalPrompt(spec, payload),
     output: (payload, decision) => createOutput(spec, payload, decision),
+    describe: (payload, events) => describeCall(spec, payload, events),
     create: (options) => new TableAdapter(spec, options),
   };
 }

@@ -88,7 +88,9 @@ export class EventWriter {
 
   /** Returns the run that the hook names, if this agent's names are reliable. */
   exactRun(): string | undefined {
-    return this.#options.namedRuns ? this.record.run : undefined;
+    const { run } = this.record;
+    if (!this.#options.namedRuns || run === undefined) return undefined;
+    return this.session.continuedRuns.get(run) ?? run;
   }
 
   /** Returns the run that the hook names, unless that has ended. */

@@ -72,7 +72,10 @@ export interface HookEvent {
    * a request of one of these kinds is open.
    */
   readonly unless?: readonly string[];
-  /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
+  /**
+   * Whether the end of the run ends its tool calls, too. `run.cancelled` always does. With this
+   * flag, `x.{agent}.tool.unfinished` stands for every open call.
+   */
   readonly endsCalls?: boolean;
   /** For `run.finished`: whether a subagent still works, so that the run may continue. */
   readonly hasBackgroundWork?: boolean;

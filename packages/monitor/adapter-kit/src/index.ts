@@ -24,7 +24,7 @@ export {
   schemaFields,
 } from './forms.js';
 export { isTurnDetail } from './hook-event.js';
-export { hasText, messageEvent, thinkingText } from './messages.js';
+export { findTaskReport, hasText, messageEvent, thinkingText } from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { retryEvent, taskEvent } from './progress.js';
@@ -40,7 +40,14 @@ export {
   transcriptStep,
   withExit,
 } from './transcript.js';
-export { readUsageEvent, type ResponseTokens, TokenSums, usageEvent } from './tokens.js';
+export { withRules } from './transcript-rules.js';
+export {
+  countOutput,
+  readUsageEvent,
+  type ResponseTokens,
+  TokenSums,
+  usageEvent,
+} from './tokens.js';
 export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 export { ownCount, firstString, messageText, objects, ownTime } from './read-json.js';
 export {
@@ -86,6 +93,7 @@ export type {
   Sources,
   TranscriptTurn,
 } from './observation.js';
+export type { CallDescription } from './read-call.js';
 export type { HookCall } from './hook-call.js';
 export type { Proposal, ToolView } from './preview/proposal.js';
 export type { HookRecord } from './hook-record.js';

@@ -73,6 +73,7 @@ export class Linker {
     if (type === 'run.started') this.#takePrompt(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
+    else if (isEndOfCalls(event)) this.#markAllUnfinished();
     else if (this.#isDuplicate(event)) return;
     else this.#addOther(event);
     if (type === 'session.compacted') this.#endCompaction();
@@ -527,6 +528,11 @@ export class Linker {
       this.#writer.emitInferred('run.cancelled', {}, { run: run.id, cause: run.event });
     }
   }
+}
+
+/** See `HookEvent.endsCalls`. */
+function isEndOfCalls({ type, endsCalls }: RecordedEvent): boolean {
+  return endsCalls === true && vendorName(type) === UNFINISHED;
 }
 
 /** The answer to a form can name a tool as well, but it comes with the `fields` of the form. */

@@ -6,6 +6,7 @@ import { ownString } from '@aepkit/utils';
 
 import type { HookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
+import { unescapeXml } from './prompts.js';
 import { objects } from './read-json.js';
 
 const KINDS = ['message', 'reasoning', 'plan', 'report'] as const;
@@ -51,6 +52,24 @@ export function mapMessage(agent: string, call: HookCall): HookEvent {
     subagent: call.identifier('subagent'),
     isAnswer: call.flag('isAnswer'),
   });
+}
+
+const TASK_NOTICE = /^\s*<task-notification>\s*<task-id>([\w-]{1,100})<\/task-id>/;
+
+/**
+ * Returns the report of a background subagent from its `<task-notification>`, in the form that
+ * Claude Code has introduced. Undefined for other texts.
+ *
+ * @param time when the notice was written, in milliseconds since 1970
+ */
+export function findTaskReport(notice: string, time: number): AgentMessage | undefined {
+  const subagent = TASK_NOTICE.exec(notice)?.[1];
+  const start = notice.indexOf('<result>');
+  const end = notice.lastIndexOf('</result>');
+  if (subagent === undefined || start < 0 || end < start) return undefined;
+
+  const text = unescapeXml(notice.slice(start + '<result>'.length, end));
+  return { id: `${subagent}.${time}`, kind: 'report', text, subagent };
 }
 
 /** Returns the thoughts in the parts of a message, in the forms that the APIs of models have. */

@@ -9,27 +9,75 @@ export const NOTE_SUMMARY = 'Note from aepkit';
 /** The words with which a model gets such a note. They must say where it comes from. */
 export const NOTE_INTRODUCTION = 'This note was sent through aepkit, not typed in this terminal:';
 
+/** Subject of the `run.started` of work that neither a person nor a background task has caused. */
+export const UNPROMPTED = 'unprompted';
+
 /** Tags in which an editor tells the agent about open files and selected lines. */
-const EDITOR_TAGS = ['ide_opened_file', 'ide_selection'];
+const EDITOR_TAGS = 'ide_opened_file|ide_selection';
+/** Tags in which an agent writes to its own model, in the name of the user. */
+const REMINDER_TAGS =
+  'system[-_]reminder|current_datetime|environment_(?:context|details)|(?:session|hook)_context|' +
+  'user_instructions|turn_aborted|mode_notice';
+const CONTEXT_START = new RegExp(String.raw`^\s*<(${EDITOR_TAGS}|${REMINDER_TAGS})>`);
+const EDITOR_START = new RegExp(String.raw`^\s*<(?:${EDITOR_TAGS})>`);
+const REMINDER_END = new RegExp(`</(${REMINDER_TAGS})>$`);
+const MAX_TAG_CHARS = 30;
+/** Such as `<task-notification>` and `<system_notification>`. */
+const NOTICE_START = /^\s*<([a-z]{1,20}[-_]notification|teammate-message)(?: [^>]{0,1000})?>/;
+
+/** pi replaces `/skill:name` by the text of the skill. */
+const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>/;
+/** Gemini CLI and Qwen Code append the files that a prompt names with `@`. */
+const REFERENCED_FILES = '\n--- Content from referenced files ---';
 
 /** Claude Code wraps a long paste in these, each on a line of its own. */
 const PASTE_TAG = /^<pasted_content id="\w{1,32}">\n|\n<\/pasted_content id="\w{1,32}">$/gm;
 
-/** The editor extension of Codex puts its context between these two headings. */
-const EDITOR_HEADING = '# Context from my IDE setup:';
+/** The app and the editor extension of Codex put their context between two headings. */
+const CONTEXT_HEADING =
+  /^\s*# (?:Context from my IDE setup|Files mentioned by the user|In app browser):/;
 const REQUEST_HEADING = '\n## My request for Codex:';
 
 /**
- * Returns the start of a turn. An editor's context and the tags around a paste are left out. If the
- * prompt is the notice of a background task, `trigger` is `agent`, and the text says so.
+ * Returns the start of a turn, without the context that an editor or the agent has put around the
+ * words of the person. If no person wrote the prompt, as with the notice of a background task,
+ * `trigger` is `agent`, and the text says so.
  */
 export function promptEvent(text: string | undefined): HookEvent {
-  if (text?.trimStart().startsWith('<task-notification>') === true) {
-    const summary = /<summary>([^<]*)<\/summary>/.exec(text)?.[1];
-    return summary === NOTE_SUMMARY ? noteEvent(text) : noticeEvent(summary);
-  }
-  const prompt = text === undefined ? undefined : removeMarkup(text);
-  return { type: 'run.started', data: { trigger: 'user', prompt } };
+  if (text === undefined) return { type: 'run.started', data: { trigger: 'user' } };
+  const summary = findNotice(cutLeadingTags(text));
+  if (summary === NOTE_SUMMARY) return noteEvent(text);
+  if (summary !== undefined) return noticeEvent(summary);
+  const prompt = removeMarkup(text);
+  const isReminder = prompt === '' && CONTEXT_START.test(text) && !EDITOR_START.test(text);
+  return isReminder
+    ? unpromptedEvent()
+    : { type: 'run.started', data: { trigger: 'user', prompt } };
+}
+
+/** Returns the start of a turn in which the agent works on by itself. */
+export function unpromptedEvent(): HookEvent {
+  const data = { trigger: 'agent', prompt: 'The agent continued without a prompt' };
+  return { type: 'run.started', subject: UNPROMPTED, data };
+}
+
+/** Returns what a notice says, which may be nothing. Undefined for any other text. */
+export function findNotice(text: string): string | undefined {
+  const [start, tag] = NOTICE_START.exec(text) ?? [];
+  if (start === undefined) return undefined;
+  const [body = ''] = text.slice(start.length).split(`</${tag}>`, 1);
+  const summary = /<summary>([^<]*)<\/summary>/.exec(body) ?? / summary="([^"]*)"/.exec(start);
+  return unescapeXml(summary?.[1] ?? (/^\s*[<{]/.test(body) ? '' : body.trim()));
+}
+
+/** Returns the text of an element in a notice. */
+export function unescapeXml(text: string): string {
+  return text
+    .replaceAll('&lt;', '<')
+    .replaceAll('&gt;', '>')
+    .replaceAll('&quot;', '"')
+    .replaceAll('&apos;', "'")
+    .replaceAll('&amp;', '&');
 }
 
 /** Returns the start of a turn that only the transcript shows, because no hook reports it. */
@@ -61,32 +109,36 @@ function noteEvent(text: string): HookEvent {
 }
 
 function removeMarkup(text: string): string {
-  const typed = removeEditorContext(text);
-  const unwrapped = typed.replace(PASTE_TAG, '');
-  return unwrapped === typed ? typed : unwrapped.trim();
+  const [request = ''] = cutHeadings(cutLeadingTags(text)).split(REFERENCED_FILES, 1);
+  const typed = cutTrailingTags(request).replace(PASTE_TAG, '').replace(SKILL, '/skill:$1');
+  return typed === text ? text : typed.trim();
 }
 
 /** If nothing follows the context, or its end is missing, the text stays as it is. */
-function removeEditorContext(text: string): string {
-  const typed = text.startsWith(EDITOR_HEADING) ? cutHeadings(text) : cutTags(text);
-  return typed === text || typed.trim() === '' ? text : typed.trim();
-}
-
 function cutHeadings(text: string): string {
-  const at = text.indexOf(REQUEST_HEADING);
-  return at < 0 ? text : text.slice(at + REQUEST_HEADING.length);
+  const at = CONTEXT_HEADING.test(text) ? text.indexOf(REQUEST_HEADING) : -1;
+  const request = at < 0 ? '' : text.slice(at + REQUEST_HEADING.length);
+  return request.trim() === '' ? text : request;
 }
 
-function cutTags(text: string): string {
+function cutLeadingTags(text: string): string {
   let rest = text;
   for (;;) {
-    const block = rest.trimStart();
-    const tag = EDITOR_TAGS.find((name) => block.startsWith(`<${name}>`));
-    if (tag === undefined) return rest;
-
+    const tag = CONTEXT_START.exec(rest)?.[1];
     const end = `</${tag}>`;
-    const at = block.indexOf(end);
+    const at = tag === undefined ? -1 : rest.indexOf(end);
     if (at < 0) return rest;
-    rest = block.slice(at + end.length);
+    rest = rest.slice(at + end.length);
+  }
+}
+
+/** Only a block that starts on a line of its own counts. */
+function cutTrailingTags(text: string): string {
+  let rest = text;
+  for (;;) {
+    const tag = REMINDER_END.exec(rest.trimEnd().slice(-MAX_TAG_CHARS))?.[1];
+    const at = tag === undefined ? -1 : rest.lastIndexOf(`\n<${tag}>`);
+    if (at < 0) return rest;
+    rest = rest.slice(0, at);
   }
 }

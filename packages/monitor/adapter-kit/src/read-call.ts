@@ -11,6 +11,7 @@ import {
 import { defined, isNonEmptyString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';
+import { withoutAnswerMarkup } from './answer-markup.js';
 import { AdapterError } from './errors.js';
 import { createIdBudget } from './forms.js';
 import type { ReadOptions, TerminalPrompt } from './hook-adapter.js';
@@ -69,7 +70,8 @@ export function readCall(
   );
   const recorded = kept.map((event) => {
     const isOmitted = options.omits?.(event.type ?? context.defaultType) === true;
-    return (isOmitted ? recordOmittedEvent : recordEvent)(event, context, limited);
+    const record = isOmitted ? recordOmittedEvent : recordEvent;
+    return record(withoutAnswerMarkup(event), context, limited);
   });
   const waiting = { original: kept, cwd: call.text('cwd') };
 
@@ -86,6 +88,29 @@ export function readCall(
     ...(terminal === undefined ? { events: recorded } : addPreview(recorded, waiting, limited)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
+}
+
+/** What a hook call says, before anything is lowered or linked. */
+export interface CallDescription {
+  readonly events: readonly HookEvent[];
+  /** The run that the agent names. */
+  readonly run: string | undefined;
+  /** Id of the subagent that made the call. */
+  readonly subagent: string | undefined;
+}
+
+/** See `AdapterDefinition.describe`. */
+export function describeCall(
+  spec: AdapterSpec,
+  payload: unknown,
+  events?: readonly HookEvent[],
+): CallDescription {
+  const call = parseHookCall(payload, spec);
+  return {
+    events: events ?? mapCall(spec, call).events,
+    run: spec.run?.(call),
+    subagent: spec.subagent?.(call),
+  };
 }
 
 function checkIdempotencyKey(key: string | undefined): string | undefined {

@@ -3,6 +3,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
 import { type AgentMessage, hasText } from './messages.js';
+import { findNotice } from './prompts.js';
 import type { PauseVerdict } from './steering.js';
 import type { ResponseTokens } from './tokens.js';
 import { type TranscriptStep, transcriptStep } from './transcript.js';
@@ -31,6 +32,15 @@ export class SessionCalls {
   #time = 0;
   #subagent: string | undefined;
   #turn: string | undefined;
+  /**
+   * The prompt after which steps are named. A turn that `#reopen` starts leaves it as it is,
+   * so that a step keeps the name under which earlier versions have stored it.
+   */
+  #prompt: string | undefined;
+  /** Tells the end of reopened work from the earlier ends after the same prompt. */
+  #endId = '';
+  /** A notice that has come between turns. */
+  #notice: { readonly id: string; readonly time: number; readonly summary: string } | undefined;
   #name: string | undefined;
   /** How the turn ends if nothing follows. Undefined between turns. */
   #ending:
@@ -39,8 +49,14 @@ export class SessionCalls {
   #said: (AgentMessage & { readonly time: number }) | undefined;
   /** Whether the agent itself has started a call, and none has ended since. */
   #isCalling = false;
+  readonly #reopens: boolean;
 
-  constructor(session: string, send: (step: TranscriptStep) => void) {
+  /**
+   * @param reopens whether an answer or a call outside of any turn opens one. A reader needs that,
+   *   but a plugin can hear of things after the end of their turn. Default false
+   */
+  constructor(session: string, send: (step: TranscriptStep) => void, reopens = false) {
+    this.#reopens = reopens;
     this.#session = session;
     this.#send = send;
   }
@@ -53,6 +69,11 @@ export class SessionCalls {
   /** Whether the open turn finishes if nothing follows. */
   get hasAnswered(): boolean {
     return this.#ending?.hook === 'Stop';
+  }
+
+  /** Whether the open turn fails if nothing follows. */
+  get hasFailed(): boolean {
+    return this.#ending?.hook === 'StopFailure';
   }
 
   /** Whether any turn has started. */
@@ -85,20 +106,35 @@ export class SessionCalls {
       turn_id: this.#turn,
       agent_id: this.#subagent,
     };
-    const stepId = [this.#session, this.#turn, this.#subagent, hook, id].join(' ');
+    const stepId = [this.#session, this.#prompt, this.#subagent, hook, id].join(' ');
     // The end of a turn and a message bring their own time.
     const time = typeof members.time === 'number' ? members.time : this.#time;
     this.#send(transcriptStep(common, { id: stepId, time, members }));
   }
 
-  /** Ends the open turn and starts the next. */
+  /**
+   * Ends the open turn and starts the next.
+   *
+   * @param prompt empty if a person's prompt has no text. Undefined if no person wrote it
+   */
   startTurn(id: string, prompt: string | undefined): void {
+    // Nobody has interrupted the open turn.
+    if (prompt === undefined && this.#ending?.hook === 'Interrupt') this.answered();
     this.#startTurn(id, 'UserPromptSubmit', { prompt });
   }
 
   /** Ends the open turn, and starts one that the notice of a background task has caused. */
-  startNoticeTurn(id: string, summary: string | undefined): void {
-    this.#startTurn(id, 'BackgroundNotice', { summary });
+  startNoticeTurn(id: string, text = ''): void {
+    this.#startTurn(id, 'BackgroundNotice', { summary: findNotice(text) ?? text });
+  }
+
+  /**
+   * Notes that the agent has told its model of something, such as the end of a background task.
+   * Between turns, the work that follows is a turn of its own.
+   */
+  noticed(id: string, text = ''): void {
+    if (this.#subagent !== undefined || this.isWorking) return;
+    this.#notice = { id, time: this.#time, summary: findNotice(text) ?? text };
   }
 
   /**
@@ -120,6 +156,7 @@ export class SessionCalls {
    */
   said(id: string, text: string | undefined): void {
     if (this.#subagent !== undefined || !hasText({ text })) return;
+    this.#reopen(id);
     this.continued(id);
     this.#said = { id, text, time: this.#time };
     // A plugin can hear of a text after the call that follows it.
@@ -128,9 +165,9 @@ export class SessionCalls {
 
   /** Reports a message now, such as thinking. Those of subagents, and empty ones, are left out. */
   message(message: AgentMessage): void {
-    if (this.#subagent === undefined && hasText(message)) {
-      this.report('Message', { ...message }, message.id);
-    }
+    if (this.#subagent !== undefined || !hasText(message)) return;
+    if (message.kind !== 'report') this.#reopen(message.id);
+    this.report('Message', { ...message }, message.id);
   }
 
   /**
@@ -139,6 +176,7 @@ export class SessionCalls {
    * @param reason why the model has stopped, in the agent's words, such as `length`
    */
   answered(text?: string, reason?: string): void {
+    if (hasText({ text })) this.#reopen(String(this.#time));
     if (this.#subagent === undefined && text === this.#said?.text) this.#said = undefined;
     this.#setEnding('Stop', { last_assistant_message: text, stop_reason: reason });
   }
@@ -148,12 +186,7 @@ export class SessionCalls {
    * the end of the turn will not have. `id` must be new in this turn.
    */
   continued(id: string): void {
-    if (this.#subagent !== undefined) return;
-    const { members, time } = this.#ending ?? {};
-    if (members?.last_assistant_message !== undefined) {
-      this.report('EarlierAnswer', { ...members, time }, id);
-    }
-    this.unfinished();
+    this.#setEnding('Interrupt', {}, id);
   }
 
   /** Notes an error of the model. If nothing follows, the turn has failed. */
@@ -175,16 +208,22 @@ export class SessionCalls {
     if (this.#ending === undefined || this.#subagent !== undefined) return;
     const { hook, time, members } = this.#ending;
     this.#ending = undefined;
-    this.report(hook, { ...members, time });
+    this.report(hook, { ...members, time }, this.#endId);
   }
 
   /** Reports the start of a tool call, unless that call is already open, or lacks id or name. */
   startCall(id: string | undefined, name: string | undefined, input: JsonValue | undefined): void {
     if (id === undefined || name === undefined || this.#calls.has(id)) return;
     this.#calls.set(id, { tool_call_id: id, tool_name: name, tool_input: input });
+    this.#reopen(id);
     this.continued(id);
     if (this.#subagent === undefined) this.#isCalling = true;
     this.reportCall(id, 'PreToolUse');
+  }
+
+  /** Returns whether a tool call has started and not ended. */
+  isOpenCall(id: string): boolean {
+    return this.#calls.has(id);
   }
 
   /**
@@ -217,9 +256,12 @@ export class SessionCalls {
     if (this.#ending?.hook === 'Interrupt' && this.#said === undefined) this.unfinished();
   }
 
-  /** Reports the tokens of one response of a model, if there are any. */
+  /** Reports the tokens and the cost of one response of a model, if it has any. */
   usage(id: string | undefined, tokens: ResponseTokens): void {
-    if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
+    const { input, output, usd = 0 } = tokens;
+    if (input + output === 0 && !(usd > 0)) return;
+    if (this.#notice !== undefined) this.#reopen(this.#notice.id);
+    this.report('Usage', { ...tokens, usd: usd > 0 ? usd : undefined }, id);
   }
 
   /** Reports the name of the session if it is new. The name of a subagent does not count. */
@@ -233,9 +275,27 @@ export class SessionCalls {
     if (this.#subagent !== undefined) return;
     this.endTurn();
     this.#turn = id;
+    this.#prompt = id;
+    this.#endId = '';
+    this.#notice = undefined;
     this.#isCalling = false;
     this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
     this.report(hook, members);
+  }
+
+  /** Work outside of any turn belongs to the notice before it, or else to the latest turn. */
+  #reopen(id: string): void {
+    if (!this.#reopens || this.isWorking || this.#subagent !== undefined) return;
+    const notice = this.#notice;
+    const isFirst = !this.hasTurn;
+    this.#notice = undefined;
+    this.#endId = id;
+    this.#isCalling = false;
+    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
+    if (notice === undefined && !isFirst) return;
+    this.#turn = notice?.id ?? id;
+    if (notice === undefined) this.report('UserPromptSubmit', {}, id);
+    else this.report('BackgroundNotice', { summary: notice.summary, time: notice.time }, notice.id);
   }
 
   #reportSaid(): void {
@@ -245,11 +305,20 @@ export class SessionCalls {
     this.report('Message', { ...said }, said.id);
   }
 
-  #setEnding(hook: CommonHook, members: Members): void {
-    this.#reportSaid();
-    if (this.isWorking && this.#subagent === undefined) {
-      this.#ending = { hook, time: this.#time, members };
+  /** @param id names the answer that this ending replaces, if there is one */
+  #setEnding(hook: CommonHook, members: Members, id?: string): void {
+    const before = this.#ending;
+    if (this.#subagent !== undefined) return;
+    const answer = before?.members.last_assistant_message;
+    const isAnswered = typeof answer === 'string' && hasText({ text: answer });
+    // Some agents follow their answer with an empty message.
+    if (isAnswered && hook === 'Stop' && (members.last_assistant_message ?? '') === '') return;
+    if (isAnswered && answer !== members.last_assistant_message) {
+      const earlier = { ...before?.members, time: before?.time };
+      this.report('EarlierAnswer', earlier, id ?? `answer ${before?.time}`);
     }
+    this.#reportSaid();
+    if (before !== undefined) this.#ending = { hook, time: this.#time, members };
   }
 }
 

@@ -67,7 +67,7 @@ export function sessionReader(
     if (header.session === undefined || !(header.time > 0)) return;
     endTurn();
     earlierCopies += known?.calls.copies ?? 0;
-    known = { calls: new SessionCalls(header.session, add), header };
+    known = { calls: new SessionCalls(header.session, add, true), header };
     known.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
   };
 

@@ -22,6 +22,25 @@ export interface ResponseTokens {
   readonly cacheWrite?: number | undefined;
   /** The part of `cacheWrite` that the cache keeps for an hour. It costs more. */
   readonly cacheWrite1h?: number | undefined;
+  /**
+   * What the agent says the response cost, in US dollars. 0 counts as unknown, as NaN does:
+   * agents also write it for subscriptions and for models that they have no price for.
+   */
+  readonly usd?: number | undefined;
+}
+
+/**
+ * Returns all output of a response. Agents and providers differ in whether `output` includes the
+ * `reasoning`, and the `total` tells which. Without a total, it doesn't.
+ *
+ * @param counts `input` includes the cache. A missing count is 0
+ */
+export function countOutput(
+  counts: Readonly<Record<'input' | 'output' | 'reasoning' | 'total', number>>,
+): number {
+  const { input, output, reasoning, total } = counts;
+  const isIncluded = total > 0 && reasoning <= output && total < input + output + reasoning;
+  return isIncluded ? output : output + reasoning;
 }
 
 /**
@@ -39,7 +58,9 @@ export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]):
     cache_write: tokens.cacheWrite ?? 0,
     cache_write_1h: tokens.cacheWrite1h === 0 ? undefined : tokens.cacheWrite1h,
   }));
-  return vendorEvent(agent, 'run.usage', { models });
+  const total = billed.reduce((sum, { usd = 0 }) => sum + usd, 0);
+  const cost = total > 0 ? { cost: { total, currency: 'USD' } } : {};
+  return vendorEvent(agent, 'run.usage', { models, ...cost });
 }
 
 /** Returns the model and the counts of each item in a {@link usageEvent}. None for other Events. */

@@ -33,6 +33,11 @@ export interface TranscriptFormat {
   /** Matches the path of a transcript below such a folder, written with `/`. */
   readonly files: RegExp;
   /**
+   * Matches the paths of other files with parts of sessions, which aepkit can't read. An import
+   * says that it has left them out.
+   */
+  readonly unsupportedFiles?: RegExp;
+  /**
    * For files that are SQLite databases with many sessions: the queries for each schema that the
    * agent has had. If a session is in several, the copy that changed last counts, or else the
    * first.
@@ -150,6 +155,11 @@ export interface TranscriptStep {
    * hook reports, as `usageEvent` does.
    */
   readonly events?: readonly HookEvent[];
+  /**
+   * Id of a subagent whose own transcript may have the same step. That one is more exact, so
+   * `completeSteps` of `@aepkit/agents` then drops this one.
+   */
+  readonly copyOf?: string | undefined;
   /**
    * Tokens that the agent's own totals have beyond the answers in this file. They include those of
    * subagents, so the step has no Events until `completeSteps` of `@aepkit/agents` takes these off.

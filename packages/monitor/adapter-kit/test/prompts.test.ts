@@ -26,7 +26,8 @@ it.each([
   `Why do I see ${NOTICE}?`,
   '<ide_selection>without an end',
   '# Context from my IDE setup:\nwithout a request',
-  OPENED,
+  'Explain </system-reminder>',
+  'Why is <system-reminder>this</system-reminder>',
 ])('a prompt stays as it is unless whole context comes before the words: %j', (prompt) => {
   expect(promptEvent(prompt).data).toEqual({ trigger: 'user', prompt });
 });
@@ -35,6 +36,33 @@ it('the notice of a background task starts a turn of the agent, without markup',
   expect(promptEvent(NOTICE).data).toEqual({
     trigger: 'agent',
     prompt: 'Notice from a background task: Agent "Review" finished',
+  });
+});
+
+it.each([
+  ['<system-reminder>\nYou are in a worktree.\n</system-reminder>\nFix it.', 'Fix it.'],
+  ['Fix it.\n\n<environment_details>\nOpen tabs\n</environment_details>\n', 'Fix it.'],
+  ['\n# Files mentioned by the user:\n\n## a.png\n\n## My request for Codex:\nFix it.', 'Fix it.'],
+  ['Fix @a.ts\n--- Content from referenced files ---\nconst a = 1;', 'Fix @a.ts'],
+  ['<skill name="tax" location="/a">\nRound last.\n</skill>\n\nFix it.', '/skill:tax\n\nFix it.'],
+  [OPENED, ''],
+])('a prompt has only the words of the person: %j', (text, prompt) => {
+  expect(promptEvent(text).data).toEqual({ trigger: 'user', prompt });
+});
+
+it.each([
+  ['<system_reminder>\nSome tools load later.\n</system_reminder>', /^The agent continued/],
+  [
+    '<system_notification>\nThe build has ended.\n</system_notification>',
+    /: The build has ended.$/,
+  ],
+  ['<subagent_notification>\n{"agent_id":"a"}\n</subagent_notification>', /background task$/],
+  ['<teammate-message teammate_id="a" summary="Q &amp; A">{}</teammate-message>', /: Q & A$/],
+  [`<system-reminder>Not from the user.</system-reminder>\n${NOTICE}`, /"Review" finished$/],
+])('what an agent writes to its own model is a notice, and no prompt: %j', (text, words) => {
+  expect(promptEvent(text).data).toEqual({
+    trigger: 'agent',
+    prompt: expect.stringMatching(words),
   });
 });
 

@@ -40,8 +40,11 @@ export interface Transcript {
   readonly modifiedAt: number;
 }
 
+/** Why a place is not read. `unsupported`: see `TranscriptFormat.unsupportedFiles`. */
+export type SkipReason = 'link' | 'unreadable' | 'unsupported';
+
 /** Gets a file or folder that may have transcripts, but is not read. */
-export type SkipListener = (path: string, reason: 'link' | 'unreadable') => void;
+export type SkipListener = (path: string, reason: SkipReason) => void;
 
 /**
  * Returns the transcripts of all accounts of an agent, sorted by `modifiedAt`, oldest first.
@@ -62,14 +65,10 @@ export async function findTranscripts(
       format?.files.test(nameIn(root.path, path)) === true;
     // The folders beside a database have copies of whole projects, so they are not searched.
     const recursive = format?.database === undefined;
-    const { files, links, unreadable } = await listFolder(root.path, { recursive });
-    for (const path of unreadable) onSkipped?.(path, 'unreadable');
-    for (const path of links) {
-      const mayHaveSessions = isTranscript(path) || (recursive && (await isFolder(path)));
-      if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped?.(path, 'link');
-    }
+    const listing = await listFolder(root.path, { recursive });
+    if (onSkipped !== undefined) await reportSkipped(store, root.path, listing, onSkipped);
 
-    const paths = files.filter((path) => isTranscript(path) && !seen.has(path));
+    const paths = listing.files.filter((path) => isTranscript(path) && !seen.has(path));
     for (const path of paths) seen.add(path);
     for (const file of await Promise.all(paths.map((path) => describe(agent, path)))) {
       if (file === undefined) continue;
@@ -79,6 +78,25 @@ export async function findTranscripts(
     }
   }
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
+}
+
+async function reportSkipped(
+  store: Store,
+  root: string,
+  { files, links, unreadable }: Listing,
+  onSkipped: SkipListener,
+): Promise<void> {
+  const { files: wanted, unsupportedFiles, database } = store.format ?? {};
+  const matches = (pattern: RegExp | undefined, path: string): boolean =>
+    pattern?.test(nameIn(root, path)) === true;
+  for (const path of unreadable) onSkipped(path, 'unreadable');
+  for (const path of links) {
+    const mayHaveSessions = matches(wanted, path) || (!database && (await isFolder(path)));
+    if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped(path, 'link');
+  }
+  for (const path of files) {
+    if (matches(unsupportedFiles, path) && !matches(wanted, path)) onSkipped(path, 'unsupported');
+  }
 }
 
 async function isFolder(path: string): Promise<boolean> {

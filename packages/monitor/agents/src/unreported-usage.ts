@@ -8,6 +8,7 @@ import {
   type TranscriptStep,
   usageEvent,
 } from '@aepkit/adapter-kit';
+import { BoundedMap } from '@aepkit/utils';
 
 import { readTranscript } from './transcript-lines.js';
 import { findSubagentTranscripts, type Transcript, TRANSCRIPT_FORMATS } from './transcripts.js';
@@ -20,9 +21,14 @@ type TranscriptFile = Pick<Transcript, 'agent' | 'path'>;
  */
 const LATE_MS = 3_600_000;
 
+/** By the reader of a session: ids of the steps in the files of its latest subagents. */
+const ownSteps = new WeakMap<TranscriptReader, BoundedMap<ReadonlySet<string>>>();
+const MAX_SUBAGENTS = 50;
+
 /**
  * Turns the `surplus` of steps into Events, without the tokens that the transcripts of subagents
- * have. If one of these is unreadable, the surplus is left out. Other steps stay as they are.
+ * have. If one of these is unreadable, the surplus is left out. Drops a step with `copyOf` if the
+ * transcript of that subagent has it. Other steps stay as they are.
  *
  * @param reader the reader of `file` that has made the steps
  */
@@ -31,9 +37,10 @@ export async function completeSteps(
   reader: TranscriptReader,
   steps: readonly TranscriptStep[],
 ): Promise<readonly TranscriptStep[]> {
-  if (steps.every(({ surplus }) => surplus === undefined)) return steps;
+  if (steps.every(({ surplus, copyOf }) => (surplus ?? copyOf) === undefined)) return steps;
   const completed: TranscriptStep[] = [];
-  for (const { surplus, ...step } of steps) {
+  for (const { surplus, copyOf, ...step } of steps) {
+    if (copyOf !== undefined && (await findOwnSteps(file, reader, copyOf)).has(step.id)) continue;
     if (surplus === undefined) {
       completed.push(step);
       continue;
@@ -47,28 +54,49 @@ export async function completeSteps(
   return completed;
 }
 
+async function findOwnSteps(
+  file: TranscriptFile,
+  parent: TranscriptReader,
+  subagent: string,
+): Promise<ReadonlySet<string>> {
+  const known = ownSteps.get(parent) ?? new BoundedMap<ReadonlySet<string>>(MAX_SUBAGENTS);
+  ownSteps.set(parent, known);
+  const read = async (): Promise<ReadonlySet<string>> => {
+    const steps = readSubagents(file, parent, { ids: [subagent] });
+    return new Set(await Array.fromAsync(steps, ({ id }) => id).catch(() => []));
+  };
+  const ids = known.get(subagent) ?? (await read());
+  known.set(subagent, ids);
+  return ids;
+}
+
 async function sumSubagents(
   file: TranscriptFile,
   parent: TranscriptReader,
   { since, until }: Readonly<Record<'since' | 'until', number>>,
 ): Promise<readonly ResponseTokens[]> {
+  const sums = new TokenSums();
+  for await (const { time, events = [] } of readSubagents(file, parent, { since })) {
+    if (time > since && time <= until) sums.add(events.flatMap(readUsageEvent));
+  }
+  return sums.models;
+}
+
+/** Yields the steps of the subagents with these ids, or of all, that have worked since a time. */
+async function* readSubagents(
+  file: TranscriptFile,
+  parent: TranscriptReader,
+  { since = 0, ...only }: { readonly since?: number; readonly ids?: readonly string[] },
+): AsyncGenerator<TranscriptStep> {
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
   const place = parent.subagents?.();
-  if (format === undefined || place === undefined) return [];
-
-  const sums = new TokenSums();
-  const add = (steps: readonly TranscriptStep[] = []): void => {
-    for (const { time, events = [] } of steps) {
-      if (time > since && time <= until) sums.add(events.flatMap(readUsageEvent));
-    }
-  };
-  for (const { path, modifiedAt } of await findSubagentTranscripts(file, place)) {
+  if (format === undefined || place === undefined) return;
+  for (const { path, modifiedAt } of await findSubagentTranscripts(file, { ...place, ...only })) {
     if (modifiedAt < since) continue;
     const reader = format.createReader(path);
     for await (const { lines } of readTranscript(path)) {
-      for (const line of lines) add(reader.read(line));
+      yield* lines.flatMap((line) => reader.read(line) ?? []);
     }
-    add(reader.end());
+    yield* reader.end();
   }
-  return sums.models;
 }

@@ -1,6 +1,11 @@
 import { join } from 'node:path';
 
-import { deriveIdempotencyKey } from '@aepkit/adapter-kit';
+import {
+  deriveIdempotencyKey,
+  type TranscriptFormat,
+  type TranscriptStep,
+  withRules,
+} from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import {
   copyTranscripts,
@@ -28,7 +33,7 @@ export interface RecordedAgent extends Agent {
 }
 
 /** Returns a file or folder among the recordings of an agent. */
-const fileOf = (name: string, path: string): URL =>
+export const fileOf = (name: string, path: string): URL =>
   new URL(`recordings/${name}/${path}`, import.meta.resolve('@aepkit/adapters/package.json'));
 
 export const agents: readonly RecordedAgent[] = await Promise.all(
@@ -70,31 +75,60 @@ export function liveEvents(
   return lines.flatMap(({ payload }) => hooks.handle(payload).map(({ event }) => event));
 }
 
-/** Returns the Events of the recorded transcripts, which it finds and reads as an import does. */
-export async function pastEvents(
-  { name, adapter, hookSettings }: RecordedAgent,
-  ceiling: Capture = 'redacted',
-): Promise<AepEvent[]> {
+/** A transcript among the recordings of an agent. */
+export interface RecordedTranscript {
+  readonly path: string;
+  readonly cwd?: string | undefined;
+  readonly lines: readonly string[];
+}
+
+/** Returns the transcripts of the recorded session, which it finds and reads as an import does. */
+export async function findRecorded(
+  { name, hookSettings }: RecordedAgent,
+  source = fileOf(name, 'transcripts'),
+): Promise<RecordedTranscript[]> {
   const format = await TRANSCRIPT_FORMATS.get(name)?.();
   if (format === undefined) return [];
   await emptyHome();
   const [folder = ''] = format.folders;
   copyTranscripts(
-    fileOf(name, 'transcripts'),
+    source,
     folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(hookSettings), folder),
   );
-  const steps = [];
-  for (const file of await findTranscripts(name)) {
-    const reader = format.createReader(file.path, await readCwd(file), file.modifiedAt);
-    for await (const { lines } of transcriptLines(file)) {
-      steps.push(...lines.flatMap((line) => reader.read(line) ?? []));
-    }
-    steps.push(...reader.end());
-  }
+  return await Array.fromAsync(await findTranscripts(name), async (file) => {
+    const parts = await Array.fromAsync(transcriptLines(file), ({ lines }) => lines);
+    return { path: file.path, cwd: await readCwd(file), lines: parts.flat() };
+  });
+}
+
+/** Returns the steps of a finished transcript, and its reader. */
+export function readSteps(
+  { adapter }: RecordedAgent,
+  format: TranscriptFormat,
+  { path, cwd, lines }: RecordedTranscript,
+) {
+  const reader = withRules(format.createReader(path, cwd, 1000), adapter);
+  return { steps: [...lines.flatMap((line) => reader.read(line) ?? []), ...reader.end()], reader };
+}
+
+/** Returns the Events that an import makes of some steps. */
+export function toEvents(
+  { adapter }: RecordedAgent,
+  steps: readonly TranscriptStep[],
+  ceiling: Capture = 'redacted',
+): AepEvent[] {
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
   return steps.flatMap(({ id, payload, time, events }) =>
     hooks
       .handle(payload, { idempotencyKey: deriveIdempotencyKey(id), time, events })
       .map(({ event }) => event),
   );
+}
+
+/** Returns the Events of the transcripts of the recorded session. */
+export async function pastEvents(agent: RecordedAgent, ceiling?: Capture): Promise<AepEvent[]> {
+  const format = await TRANSCRIPT_FORMATS.get(agent.name)?.();
+  if (format === undefined) return [];
+  const steps = (await findRecorded(agent)).flatMap((file) => readSteps(agent, format, file).steps);
+  return toEvents(agent, steps, ceiling);
 }

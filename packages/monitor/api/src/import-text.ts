@@ -9,6 +9,7 @@ import type { ImportProgress, LeftOutReason } from './routes/transcripts.js';
 const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: string]>> = {
   link: ['link', 'aepkit does not follow links'],
   unreadable: ['file', 'not readable. The log of the collector says why'],
+  unsupported: ['file', "aepkit can't read this format, or the steps of this agent's subagents"],
   damaged: ['line', 'damaged'],
   cut: ['last line', 'the file ends in the middle of it'],
   'long-line': ['line', 'more than 8 MB, even with its long strings cut'],

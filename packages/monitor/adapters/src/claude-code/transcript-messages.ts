@@ -1,8 +1,12 @@
 // Finds the messages in single lines of a Claude Code transcript.
-import { type AgentMessage, firstString, own, thinkingText } from '@aepkit/adapter-kit';
+import {
+  type AgentMessage,
+  findTaskReport,
+  firstString,
+  own,
+  thinkingText,
+} from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
-
-const NOTICE = /^\s*<task-notification>\s*<task-id>([\w-]{1,100})<\/task-id>/;
 
 /** Returns the thinking in a line of the model. Its text is empty if there is none. */
 export function findThinking(line: JsonObject): AgentMessage {
@@ -15,16 +19,6 @@ export function findThinking(line: JsonObject): AgentMessage {
  * notice, whether or not a turn runs. Other subagents report in the result of their call.
  */
 export function findReport(line: JsonObject, time: number): AgentMessage | undefined {
-  const notice = line.operation === 'enqueue' ? (firstString(line, 'content') ?? '') : '';
-  const subagent = NOTICE.exec(notice)?.[1];
-  const start = notice.indexOf('<result>');
-  const end = notice.lastIndexOf('</result>');
-  if (subagent === undefined || start < 0 || end < start) return undefined;
-
-  const text = unescapeXml(notice.slice(start + '<result>'.length, end));
-  return { id: `${subagent}.${time}`, kind: 'report', text, subagent };
-}
-
-function unescapeXml(text: string): string {
-  return text.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
+  const notice = line.operation === 'enqueue' ? firstString(line, 'content') : undefined;
+  return notice === undefined ? undefined : findTaskReport(notice, time);
 }

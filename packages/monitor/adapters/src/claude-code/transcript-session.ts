@@ -10,6 +10,7 @@ import {
   modelEvent,
   nameEvent,
   objects,
+  own,
   ownCount,
   ownString,
   permissionAnswer,
@@ -127,6 +128,10 @@ export class TranscriptSession {
   /** Names of the tools, by id of the call. */
   readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN);
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
+  /** The answers of subagents that `progress` lines repeat. */
+  readonly #progress = new TokenCounter((parts) => this.#step('Answer', parts));
+  /** Whether an error of the API has ended the latest turn. A retry can still continue it. */
+  #hasFailed = false;
   /** Time of the latest line. */
   #time = 0;
   /** `number` counts the changes of the name. */
@@ -174,6 +179,7 @@ export class TranscriptSession {
     const { type, uuid, message } = line;
     if (type === 'system') return this.#readSystem(line, time);
     if (type === 'attachment') return this.#readAttachment(line, time);
+    if (type === 'progress') return this.#readProgress(line.data, time);
     if (type === 'queue-operation') return this.#reportMessage(findReport(line, time), time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
     if (type === 'assistant') return this.#readResponse(line, message, time);
@@ -220,7 +226,8 @@ export class TranscriptSession {
 
   /** Ends what is open, because the next prompt or the end of the file has come. */
   end(): readonly TranscriptStep[] {
-    return [...this.#releasePlan('denied'), ...this.#startTurn(), ...this.#endTurn()];
+    const held = [...this.#progress.flush(), ...this.#releasePlan('denied')];
+    return [...held, ...this.#startTurn(), ...this.#endTurn()];
   }
 
   /** Returns a closed plan, or the start of a turn that has no answer yet and no hook reports. */
@@ -235,6 +242,13 @@ export class TranscriptSession {
     if (text === undefined || this.#isCopy || this.#run === undefined) return [];
     const event = addedPromptEvent(AGENT, text);
     return [this.#step('AddedPrompt', { id: `prompt ${ownString(line, 'uuid')}`, time, event })];
+  }
+
+  /** Versions 2.1.39 to 2.1.68 copy the lines of a subagent into the file of its session. */
+  #readProgress(data: unknown, time: number): readonly TranscriptStep[] {
+    const message = own(own(data, 'message'), 'message');
+    if (!isObject(message) || this.#isCopy || !this.#isStarted) return [];
+    return this.#progress.read(message, time, firstString(data, 'agentId'));
   }
 
   #readSystem(line: JsonObject, time: number): readonly TranscriptStep[] {
@@ -320,6 +334,7 @@ export class TranscriptSession {
     }
     this.#isStarted = true;
     this.#hasStopped = false;
+    this.#hasFailed = false;
     this.#run = run;
     this.#isTurnOpen = true;
     this.#lastMessage = undefined;
@@ -366,6 +381,7 @@ export class TranscriptSession {
         ...this.#reportLastMessage(),
       ];
       this.#isTurnOpen = false;
+      this.#hasFailed = true;
       return [
         ...steps,
         this.#step('StopFailure', {
@@ -381,8 +397,11 @@ export class TranscriptSession {
     // Claude Code wrote this message, not a model.
     if (message.model === '<synthetic>') return [];
     if (isObject(message.usage)) this.#assumePrompt(line, time);
+    this.#isTurnOpen ||= this.#hasFailed;
+    this.#hasFailed = false;
 
     const steps = [
+      ...this.#progress.flush(),
       ...this.#startTurn({ model: firstString(message, 'model') }),
       ...this.#changeModel(message, time),
       ...this.#tokens.flush(message.id),

@@ -54,15 +54,15 @@ export class TokenCounter {
     this.#isFork = true;
   }
 
-  /** Reads a line of an answer. */
-  read(message: JsonObject, time: number): readonly TranscriptStep[] {
+  /** Reads a line of an answer. For `copyOf`, see {@link TranscriptStep.copyOf}. */
+  read(message: JsonObject, time: number, copyOf?: string): readonly TranscriptStep[] {
     const id = firstString(message, 'id');
     const billed = readBilled(message);
     if (id === undefined || id === this.#counted || billed.length === 0) return [];
     const output = ownCount(message.usage, 'output_tokens');
     if (output >= (this.#responses.get(id)?.output ?? 0)) {
       const step = this.#step({ id: `answer ${id}`, time, event: usageEvent(AGENT, ...billed) });
-      this.#responses.set(id, { billed, output, step });
+      this.#responses.set(id, { billed, output, step: copyOf ? { ...step, copyOf } : step });
     }
     // The reason to stop comes with the final count.
     return typeof message.stop_reason === 'string' ? this.#count(id) : [];

@@ -48,8 +48,11 @@ const IGNORED = new Set([
   'worktree-state',
 ]);
 
-/** Only an `attachment` with this text is read. */
-const ADDED_PROMPT_MARK = '"type":"queued_command"';
+/** Lines of these kinds are read after all if they contain this text. */
+const EXCEPTIONS = new Map([
+  ['attachment', '"type":"queued_command"'],
+  ['progress', '"type":"agent_progress"'],
+]);
 
 /** Finds the `type` of a line without parsing it, if only short, plain members come before it. */
 const KIND =
@@ -73,6 +76,11 @@ export const transcript: TranscriptFormat = {
   createReader: () => new Reader(),
 };
 
+function isIgnored(type: string, text: string): boolean {
+  const mark = EXCEPTIONS.get(type);
+  return IGNORED.has(type) && (mark === undefined || !text.includes(mark));
+}
+
 class Reader implements TranscriptReader {
   version: string | undefined;
   /** Only a prompt that a hook has just blocked. The status file covers other turns. */
@@ -81,12 +89,11 @@ class Reader implements TranscriptReader {
 
   /** Returns the hook calls that a line stands for, or undefined if its form is unknown. */
   read(text: string): readonly TranscriptStep[] | undefined {
-    const isWanted = text.includes(ADDED_PROMPT_MARK);
-    if (!isWanted && IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
+    if (isIgnored(KIND.exec(text)?.[1] ?? '', text)) return [];
     const line = ignoreErrors(() => parsePayload(text));
     // `KIND` misses a `type` that follows a long or nested member.
     const type = ownString(line, 'type') ?? '';
-    if (IGNORED.has(type) && !(isWanted && type === 'attachment')) return [];
+    if (isIgnored(type, text)) return [];
     const id = firstString(line, 'sessionId');
     const time = ownTime(line);
     if (!isObject(line) || id === undefined) return undefined;

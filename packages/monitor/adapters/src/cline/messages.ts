@@ -5,6 +5,7 @@ import {
   objects,
   own,
   ownCount,
+  ownNumber,
   ownString,
   parseEmbedded,
   type SessionCalls,
@@ -33,6 +34,7 @@ export function readResponse(calls: SessionCalls, message: unknown): void {
     output: ownCount(metrics, 'outputTokens') + ownCount(metrics, 'reasoningTokenCount'),
     cacheRead: ownCount(metrics, 'cacheReadTokens'),
     cacheWrite: ownCount(metrics, 'cacheWriteTokens'),
+    usd: ownNumber(metrics, 'cost'),
   });
   const parts = objects(own(message, 'content'));
   const messageId = ownString(message, 'id') ?? '';

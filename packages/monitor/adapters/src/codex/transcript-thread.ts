@@ -382,10 +382,11 @@ export class Thread implements Caller {
 
   #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
     if (text === undefined) return [];
+    const start = this.#lacksPrompt ? this.#readPrompt(undefined, this.#turn?.since ?? time) : [];
     // Some versions write a message in two forms.
     const steps = text === this.#lastMessage?.text ? [] : this.#reportLastMessage();
     this.#lastMessage = { time, text };
-    return steps;
+    return [...start, ...steps];
   }
 
   #reportLastMessage(): readonly TranscriptStep[] {

@@ -1,4 +1,5 @@
 import {
+  firstString,
   type LineReader,
   objects,
   own,
@@ -10,6 +11,7 @@ import {
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
 
 import { AGENT, commandError } from './adapter.js';
 import { TokenCounter } from './transcript-tokens.js';
@@ -30,6 +32,9 @@ const TOOL_NAMES = {
   ask_user: 'AskUserQuestion',
   task: 'Agent',
 };
+
+/** Maximum number of subagents whose last message is remembered. */
+const MAX_SUBAGENTS = 100;
 
 const SESSION_OF_FILE = /([\da-f-]{36})(?:[\\/]events)?\.jsonl$/;
 
@@ -58,6 +63,7 @@ function parseHeader(line: JsonValue): SessionHeader {
 /** Creates the reader of the lines of a file. A type without a reader is skipped. */
 function createLineReader(): LineReader {
   const counters = new WeakMap<SessionCalls, TokenCounter>();
+  const lastMessages = new BoundedMap<string>(MAX_SUBAGENTS);
   return (calls, line, header) => {
     const id = ownString(line, 'id');
     const time = ownTime(line);
@@ -71,13 +77,25 @@ function createLineReader(): LineReader {
 
     const data = own(line, 'data');
     // Older versions name a subagent after the call that has started it.
-    calls.at(time, ownString(line, 'agentId') ?? ownString(data, 'parentToolCallId'));
+    const subagent = ownString(line, 'agentId') ?? ownString(data, 'parentToolCallId');
+    calls.at(time, subagent);
     const tokens = counters.get(calls) ?? new TokenCounter(calls, header.model);
     counters.set(calls, tokens);
     readTokens(tokens, type, data, id);
     if (Object.hasOwn(READERS, type)) READERS[type]?.(calls, data, id);
+    const text = type === 'assistant.message' ? firstString(data, 'content') : undefined;
+    if (subagent !== undefined && text !== undefined) lastMessages.set(subagent, text);
+    if (type === 'subagent.completed') readReport(calls.at(time), line, lastMessages);
     return true;
   };
+}
+
+/** Reports the last message of a subagent, unless a call waits for it and has it as its result. */
+function readReport(calls: SessionCalls, line: JsonValue, lastMessages: BoundedMap<string>): void {
+  const call = ownString(own(line, 'data'), 'toolCallId') ?? '';
+  if (calls.isOpenCall(call)) return;
+  const text = lastMessages.get(ownString(line, 'agentId') ?? call);
+  calls.message({ id: ownString(line, 'id') ?? call, kind: 'report', text, subagent: call });
 }
 
 /** Reports what the `data` of a line means. `id` is the id of the line. */
@@ -86,14 +104,15 @@ type DataReader = (calls: SessionCalls, data: unknown, id: string) => void;
 /** Readers by the type of the line. */
 const READERS: Readonly<Record<string, DataReader>> = {
   'user.message'(calls, data, id) {
-    // Autopilot and skills add messages to the turn, in the name of the user.
-    const isAdded =
-      own(data, 'isAutopilotContinuation') === true ||
-      ownString(data, 'source')?.startsWith('skill') === true;
+    // Autopilot, skills and the program itself write messages in the name of the user.
+    const source = ownString(data, 'source') ?? '';
+    const isAdded = own(data, 'isAutopilotContinuation') === true || source.startsWith('skill');
     if (isAdded && calls.isWorking) calls.continued(id);
+    else if (isAdded || source === 'system') calls.startTurn(id, undefined);
     // `steer` starts a turn with a prompt that may have been typed while the agent worked.
-    else calls.steer(id, ownString(data, 'content'));
+    else calls.steer(id, ownString(data, 'content') ?? '');
   },
+  'system.notification': (calls, data, id) => calls.noticed(id, ownString(data, 'content')),
   'assistant.message'(calls, data, id) {
     const text = ownString(data, 'content');
     const isAnswer = objects(own(data, 'toolRequests')).length === 0;

@@ -33,7 +33,7 @@ export const coverage: Coverage = {
     past: 'Imported sessions have no results, no tokens, and only rough times.',
   },
   missing: {
-    subagents: 'The calls of a subagent appear as a session of their own.',
+    subagents: 'The calls of a subagent appear as a session of their own, except in imports.',
     permissions: 'Cursor does not report that it asks you. The session still shows as working.',
     answers: 'Answer permission prompts in Cursor.',
   },
@@ -94,6 +94,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     payload.parent_conversation_id ?? payload.conversation_id ?? payload.session_id,
   folder: (payload) => findFolder(own(payload, 'workspace_roots')),
   run: findTurn,
+  // Only the steps of a transcript name their subagent.
+  subagent: (call) => (call.text('cursor_version') ? undefined : call.identifier('agent_id')),
 });
 
 /** Outside of a turn, `generation_id` is the id of the session. */

@@ -16,17 +16,23 @@ import { tryParseJson } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 
-/** The transcripts of Cursor: a file for each session. Those of subagents are left out. */
+/** The transcripts of Cursor: a file for each session, and one for each of its subagents. */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
-  files: /^[^/]+\/agent-transcripts\/([^/]+)\/\1\.jsonl$/,
+  files: /^[^/]+\/agent-transcripts\/([^/]+)\/(?:\1|subagents\/[^/]+)\.jsonl$/,
+  // Older versions wrote their sessions without a folder, at first as plain text.
+  unsupportedFiles: /^[^/]+\/agent-transcripts\/.+\.(?:jsonl|txt)$/,
   cwdFile: '../../.workspace-trusted',
   lacksIds: true,
   createReader,
 };
 
+const SESSION_OF_FILE = /(?:([^\\/]+)[\\/]subagents[\\/])?([^\\/]+)\.jsonl$/;
+
 function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptReader {
-  const session = /([^\\/]+)\.jsonl$/.exec(path)?.[1];
+  const [, parent, name] = SESSION_OF_FILE.exec(path) ?? [];
+  const session = parent ?? name;
+  const subagent = parent === undefined ? undefined : name;
   const trust = tryParseJson(trustFile);
   const cwd = ownString(trust, 'workspacePath');
   let lines = 0;
@@ -44,12 +50,19 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
       if (ownString(line, 'role') !== undefined) lines += 1;
       // Each line gets a later time than the one before, so that times keep the order.
       time = Math.max(time + 1, findTime(line) ?? header.time);
-      return readLine(calls.at(time), line, `line-${lines}`);
+      const id = `${subagent ?? 'line'}-${lines}`;
+      if (subagent !== undefined) {
+        calls.at(time).message({ id, kind: 'report', text: findAnswer(line), subagent });
+      }
+      return readLine(calls.at(time, subagent), line, id);
     },
   );
+  // The session starts in its own file.
+  const isOwn = ({ payload }: TranscriptStep): boolean =>
+    subagent === undefined || payload.hook_event_name !== 'SessionStart';
   return {
     version: undefined,
-    read: (line) => reader.read(line)?.map(withUnknownStatus),
+    read: (line) => reader.read(line)?.filter(isOwn).map(withUnknownStatus),
     end: () => reader.end(),
   };
 }
@@ -65,16 +78,28 @@ function readLine(calls: SessionCalls, line: JsonValue, id: string): boolean {
   return true;
 }
 
+const LEADING_TIMESTAMP = /^<timestamp>[^<]*<\/timestamp>/;
+
 /** Cursor puts context around what the person has typed. */
-function findPrompt(text = ''): string | undefined {
+function findPrompt(text = ''): string {
   const [, query = text] = text.split('<user_query>', 2);
-  const prompt = query.split('</user_query>', 1).join('').trim();
-  return prompt === '' ? undefined : prompt;
+  return query.split('</user_query>', 1).join('').replace(LEADING_TIMESTAMP, '').trim();
+}
+
+/** The mark stands for thoughts that Cursor has left out. */
+function readText(content: unknown): string | undefined {
+  return messageText(content)?.replaceAll('[REDACTED]', '').trim();
+}
+
+/** Returns the text of a response without calls. */
+function findAnswer(line: JsonValue): string | undefined {
+  const content = own(own(line, 'message'), 'content');
+  const hasCalls = objects(content).some(({ type }) => type === 'tool_use');
+  return ownString(line, 'role') === 'assistant' && !hasCalls ? readText(content) : undefined;
 }
 
 function readResponse(calls: SessionCalls, content: unknown, id: string): void {
-  // This mark stands for thoughts that Cursor has left out.
-  const text = messageText(content)?.replaceAll('[REDACTED]', '').trim();
+  const text = readText(content);
   const tools = objects(content).filter(({ type }) => type === 'tool_use');
   calls.said(id, text);
   if (tools.length === 0 && text !== '') calls.answered(text);

@@ -2,11 +2,13 @@
 // record is one message in such a file.
 import {
   type AgentMessage,
+  countOutput,
   errorEvent,
   hasText,
   type HookEvent,
   messageEvent,
   messageText,
+  nameEvent,
   objects,
   own,
   ownCount,
@@ -47,6 +49,8 @@ const FOLDER =
   /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** After such a notice, the text before it was not the answer. */
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
+/** The agent sends this when a response has broken off. */
+const CONTINUE = /^System: Please continue\.$/;
 const CANCELLED = /^(?:Request|User) cancelled/;
 const API_ERROR = /^\[(API Error.*)\]/s;
 /** Words with which the model says what it does next. */
@@ -90,6 +94,9 @@ class Reader implements TranscriptReader {
   #run: string | undefined;
   /** The latest text of the agent, unless it has used a tool since. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
+  /** The summary of the session. If it comes before the first prompt, it waits for that. */
+  #title: string | undefined;
+  #time = 0;
   /** Records that were read, by id. `counted`: its tokens were reported, too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
@@ -110,9 +117,24 @@ class Reader implements TranscriptReader {
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
     // A line with an operator such as `$set` changes the session. Resuming writes all messages
     // again in this way.
-    return objects(own(line.$set, 'messages')).flatMap(
-      (message) => this.#readRecord(message) ?? [],
-    );
+    return this.#readChanges(line.$set);
+  }
+
+  #readChanges(changes: JsonValue | undefined): readonly TranscriptStep[] {
+    const messages = objects(own(changes, 'messages'));
+    const steps = messages.flatMap((message) => this.#readRecord(message) ?? []);
+    const title = ownString(changes, 'summary')?.trim() ?? '';
+    if (title === '' || this.#isSubagent) return steps;
+    this.#title = title;
+    return [...steps, ...this.#reportTitle()];
+  }
+
+  #reportTitle(): readonly TranscriptStep[] {
+    const title = this.#title;
+    if (title === undefined || this.#run === undefined) return [];
+    this.#title = undefined;
+    const id = `title ${String(this.#session)} ${title}`;
+    return [this.#step('Title', { id, time: this.#time, event: nameEvent(AGENT, title) })];
   }
 
   end(): readonly TranscriptStep[] {
@@ -142,7 +164,8 @@ class Reader implements TranscriptReader {
     this.#isSubagent = ownString(header, 'kind') === 'subagent';
     this.#session = this.#isSubagent ? this.#parent : session;
     this.#startedAt = ownTime(header, 'startTime') || 0;
-    return steps;
+    // A file of an older version is a single line if it was written without indentation.
+    return [...steps, ...this.#readChanges(header)];
   }
 
   /** Returns undefined for a record of an unknown form. */
@@ -151,6 +174,7 @@ class Reader implements TranscriptReader {
     const type = ownString(record, 'type');
     const time = ownTime(record);
     if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
+    this.#time = Math.max(this.#time, time);
     if (type === 'gemini') return this.#readResponse(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
     return type === 'info' || type === 'warning' || type === 'error'
@@ -193,7 +217,9 @@ class Reader implements TranscriptReader {
       this.#cwd = FOLDER.exec(prompt)?.[1] ?? this.#cwd;
       return [];
     }
-    return this.#startTurn(id, time, prompt);
+    // `content` also has the files that the prompt names, and what a command stands for.
+    const typed = messageText(own(record, 'displayContent')) ?? prompt;
+    return this.#startTurn(id, time, CONTINUE.test(prompt) ? undefined : typed);
   }
 
   #startTurn(id: string, time: number, prompt?: string): readonly TranscriptStep[] {
@@ -210,7 +236,8 @@ class Reader implements TranscriptReader {
       );
     }
     this.#run = id;
-    return [...steps, this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } })];
+    const start = this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } });
+    return [...steps, start, ...this.#reportTitle()];
   }
 
   /**
@@ -271,10 +298,12 @@ class Reader implements TranscriptReader {
     this.#records.set(id, 'counted');
 
     const count = (name: string): number => ownCount(tokens, name);
+    const input = count('input') + count('tool');
+    const reasoning = count('thoughts');
     const usage = {
       model: ownString(record, 'model'),
-      input: count('input') + count('tool'),
-      output: count('output') + count('thoughts'),
+      input,
+      output: countOutput({ input, output: count('output'), reasoning, total: count('total') }),
       cacheRead: count('cached'),
     };
     if (usage.input + usage.output === 0) return [];
@@ -347,6 +376,7 @@ function announcesCall(text: string, outputTokens: number): boolean {
  */
 const MAX_MESSAGE_CHARS = 8_388_608;
 const SESSION = /^ {2}("sessionId": ".*"),$/;
+const SUMMARY = /^ {2}("summary": ".*"),?$/;
 
 /**
  * Reads a transcript of older versions: one JSON document, indented by two spaces. Each message has
@@ -359,6 +389,9 @@ function documentReader(lines: TranscriptReader): TranscriptReader {
       if (line === '    {') message = '{';
       const session = SESSION.exec(line)?.[1];
       if (session !== undefined) return lines.read(`{${session}}`);
+      const summary = SUMMARY.exec(line)?.[1];
+      if (summary !== undefined) return lines.read(`{"$set":{${summary}}}`);
+      if (line.startsWith('{"')) return lines.read(line);
       return /^(?: {2}|[{}]$)/.test(line) ? [] : undefined;
     }
     if (line.startsWith('    }')) {

@@ -37,6 +37,7 @@ const SESSION_IN_PATH = /([^\\/]+)[\\/]agents[\\/]main[\\/]wire\.jsonl$/;
 export const transcript: TranscriptFormat = {
   folders: ['sessions'],
   files: /^[^/]+\/[^/]+\/agents\/main\/wire\.jsonl$/,
+  unsupportedFiles: /^[^/]+\/[^/]+\/(?:agents\/[^/]+\/)?wire\.jsonl$/,
   followedFile: (session) => `*/${session}/agents/main/wire.jsonl`,
   // Subagents call the first three hooks, too. `Stop` also lacks the answer, and comes only once in
   // a turn. The other two are not installed.
@@ -158,7 +159,7 @@ class WireReader implements TranscriptReader {
     const prompt = readInput(line);
     const origin = ownString(own(line, 'origin'), 'kind');
     const event = origin === 'user' ? undefined : startOtherTurn(origin, prompt);
-    this.#add('UserPromptSubmit', { members: { prompt }, event });
+    this.#add('UserPromptSubmit', { members: { prompt: prompt ?? '' }, event });
   }
 
   /** With Ctrl+S, a person adds a prompt to the turn. */

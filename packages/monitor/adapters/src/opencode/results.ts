@@ -1,5 +1,12 @@
 // Parts of messages that have the same form in both versions of OpenCode.
-import { own, ownCount, type ResponseTokens, type SessionCalls } from '@aepkit/adapter-kit';
+import {
+  countOutput,
+  own,
+  ownCount,
+  ownNumber,
+  type ResponseTokens,
+  type SessionCalls,
+} from '@aepkit/adapter-kit';
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
 const ABORTED =
@@ -47,13 +54,27 @@ export function isAborted(text: string): boolean {
   return ABORTED.test(text);
 }
 
-/** OpenCode counts input without the cache, and output without reasoning. Ours include them. */
-export function readTokens(tokens: unknown, model: string | undefined): ResponseTokens {
+/**
+ * Returns the tokens and the cost of a response. OpenCode counts input without the cache, and up to
+ * version 1.3 its output includes the reasoning.
+ */
+export function readTokens(response: unknown, model: string | undefined): ResponseTokens {
+  const tokens = own(response, 'tokens');
   const cacheRead = ownCount(own(tokens, 'cache'), 'read');
   const cacheWrite = ownCount(own(tokens, 'cache'), 'write');
   const input = ownCount(tokens, 'input') + cacheRead + cacheWrite;
-  const output = ownCount(tokens, 'output') + ownCount(tokens, 'reasoning');
-  return { model, input, output, cacheRead, cacheWrite };
+  const output = ownCount(tokens, 'output');
+  // Only version 1 has `modelID`, and only its early releases lack the total.
+  const assumedTotal = own(response, 'modelID') === undefined ? 0 : input + output;
+  const total = ownCount(tokens, 'total') || assumedTotal;
+  return {
+    model,
+    input,
+    output: countOutput({ input, output, reasoning: ownCount(tokens, 'reasoning'), total }),
+    cacheRead,
+    cacheWrite,
+    usd: ownNumber(response, 'cost'),
+  };
 }
 
 /** Reports the title of a session as its name, unless it is a placeholder. */

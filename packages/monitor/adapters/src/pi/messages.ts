@@ -4,6 +4,7 @@ import {
   objects,
   own,
   ownCount,
+  ownNumber,
   ownString,
   type SessionCalls,
   thinkingText,
@@ -18,7 +19,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   const text = messageText(own(message, 'content'));
   const role = ownString(message, 'role');
   // `steer` starts a turn with a prompt that may have been typed while pi worked.
-  if (role === 'user') calls.steer(id, text);
+  if (role === 'user') calls.steer(id, text ?? '');
   if (role === 'assistant') readResponse(calls, message, id);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
@@ -31,7 +32,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
 }
 
 function readResponse(calls: SessionCalls, message: unknown, id: string): void {
-  // After an error, pi can try again without a prompt.
+  // An extension can make pi work without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
   const cacheRead = ownCount(usage, 'cacheRead');
@@ -44,6 +45,7 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
     output: ownCount(usage, 'output'),
     cacheRead,
     cacheWrite,
+    usd: ownNumber(own(usage, 'cost'), 'total'),
   });
 
   const content = own(message, 'content');
@@ -53,8 +55,11 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
   const reason = ownString(message, 'stopReason');
   const tools = objects(content).filter(({ type }) => type === 'toolCall');
   if (reason === 'error') {
+    // The turn stays open, because pi may retry.
     calls.failed(ownString(message, 'errorMessage'));
-  } else if (reason === 'aborted') {
+    return;
+  }
+  if (reason === 'aborted') {
     calls.unfinished();
   } else if (tools.length === 0) {
     calls.answered(messageText(content), reason);
@@ -62,7 +67,6 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
     for (const tool of tools) {
       calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
     }
-    // Only a response with tool calls leaves the turn open.
     return;
   }
   calls.endTurn();

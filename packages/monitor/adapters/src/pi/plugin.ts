@@ -5,9 +5,17 @@ import {
   type SessionCalls,
   STOP_REASON,
 } from '@aepkit/adapter-kit';
-import { systemTimers, within } from '@aepkit/utils';
+import { after, backgroundTimers, systemTimers, within } from '@aepkit/utils';
 
 import { readMessage } from './messages.js';
+
+/**
+ * pi doesn't tell extensions whether it will retry after an error. By default it does so within 8
+ * seconds, so a turn has failed after this many milliseconds without a retry.
+ */
+const RETRY_WAIT_MS = 10_000;
+/** A request that the API has rejected isn't retried, unless it was a timeout or a rate limit. */
+const REJECTED = /^4(?!08|29)\d\d\b/;
 
 /** Object that pi passes to each handler of an extension. */
 export interface ExtensionContext {
@@ -35,6 +43,9 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     let trigger: string | undefined;
     /** The context of the latest message. Only a context can end a turn. */
     let latest: ExtensionContext | undefined;
+    /** Whether pi may retry after the latest message. */
+    let mayRetry = false;
+    let cancelFailure: (() => void) | undefined;
     const current = (): SessionCalls | undefined => session?.calls.at(host.now());
     const on = (
       name: string,
@@ -52,11 +63,15 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
       // A session starts with its first message, as pi's transcript does. Older versions of pi
       // change sessions without `session_shutdown`.
       if (session?.id !== id) {
+        current()?.endTurn();
         current()?.report('SessionEnd');
         session = { id, calls: host.session(id) };
         current()?.report('SessionStart', { cwd, model: model?.id, trigger });
       }
-      readMessage(session.calls.at(host.now()), own(event, 'message'));
+      const message = own(event, 'message');
+      readMessage(session.calls.at(host.now()), message);
+      mayRetry =
+        session.calls.hasFailed && !REJECTED.test(ownString(message, 'errorMessage') ?? '');
     });
 
     const stopPrompts = host.onMessage(({ type, session: id, text }) => {
@@ -75,10 +90,17 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
       return mayRun ? undefined : { block: true, reason: STOP_REASON };
     });
 
+    on('agent_start', () => cancelFailure?.());
+
     on('agent_end', () => {
+      if (mayRetry) {
+        const fail = host.guard(() => current()?.endTurn());
+        cancelFailure = after(backgroundTimers, RETRY_WAIT_MS, () => void fail());
+        return;
+      }
       // If pi stops after a tool call, without a final answer, the turn is still open. If the turn
       // has ended, these two calls do nothing.
-      current()?.answered();
+      if (session?.calls.hasFailed === false) current()?.answered();
       current()?.endTurn();
     });
 
@@ -89,6 +111,8 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     on('session_shutdown', (event) => {
       stopPrompts();
       stopSteering();
+      cancelFailure?.();
+      if (mayRetry) current()?.endTurn();
       // pi also sends this when it reloads its extensions. The session then continues.
       const reason = ownString(event, 'reason');
       if (reason !== 'reload') current()?.report('SessionEnd', { trigger: reason });

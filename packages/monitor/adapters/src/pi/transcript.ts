@@ -43,8 +43,14 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
     return true;
   }
   if (type === 'session_info') calls.at(time).named(ownString(line, 'name') ?? '');
-  if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
+  if (type === 'message') readEntry(calls.at(time), own(line, 'message'));
   // The time serves as an id, so that two compactions after the same prompt both count.
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
   return true;
+}
+
+function readEntry(calls: SessionCalls, message: unknown): void {
+  // Stored steps of a retry are named after its first response. `withRules` joins the two turns.
+  if (calls.hasFailed && ownString(message, 'role') === 'assistant') calls.endTurn();
+  readMessage(calls, message);
 }

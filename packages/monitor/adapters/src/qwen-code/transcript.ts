@@ -1,4 +1,5 @@
 import {
+  findTaskReport,
   messageText,
   objects,
   own,
@@ -22,6 +23,7 @@ import { AGENT } from './adapter.js';
 export const transcript: TranscriptFormat = {
   folders: ['projects', '$QWEN_RUNTIME_DIR/projects'],
   files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
+  unsupportedFiles: /^[^/]+\/subagents\/.+\.jsonl$/,
   createReader: () => sessionReader(AGENT, parseHeader, readLine),
 };
 
@@ -47,7 +49,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
   calls.at(ownTime(line));
   switch (ownString(line, 'type')) {
     case 'user':
-      calls.startTurn(id, messageText(parts));
+      readUser(calls, id, line);
       return true;
     case 'assistant':
       readResponse(calls, id, parts);
@@ -58,11 +60,27 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       }
       return true;
     case 'system':
+      calls.named(ownString(own(line, 'systemPayload'), 'customTitle') ?? '');
       readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
       return true;
     default:
       return false;
   }
+}
+
+/** The agent also writes to its model in the name of the user. */
+function readUser(calls: SessionCalls, id: string, line: JsonValue): void {
+  const text = messageText(own(own(line, 'message'), 'parts')) ?? '';
+  const shown = ownString(own(line, 'systemPayload'), 'displayText');
+  const subtype = ownString(line, 'subtype');
+  const report = findTaskReport(text, ownTime(line));
+  if (report !== undefined) calls.message(report);
+
+  if (subtype === 'goal_runtime') calls.startTurn(id, undefined);
+  else if (subtype === 'mid_turn_user_message') calls.steer(id, shown ?? text);
+  else if (subtype === 'notification' || subtype === 'cron') {
+    calls.startNoticeTurn(id, shown ?? text);
+  } else calls.startTurn(id, text);
 }
 
 function readResponse(calls: SessionCalls, id: string, parts: readonly JsonObject[]): void {
@@ -94,7 +112,8 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
 /** The agent notes each request to a model, also those of subagents. */
 function readRequest(calls: SessionCalls, id: string, request: unknown): void {
   const name = ownString(request, 'event.name');
-  if (name === 'qwen-code.api_error') {
+  // The error of a subagent is the result of its call.
+  if (name === 'qwen-code.api_error' && own(request, 'subagent_name') === undefined) {
     calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
   }
   if (name !== 'qwen-code.api_response') return;

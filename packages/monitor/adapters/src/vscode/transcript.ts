@@ -49,7 +49,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
   calls.at(time);
 
   const type = ownString(line, 'type');
-  if (type === 'user.message') calls.startTurn(id, ownString(data, 'content'));
+  if (type === 'user.message') calls.startTurn(id, ownString(data, 'content') ?? '');
   if (type === 'assistant.message') readResponse(calls, data, id);
   if (type === 'tool.execution_start') {
     calls.startCall(call, ownString(data, 'toolName'), own(data, 'arguments'));

@@ -1,11 +1,13 @@
 import { SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { readRecording, type RecordedLine, testHost } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 
 import { adapter } from '../../src/pi/index.js';
 import { createPlugin, type ExtensionApi } from '../../src/pi/plugin.js';
 import { transcript } from '../../src/pi/transcript.js';
+
+afterEach(() => void vi.useRealTimers());
 
 async function play(lines: readonly RecordedLine[]) {
   const host = testHost(SessionCalls);
@@ -33,6 +35,7 @@ async function play(lines: readonly RecordedLine[]) {
     host,
     turn,
     startCall,
+    emit: (name: string, event: object) => handlers.get(name)?.(event, toContext({ session: 's' })),
     prompts,
     text,
     sent: host.sent,
@@ -52,13 +55,31 @@ it('the extension turns what pi gave it into the recorded hook calls', async () 
   await expect(text).toMatchFileSnapshot('../../recordings/pi/sessions.jsonl');
 });
 
-it('a session does not stay failed if pi tries again and succeeds [T-257]', async () => {
-  const { names } = await play([
-    message('user'),
-    message('assistant', { stopReason: 'error' }),
-    message('assistant', { stopReason: 'stop' }),
-  ]);
-  expect(names.slice(2)).toEqual(['StopFailure', 'UserPromptSubmit', 'Stop']);
+const OVERLOADED = [
+  message('user'),
+  message('assistant', { stopReason: 'error', errorMessage: '503 Overloaded' }),
+  { hook: 'agent_end', payload: {} },
+];
+
+it('a turn continues if pi retries after an error, however long the retry takes [T-257]', async () => {
+  vi.useFakeTimers();
+  const retried = await play([...OVERLOADED, { hook: 'agent_start', payload: {} }]);
+  await vi.runAllTimersAsync();
+  await retried.emit('message_end', { message: { role: 'assistant', stopReason: 'stop' } });
+  expect(retried.sent.slice(1).map(({ hook }) => hook)).toEqual(['UserPromptSubmit', 'Stop']);
+});
+
+it('a turn fails once pi has let the time for a retry pass', async () => {
+  vi.useFakeTimers();
+  const { sent } = await play(OVERLOADED);
+  expect(sent.at(-1)?.hook).toBe('UserPromptSubmit');
+  await vi.runAllTimersAsync();
+  expect(sent.at(-1)).toMatchObject({ payload: { error_details: '503 Overloaded' } });
+});
+
+it('a turn fails at once if pi exits after an error', async () => {
+  const { names } = await play([...OVERLOADED, { hook: 'session_shutdown', payload: {} }]);
+  expect(names.slice(2)).toEqual(['StopFailure', 'SessionEnd']);
 });
 
 it('reloading the extensions does not end the session', async () => {

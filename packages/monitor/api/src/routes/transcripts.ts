@@ -45,6 +45,7 @@ export type Transcripts = Data<typeof TRANSCRIPTS>;
 const LEFT_OUT_REASON = Type.Enum([
   'link',
   'unreadable',
+  'unsupported',
   'damaged',
   'cut',
   'long-line',
@@ -54,6 +55,7 @@ const LEFT_OUT_REASON = Type.Enum([
 /**
  * Why an import has left something out.
  * - `link`, `unreadable`: a file or folder that is a link, or cannot be read.
+ * - `unsupported`: a kind of file that aepkit has no reader for, as for some agents' subagents.
  * - `damaged`: a line is not JSON.
  * - `cut`: a file ends in the middle of its last line.
  * - `long-line`: a line has more than 8 MB, even with its long strings cut.

@@ -25,6 +25,26 @@ export function textIn(parts: unknown): string | undefined {
   return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
 }
 
+const TASK_NOTICE =
+  /^<task id="([\w-]{1,200})" state="(?:completed|error)">(?:\n<summary>([^<]*))?/;
+const TASK_RESULT = /^[^]*?<task_(result|error)>\n([^]*)\n<\/task_\1>/;
+
+/**
+ * Reports the result of a background subagent, and returns the summary of that notice. Undefined if
+ * the parts of this user message have none.
+ */
+export function readTaskNotice(
+  calls: SessionCalls,
+  id: string,
+  parts: unknown,
+): string | undefined {
+  const notice = messageText(objects(parts).filter(({ synthetic }) => synthetic === true)) ?? '';
+  const [, subagent, summary = ''] = TASK_NOTICE.exec(notice) ?? [];
+  if (subagent === undefined) return undefined;
+  calls.message({ id, kind: 'report', text: TASK_RESULT.exec(notice)?.[2], subagent });
+  return summary;
+}
+
 /** Returns whether a part of a message says that a person has asked for a compaction. */
 export function isCompactCommand(part: unknown): boolean {
   return ownString(part, 'type') === 'compaction' && own(part, 'auto') === false;
@@ -99,7 +119,7 @@ export interface TurnState {
 
 /** Reports the tokens of a complete response, and notes what it means for the turn. */
 export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState): void {
-  calls.usage(ownString(info, 'id'), readTokens(own(info, 'tokens'), ownString(info, 'modelID')));
+  calls.usage(ownString(info, 'id'), readTokens(info, ownString(info, 'modelID')));
 
   const error = own(info, 'error');
   const isAtLimit = ownString(info, 'finish') === 'length' || isLengthError(error);

@@ -15,6 +15,7 @@ import {
   isShellNotice,
   noteError,
   readChoices,
+  readTaskNotice,
   readText,
   reportRetry,
   startShell,
@@ -141,6 +142,11 @@ class Project {
     this.#choices.set(name, readChoices(message));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
+      return;
+    }
+    const notice = readTaskNotice(calls, id, parts);
+    if (notice !== undefined) {
+      if (!calls.isWorking) calls.startNoticeTurn(id, notice);
       return;
     }
     this.#queued.set(id, { id, session: name, text: textIn(parts) });

@@ -18,6 +18,7 @@ import {
   isCompactCommand,
   isFinishedText,
   isShellNotice,
+  readTaskNotice,
   readText,
   startShell,
   textIn,
@@ -74,6 +75,7 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
   if (ownString(info, 'role') === 'user') {
     if (parts.some(isCompactCommand)) turn.compactCommand = id;
     if (parts.some(isShellNotice)) turn.shellCommand = id;
+    readTaskNotice(at(info, 'created'), id, parts);
     const prompt = turn.compactCommand === id ? COMPACT_PROMPT : text;
     if (prompt !== undefined) at(info, 'created').startTurn(id, prompt);
     return true;

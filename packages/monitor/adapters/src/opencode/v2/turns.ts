@@ -47,7 +47,7 @@ export class Turns {
   /** The model gets a prompt of a person. */
   prompt(id: string, text: string | undefined): void {
     this.#isIdle = false;
-    this.#calls.steer(id, text);
+    this.#calls.steer(id, text ?? '');
   }
 
   /** OpenCode has a notice for the model, such as the result of a subagent. */
@@ -94,7 +94,7 @@ export class Turns {
 
   /** A response of the model has ended. */
   endStep({ id, model, text, end }: Step): void {
-    this.#calls.usage(id, readTokens(own(end, 'tokens'), model));
+    this.#calls.usage(id, readTokens(end, model));
     const error = own(end, 'error');
     const finish = ownString(end, 'finish');
     if (error !== undefined) this.#noteError(error);
@@ -137,7 +137,7 @@ export class Turns {
 
   /** A compaction has ended. */
   endCompaction({ id, model, end }: Step): void {
-    this.#calls.usage(id, readTokens(own(end, 'tokens'), model));
+    this.#calls.usage(id, readTokens(end, model));
     const error = own(end, 'error');
     if (error === undefined) this.#calls.report('PostCompact', {}, id);
     if (!this.#isCompacting) return;

@@ -5,7 +5,7 @@ import type { Ceilings } from '@aepkit/adapter-kit';
 import { type Transcript, transcriptLines } from '@aepkit/agents/transcripts';
 
 /** Raise this when readers find more in the same files. All files then count as new. */
-export const READER_VERSION = 4;
+export const READER_VERSION = 5;
 
 /** The first lines of a transcript. */
 export interface Checkpoint {

@@ -12,6 +12,7 @@ import {
   nameEvent,
   type TranscriptReader,
   type TranscriptStep,
+  withRules,
 } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { readSessionName } from '@aepkit/agents/observe';
@@ -137,7 +138,7 @@ async function createConversion(request: FileRequest, redaction: Redaction): Pro
   const { adapter } = await loadAgent(file.agent);
   return new Conversion(
     request,
-    format.createReader(file.path, await readCwd(file), file.modifiedAt),
+    withRules(format.createReader(file.path, await readCwd(file), file.modifiedAt), adapter),
     adapter.create({ host: 'localhost', ...levels, redactor, secrets, namedRuns: true }),
     redaction,
   );
@@ -156,7 +157,7 @@ async function* convertLines(
   let isCut = false;
   for await (const { lines, end, reached: offset = end, unfinished } of transcriptLines(file)) {
     // Readers repair a line that is cut, but the whole line may still come.
-    isCut = unfinished !== undefined && !isJson(unfinished);
+    isCut = unfinished !== undefined && !isWhole(unfinished);
     for (const line of unfinished === undefined || isCut ? lines : [unfinished]) {
       await conversion.addLine(line);
       if (conversion.isFull) yield takeBatch(offset);
@@ -173,6 +174,11 @@ async function* convertLines(
 
 function isJson(text: string): boolean {
   return tryParseJson(text) !== undefined;
+}
+
+/** The last line of an indented JSON document only closes it. */
+function isWhole(lastLine: string): boolean {
+  return lastLine === '}' || isJson(lastLine);
 }
 
 /** The steps of one line, and the version of the agent that wrote it. */
@@ -253,9 +259,9 @@ class Conversion {
     const { isOutline = false, outlinedLines = 0 } = this.#request;
     this.#chars += isOutline ? line.length / 4 : line.length;
     const steps = this.#reader.read(line);
-    if (steps !== undefined)
+    if (steps !== undefined) {
       await this.#addSteps(steps, isStored, this.#lineCount <= outlinedLines);
-    else if (isJson(line)) this.#countUnknown(this.#reader.version);
+    } else if (isJson(line)) this.#countUnknown(this.#reader.version);
     else this.#leaveOut('damaged');
   }
 

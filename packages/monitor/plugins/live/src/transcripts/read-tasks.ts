@@ -1,5 +1,10 @@
 // The work of an import that needs no history. It runs in a thread, so that hook calls do not wait.
-import { findTranscripts, type SkipListener, type Transcript } from '@aepkit/agents/transcripts';
+import {
+  findTranscripts,
+  type SkipListener,
+  type SkipReason,
+  type Transcript,
+} from '@aepkit/agents/transcripts';
 import { createRedactor, type Redactor, type RedactorOptions } from '@aepkit/redaction';
 
 import { type Batch, type FileRequest, readBatches } from './read-file.js';
@@ -8,7 +13,7 @@ import { type Batch, type FileRequest, readBatches } from './read-file.js';
 export interface Scan {
   readonly files: readonly Transcript[];
   /** Places that may have more of them. */
-  readonly skipped: readonly { readonly path: string; readonly reason: 'link' | 'unreadable' }[];
+  readonly skipped: readonly { readonly path: string; readonly reason: SkipReason }[];
 }
 
 /** Tasks of the thread. The caller numbers the files that it reads. */

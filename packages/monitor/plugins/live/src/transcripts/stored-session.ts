@@ -2,7 +2,7 @@ import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/acti
 import { deriveIdempotencyKey, isIdempotencyKey, isTurnDetail } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
-import { ownString } from '@aepkit/utils';
+import { defined, ownString } from '@aepkit/utils';
 
 /**
  * The first ten characters of an id are its time. Events from transcripts have zeros there: see
@@ -11,6 +11,12 @@ import { ownString } from '@aepkit/utils';
 const IMPORTED = /^0{10}/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */
 const SAME_MS = 5000;
+
+/** How a later end of a turn corrects the stored one. */
+const CORRECTIONS = new Map<string, VendorName>([
+  ['run.finished', 'run.answer'],
+  ['run.failed', 'run.error'],
+]);
 
 const TYPES = [
   'session.started',
@@ -72,6 +78,8 @@ export class StoredSession {
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Start of each run in the history or the transcript, in milliseconds since 1970. */
   readonly #starts = new Map<string, number>();
+  /** The starts and ends of turns that imports have stored, by {@link toMeaning}. */
+  readonly #imported = new Map<string, { readonly id: string; readonly time: number }>();
   /**
    * Whether Events of a turn were left out because hooks still report it. The file then does not
    * count as imported, since hooks may miss something.
@@ -128,12 +136,32 @@ export class StoredSession {
     const found = new Map<string, AepEvent>();
     for (const event of events) {
       const linked = this.#inTurnOfItsTime(this.#withStoredLinks(event));
-      // A transcript can repeat lines of another session, so the id is looked up in all sources.
-      if (!this.#isLeftOut(linked) && !(await this.#history.has(undefined, event.id))) {
-        found.set(event.id, linked);
-      }
+      if (this.#joinReported(linked) || this.#isLeftOut(linked)) continue;
+      const added = await this.#toAddition(linked);
+      if (added !== undefined) found.set(added.id, added);
     }
     return [...found.values()];
+  }
+
+  /**
+   * Returns what an Event adds to earlier imports. A turn starts and ends once, even if a file has
+   * grown after a long pause, or is read by a later version. A later end corrects the stored one.
+   */
+  async #toAddition(event: AepEvent): Promise<AepEvent | undefined> {
+    // A transcript can repeat lines of another session, so the id is looked up in all sources.
+    const isStored = (id: string) => this.#history.has(undefined, id);
+    const stored = event.type.startsWith('run.') && this.#imported.get(toMeaning(event) ?? '');
+    if (!stored) return (await isStored(event.id)) ? undefined : event;
+
+    const name = CORRECTIONS.get(event.type);
+    if (name === undefined || timeMs(event.time) <= stored.time) return undefined;
+    const id = deriveIdempotencyKey(`${event.id} ${event.time}`);
+    if ((await isStored(id)) || (event.id !== stored.id && (await isStored(event.id)))) {
+      return undefined;
+    }
+    const mark = name === 'run.answer' ? { is_answer: true } : {};
+    const data = event.data && { ...event.data, ...mark };
+    return defined({ ...event, id, type: vendorType(this.#agent, name), data });
   }
 
   /**
@@ -177,8 +205,14 @@ export class StoredSession {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
       this.#noteStart(stored.event);
-      if (!isImported(stored.event)) this.#add(stored.event);
+      if (isImported(stored.event)) this.#addImported(stored.event);
+      else this.#add(stored.event);
     }
+  }
+
+  #addImported(event: AepEvent): void {
+    if (!event.type.startsWith('run.')) return;
+    this.#imported.set(toMeaning(event) ?? '', { id: event.id, time: timeMs(event.time) });
   }
 
   #add(event: AepEvent): void {
@@ -272,6 +306,14 @@ export class StoredSession {
       return true;
     }
     return /(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run);
+  }
+
+  /** Returns whether an Event joins two turns, of which hooks have reported one or both. */
+  #joinReported({ type, run, subject }: AepEvent): boolean {
+    if (vendorName(type) !== 'run.continued') return false;
+    const usage = this.#reported.get(`usage ${subject}`);
+    if (usage !== undefined) this.#reported.set(`usage ${run}`, usage);
+    return this.#reported.has(`run ${subject}`) || this.#reported.has(`run ${run}`);
   }
 
   /**

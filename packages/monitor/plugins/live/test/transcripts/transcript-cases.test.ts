@@ -1,92 +1,25 @@
-// Forms of transcripts that real files and public bug reports have shown. Each test has a new home
-// folder, and all share one history.
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+// Forms of transcripts that real files and public bug reports have shown.
+import { cpSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import type { ImportProgress } from '@aepkit/api';
-import { type Client, createClient } from '@aepkit/api/client';
-import { tempDir } from '@aepkit/testkit';
-import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import { type Live, startLive } from '../support.js';
+import {
+  api,
+  home,
+  hook,
+  importAndShow,
+  PATIENT,
+  runImport,
+  show,
+  useImports,
+  write,
+} from './imported-home.js';
 import { at, claude, codex, copilot, gemini, type Lines, newId, pi } from './transcript-lines.js';
 
-const PATIENT = { timeout: 40_000, interval: 10 };
 const SUBAGENT = { isSidechain: true, agentId: 'a1', promptId: undefined };
 
-let root: string;
-let home: string;
-let api: Client;
-let hook: Live['post'];
-
-beforeAll(async () => {
-  const dir = await tempDir();
-  root = dir.path;
-  const prices = ['acme-large input=4 output=20'];
-  const live = await startLive({ capture: 'redacted', prices });
-  const { authorization = '' } = await live.authorize('owner');
-  api = createClient({ url: live.url, token: authorization.slice('Bearer '.length) });
-  hook = live.post;
-  return async () => {
-    await live.close();
-    await dir[Symbol.asyncDispose]();
-  };
-});
-
-beforeEach(() => {
-  home = mkdtempSync(join(root, 'home-'));
-  vi.stubEnv('HOME', home);
-  vi.stubEnv('USERPROFILE', home);
-});
-
-afterEach(() => {
-  vi.unstubAllEnvs();
-});
-
-function toText(lines: Lines): string {
-  return Array.isArray(lines) ? lines.map(toText).join('') : `${JSON.stringify(lines)}\n`;
-}
-
-/** Writes a transcript that the agent has not touched for an hour. */
-function write(name: string, ...lines: readonly Lines[]): string {
-  const path = join(home, name);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, toText(lines));
-  const time = Date.now() / 1000 - 3600;
-  utimesSync(path, time, time);
-  return path;
-}
-
-async function runImport(): Promise<ImportProgress | null> {
-  await api.call('POST /api/import', { body: {} });
-  const read = async () => (await api.call('GET /api/import')).import;
-  await expect.poll(async () => (await read())?.state, PATIENT).toBe('done');
-  return await read();
-}
-
-/** Returns what aepkit shows of the session whose id starts like this. */
-async function show({ id }: { readonly id: string }) {
-  const [session] = (await api.call('GET /api/sessions', { prefix: id })).sessions;
-  if (session === undefined) throw new Error('the session is missing');
-  const { sessionId } = session;
-  const { rows: turns } = await api.call('GET /api/sessions/{sessionId}/turns', { sessionId });
-  const { rows: calls } = await api.call('GET /api/sessions/{sessionId}/calls', { sessionId });
-  const usage = await api.call('GET /api/usage', { sessionId, by: 'model' });
-  return { ...session, turns, calls, usage, usd: usage.total.cost.usd };
-}
-
-async function importAndShow(session: { readonly id: string }): ReturnType<typeof show> {
-  await runImport();
-  return await show(session);
-}
+useImports();
 
 describe('tokens and cost', () => {
   it('an answer in several lines counts once, with its final output', async () => {
@@ -369,7 +302,12 @@ describe('turns', () => {
     write(c.file, c.meta(), c.turn(1, 'One.'), c.turn(10, undefined, 500, [call]));
     expect((await importAndShow(c)).turns).toMatchObject([
       { inputTokens: 1000 },
-      { prompt: null, answer: 'Done.', calls: 1, inputTokens: 500 },
+      {
+        prompt: 'The agent continued without a prompt',
+        answer: 'Done.',
+        calls: 1,
+        inputTokens: 500,
+      },
     ]);
   });
 

@@ -161,6 +161,7 @@ export function pi(start = 0) {
   return {
     id,
     file: `.pi/agent/sessions/--srv-shop--/2026-09-01_${id}.jsonl`,
+    message,
     header: { type: 'session', id, timestamp: at(start), cwd: '/srv/shop' },
     turn: (seconds: number): readonly object[] => [
       message(seconds, { role: 'user', content: 'Count the orders.' }),
@@ -189,4 +190,50 @@ export function gemini() {
       line(seconds + 5, 'gemini', 'Done.', { model: 'gemini-2.5-pro', tokens: { input: 100 } }),
     ],
   };
+}
+
+/** Returns builders for the lines of a new session of Qwen Code. */
+export function qwen() {
+  const id = newId();
+  const line = (seconds: number, type: string, members: object): object => ({
+    uuid: newId(),
+    sessionId: id,
+    timestamp: at(seconds),
+    type,
+    ...members,
+  });
+  return {
+    id,
+    file: `.qwen/projects/-srv-shop/chats/${id}.jsonl`,
+    line,
+    user: (seconds: number, text: string, members: object = {}): object =>
+      line(seconds, 'user', { message: { parts: [{ text }] }, ...members }),
+    answer: (seconds: number, ...parts: readonly object[]): object =>
+      line(seconds, 'assistant', { message: { parts } }),
+  };
+}
+
+/** Returns the SQL of a database of OpenCode 1 with a new session. A message is `[info, parts]`. */
+export function opencode(...messages: readonly (readonly [object, ...object[]])[]) {
+  const id = `ses_${newId()}`;
+  const quote = (value: object): string => `'${JSON.stringify(value).replaceAll("'", "''")}'`;
+  const rows = messages.flatMap(([info, ...parts], i) => {
+    const created = START + i * 10_000;
+    const data = quote({ time: { created, completed: created + 1000 }, ...info });
+    const time = { start: created, end: created + 1000 };
+    return [
+      `INSERT INTO message VALUES ('msg_${i}', '${id}', ${created}, ${created}, ${data});`,
+      ...parts.map(
+        (part, j) =>
+          `INSERT INTO part VALUES ('prt_${i}_${j}', 'msg_${i}', ${quote({ time, ...part })});`,
+      ),
+    ];
+  });
+  const sql = `
+    CREATE TABLE session (id, parent_id, directory, title, version, time_created);
+    CREATE TABLE message (id, session_id, time_created, time_updated, data);
+    CREATE TABLE part (id, message_id, data);
+    INSERT INTO session VALUES ('${id}', NULL, '/srv/shop', 'Orders', '1.18.21', ${START});
+    ${rows.join(' ')}`;
+  return { id, file: '.local/share/opencode/opencode.db', sql };
 }

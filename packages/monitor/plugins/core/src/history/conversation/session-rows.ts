@@ -10,6 +10,7 @@ const CALL_COLUMNS = [
   'turn',
   'tool',
   'subagent',
+  'callId',
   'outcome',
   'startedAt',
   'ms',

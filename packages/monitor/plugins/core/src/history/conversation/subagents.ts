@@ -42,6 +42,8 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
     const id = named.get(call.number);
     if (id === undefined) unnamed.push(work);
     else byId.set(id, work);
+    // Some agents name a subagent after its call.
+    if (call.callId !== null) byId.set(call.callId, work);
   }
 
   addReports(byId, messages.values());
