@@ -155,6 +155,6 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
       async (id) => /0 calls, (.*\$.*)/.exec((await aep.run(['show', id], { env })).stdout)?.[1],
     ),
   );
-  expect(shown).toEqual(['about $0.14', '$2.50']);
+  expect(shown).toEqual(['about $0.14+', '$2.50']);
   await collector.close();
 });
