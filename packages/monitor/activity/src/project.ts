@@ -55,7 +55,8 @@ export function setProject({ activity, data }: Step): void {
 /** Handles `x.*.session.branch`. An import can add a past branch after the present one. */
 export function setBranch({ activity, data, time }: Step): void {
   const name = stringAt(data, 'branch');
-  if (name === null) return;
+  const current = activity.branches.findLast(({ since }) => since <= time);
+  if (name === null || name === current?.name) return;
   activity.branches = [...activity.branches, { name, since: time }]
     .sort((a, b) => a.since - b.since)
     .slice(-MAX_BRANCHES);

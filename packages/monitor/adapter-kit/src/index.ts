@@ -2,6 +2,7 @@
 export { vendorEvent, vendorType } from '@aepkit/activity/vendor-events';
 export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
 export { AdapterError } from './errors.js';
+export { branchEvent, projectEvent, toRemoteName } from './git-events.js';
 export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken, toJsonValue } from './hook-call.js';
@@ -30,16 +31,7 @@ export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { retryEvent, taskEvent } from './progress.js';
 export { findRequestEnd } from './request-end.js';
 export { compactionEvent, stopEvent } from './run-events.js';
-export {
-  branchEvent,
-  errorEvent,
-  modelEvent,
-  nameEvent,
-  projectEvent,
-  toRemoteName,
-  transcriptStep,
-  withExit,
-} from './transcript.js';
+export { errorEvent, modelEvent, nameEvent, transcriptStep, withExit } from './transcript.js';
 export { withRules } from './transcript-rules.js';
 export {
   countOutput,

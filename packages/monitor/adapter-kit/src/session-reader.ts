@@ -3,12 +3,13 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type CommonHook, commonSpec } from './common-hooks.js';
+import { branchEvent, projectEvent, toRemoteName } from './git-events.js';
 import { parseHookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
 import { parsePayload } from './parse-payload.js';
 import { ownTime } from './read-json.js';
 import { SessionCalls } from './session-calls.js';
-import type { TranscriptReader, TranscriptStep } from './transcript.js';
+import { type TranscriptReader, type TranscriptStep, transcriptStep } from './transcript.js';
 
 /** Description of a session, from the first line of its transcript. */
 export interface SessionHeader {
@@ -18,6 +19,10 @@ export interface SessionHeader {
   readonly time: number;
   readonly cwd: string | undefined;
   readonly model?: string | undefined;
+  /** The Git branch, from any line that names it. */
+  readonly branch?: string | undefined;
+  /** Address of the repository's remote. */
+  readonly remote?: string | undefined;
   /** Version of the agent. */
   readonly version?: string | undefined;
 }
@@ -29,6 +34,7 @@ export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionH
 interface OpenSession {
   readonly calls: SessionCalls;
   readonly header: SessionHeader;
+  branch?: string;
 }
 
 /**
@@ -69,12 +75,29 @@ export function sessionReader(
     earlierCopies += known?.calls.copies ?? 0;
     known = { calls: new SessionCalls(header.session, add, true), header };
     known.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
+    const remote = toRemoteName(header.remote);
+    if (remote !== undefined) addGitStep(header, projectEvent(agent, { remote }));
+  };
+
+  const addGitStep = ({ session, time }: SessionHeader, event: HookEvent): void => {
+    const common = { session_id: session, hook_event_name: 'Git' };
+    steps.push(transcriptStep(common, { id: `${session} ${event.type} ${time}`, time, event }));
+  };
+
+  /** Outside of a repository, agents write an empty string or `HEAD`. */
+  const noteBranch = (open: OpenSession, header: SessionHeader): void => {
+    const { branch = '', session, time } = header;
+    if (['', 'HEAD', open.branch].includes(branch)) return;
+    if (session !== open.header.session || !(time > 0)) return;
+    open.branch = branch;
+    addGitStep(header, branchEvent(agent, branch));
   };
 
   const findSession = (line: JsonValue): OpenSession | undefined => {
     const header = parseHeader(line);
     if (known === undefined || startsOtherSession(known, header)) start(header);
     if (known === undefined) start({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
+    if (known !== undefined) noteBranch(known, header);
     return known;
   };
 

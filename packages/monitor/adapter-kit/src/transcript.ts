@@ -1,4 +1,4 @@
-import { type VendorData, vendorEvent } from '@aepkit/activity/vendor-events';
+import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonObject } from '@aepkit/envelope';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
@@ -217,37 +217,6 @@ export function errorEvent(agent: string, message: string): HookEvent {
     ...vendorEvent(agent, 'run.error', { error: { message: message.slice(0, MAX_ERROR_CHARS) } }),
     isContent: true,
   };
-}
-
-/**
- * Returns the Event for the Git branch that a session works on from now on:
- * `x.{agent}.session.branch`. Hooks do not report it.
- */
-export function branchEvent(agent: string, branch: string): HookEvent {
-  return {
-    ...vendorEvent(agent, 'session.branch', { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) }),
-    isContent: true,
-  };
-}
-
-/** Returns the Event for the project of a session, or a hint of it: `x.{agent}.session.project`. */
-export function projectEvent(agent: string, data: VendorData['session.project']): HookEvent {
-  const event = vendorEvent(agent, 'session.project', defined(data));
-  return { ...event, isContent: true, outsideRun: true };
-}
-
-/**
- * Returns the address of a Git remote without its scheme, user and password, so that all forms of
- * it are equal: `github.com/acme/web`. Undefined for a local path.
- */
-export function toRemoteName(url = ''): string | undefined {
-  const name = url
-    .slice(0, 1000)
-    .replace(/^(?:\w+:\/\/)?(?:.*@)?/, '')
-    .replace(/[?#].*|\/$/g, '')
-    .replace(/\.git$/, '')
-    .replace(/:(?:\d+\/|\/)?/, '/');
-  return /^\w[\w.-]+(?:\/[\w.~%-]+)+$/.test(name) ? name.toLowerCase() : undefined;
 }
 
 /** Returns the Event for the model that a session uses from now on: `x.{agent}.session.model`. */

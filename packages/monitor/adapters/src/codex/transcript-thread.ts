@@ -13,6 +13,7 @@ import {
   objects,
   own,
   ownString,
+  projectEvent,
   type StepParts,
   type TranscriptStep,
   transcriptStep,
@@ -62,6 +63,7 @@ export interface ThreadHeader {
   readonly time: number;
   readonly cwd?: string | undefined;
   readonly branch?: string | undefined;
+  readonly remote?: string | undefined;
   /** Whether Codex writes an item for each command. */
   readonly hasItems: boolean;
   /** Whether the thread is Codex's automatic review, of which only the tokens count. */
@@ -354,9 +356,13 @@ export class Thread implements Caller {
 
   /** Returns the first prompt between the steps that describe the session. */
   #startSession(prompt: TranscriptStep): readonly TranscriptStep[] {
-    const { session, time, branch } = this.#header;
+    const { session, time, branch, remote } = this.#header;
     const members = { cwd: this.#cwd, model: this.#tokens.model };
     const steps = [this.step('SessionStart', { id: `session ${session}`, time, members }), prompt];
+    if (remote !== undefined) {
+      const event = projectEvent(AGENT, { remote });
+      steps.push(this.step('Project', { id: `project ${session}`, time: prompt.time, event }));
+    }
     if (branch !== undefined) {
       const event = branchEvent(AGENT, branch);
       steps.push(this.step('Branch', { id: `branch ${session}`, time: prompt.time, event }));

@@ -9,6 +9,7 @@ import {
   ownTime,
   parsePayload,
   type SubagentFiles,
+  toRemoteName,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
@@ -151,6 +152,7 @@ class Reader implements TranscriptReader {
       time,
       cwd: ownString(meta, 'cwd'),
       branch: ownString(own(meta, 'git'), 'branch'),
+      remote: toRemoteName(ownString(own(meta, 'git'), 'repository_url')),
       hasItems: hasCommandItems(meta),
       isReviewer: ownString(own(own(meta, 'source'), 'subagent'), 'other') === 'guardian',
     });

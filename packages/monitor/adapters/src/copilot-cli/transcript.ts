@@ -51,10 +51,13 @@ export const transcript: TranscriptFormat = {
 
 function parseHeader(line: JsonValue): SessionHeader {
   const data = own(line, 'data');
+  const context = own(data, 'context');
   return {
     session: ownString(data, 'sessionId'),
     time: ownTime(data, 'startTime'),
-    cwd: ownString(own(data, 'context'), 'cwd'),
+    cwd: ownString(context, 'cwd'),
+    branch: ownString(context, 'branch'),
+    remote: ownString(context, 'repository'),
     model: ownString(data, 'selectedModel'),
     version: ownString(data, 'copilotVersion'),
   };

@@ -32,6 +32,7 @@ function parseHeader(line: JsonValue): SessionHeader {
     session: ownString(line, 'sessionId'),
     time: ownTime(line),
     cwd: ownString(line, 'cwd'),
+    branch: ownString(line, 'gitBranch'),
     version: ownString(line, 'version'),
   };
 }

@@ -19,6 +19,9 @@ export const NAMES = {
     'ai.telemetry.functionId',
     'traceloop.entity.name',
   ],
+  folder: ['process.working_directory'],
+  branch: ['vcs.ref.head.name'],
+  remote: ['vcs.repository.url.full'],
   provider: ['gen_ai.provider.name'],
   inputMessages: [
     'gen_ai.input.messages',

@@ -1,4 +1,9 @@
-import { isToken, MAX_IDENTIFIER_LENGTH, type ResponseTokens } from '@aepkit/adapter-kit';
+import {
+  isToken,
+  MAX_IDENTIFIER_LENGTH,
+  type ResponseTokens,
+  toRemoteName,
+} from '@aepkit/adapter-kit';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, ownString } from '@aepkit/utils';
 
@@ -31,6 +36,10 @@ export interface AgentSpan extends Pick<
   /** Undefined if the span is not recognized. It still connects others, and can have tokens. */
   readonly role: Role | undefined;
   readonly session?: string | undefined;
+  /** Where the agent works, from the span or its resource. `remote` has no credentials. */
+  readonly folder?: string | undefined;
+  readonly branch?: string | undefined;
+  readonly remote?: string | undefined;
   /** Name of the tool or of the agent. */
   readonly name?: string | undefined;
   /** The prompt, or the arguments of a tool. JSON in a string is not parsed yet. */
@@ -72,7 +81,16 @@ export function readSpan(given: Span): AgentSpan {
   if (role === undefined) return common;
 
   const session = toIdentifier(findString(attributes, 'session'));
-  return { ...common, session, error: span.error, ...readDetails(span, role) };
+  return { ...common, session, error: span.error, ...readPlace(span), ...readDetails(span, role) };
+}
+
+function readPlace({
+  attributes,
+  resource,
+}: Span): Pick<AgentSpan, 'folder' | 'branch' | 'remote'> {
+  const find = (meaning: Meaning) =>
+    toIdentifier(findString(attributes, meaning) ?? findString(resource, meaning));
+  return { folder: find('folder'), branch: find('branch'), remote: toRemoteName(find('remote')) };
 }
 
 function readDetails(span: Span, role: Role): Details {

@@ -1,7 +1,9 @@
 import {
+  branchEvent,
   type CommonHook,
   type HookEvent,
   permissionRequest,
+  projectEvent,
   type TranscriptStep,
   transcriptStep,
   withExit,
@@ -32,7 +34,7 @@ export interface TraceTurn {
 
 /** A step, before it is known to which turn it belongs. */
 interface Call {
-  readonly hook: CommonHook | 'PermissionRequest' | 'PermissionDenied';
+  readonly hook: CommonHook | 'Git' | 'PermissionRequest' | 'PermissionDenied';
   readonly time: number;
   readonly members?: object;
   readonly event?: HookEvent;
@@ -87,8 +89,15 @@ function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentS
     error === undefined
       ? { hook: 'Stop', time: endMs, members: { last_assistant_message: answer } }
       : { hook: 'StopFailure', time: endMs, members: { error_details: error } };
+  const { folder: cwd, branch, remote } = all[0] ?? {};
+  const git = (name: string, event: HookEvent) =>
+    toStep(name, { hook: 'Git', time: startMs, event });
+  // Without a folder, the remote is the only name that the project has.
+  const hint = cwd === undefined ? { project: remote, worktree: remote } : { remote };
   const steps = [
-    toStep(session, { hook: 'SessionStart', time: startMs, members: { model } }),
+    toStep(session, { hook: 'SessionStart', time: startMs, members: { model, cwd } }),
+    ...(remote === undefined ? [] : [git(session, projectEvent(agent, hint))]),
+    ...(branch === undefined ? [] : [git(`${traceId} ${run}`, branchEvent(agent, branch))]),
     toStep(`${traceId} ${run}`, { hook: 'UserPromptSubmit', time: startMs, members: { prompt } }),
     ...innerSteps,
     toStep(`${traceId} ${run}`, end),

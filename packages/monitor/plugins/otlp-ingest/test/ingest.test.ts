@@ -268,3 +268,27 @@ it('traces obey the tokens, the owner of a session, and the capture level', asyn
     ['two', 'bob-laptop', 1, null],
   ]);
 });
+
+it.each([
+  ['redacted', ['~/shop fix', 'git.example/acme/shop fix']],
+  ['metadata', ['null null', 'null null']],
+])('at the level %s, the resource of a trace gives the places %s', async (capture, expected) => {
+  await using collector = await startIngest({ capture });
+  const resource = {
+    'service.name': 'bot',
+    'vcs.ref.head.name': 'fix',
+    'vcs.repository.url.full': 'https://kim:hunter2@git.example/acme/shop.git',
+  };
+  const inFolder = { ...resource, 'process.working_directory': '/home/kim/shop/.worktrees/fix' };
+  await send(collector, buildTrace('bot', { attributes: AGENT, resource: inFolder }));
+  await send(collector, buildTrace('bot', { attributes: AGENT, resource }));
+
+  const list = async () =>
+    (await summarize(collector, 'bot'))
+      .sort((a, b) => a.sessionId - b.sessionId)
+      .map(({ project, branch }) => `${project} ${branch}`);
+  await expect.poll(list).toEqual(expected);
+  expect((await readStored(collector)).join()).not.toMatch(
+    capture === 'metadata' ? /shop|fix/ : /hunter2/,
+  );
+});

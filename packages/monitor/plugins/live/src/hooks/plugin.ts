@@ -9,6 +9,7 @@ import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { previewRoute } from '../approvals/previews.js';
 import { takeProgramPreviews } from '../approvals/program-previews.js';
+import { PROJECT_POLICY } from '../projects/project-policy.js';
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
 import { SESSIONS, Sessions } from '../session/sessions.js';
 import { TRACE_STEPS } from '../session/trace-steps.js';
@@ -62,6 +63,7 @@ export const hooksPlugin = definePlugin({
   },
   async setup(host, values, { api, history, data, redaction, program, onOpened }) {
     host.mapErrors(mapHookError);
+    host.hub.addPolicy(PROJECT_POLICY);
     // Collectors that share a database take no hook calls, so they have no live sessions.
     if (values.store !== undefined) {
       const none = new Sessions({

@@ -141,8 +141,9 @@ export class ProjectRecorder {
     if (folder === undefined || project === null || worktree === null) return;
     // Once a worktree has its repository, a later use of the same path says nothing about it.
     const isSettled = project !== worktree && project !== guessProject(worktree).project;
-    if (isLocalPath(project))
+    if (isLocalPath(project)) {
       this.#known.add({ project, worktree: isSettled ? worktree : project });
+    }
     const facts = `${folder} ${remote}`;
     const key = String(session.sessionId);
     if (activity.isProjectRecorded || isSettled || this.#examined.get(key) === facts) return;

@@ -6,7 +6,7 @@ import { OWNER } from '@aepkit/access';
 import { type AepEvent, createId, type JsonObject, sourceUri, wireEvent } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/storage';
 import { gate } from '@aepkit/taxonomy';
-import { tempDir } from '@aepkit/testkit';
+import { buildEvent, tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
@@ -161,6 +161,13 @@ it('a hook call cannot state a project', async () => {
   await post('x.claude-code.session.project');
   await post('x.other.session.project');
   expect(await placeOf(live, 'a')).toBe('~/notes ~/notes inferred');
+});
+
+it('the token that agents can read cannot state a project', async () => {
+  await using live = await startLive();
+  const send = async (type: string) =>
+    (await live.call('POST /events', { as: 'owner-file', body: buildEvent({ type }) })).status;
+  expect([await send('x.a.session.project'), await send('x.a.session.branch')]).toEqual([403, 202]);
 });
 
 it('old sessions find their repository, even if their folder is gone', async () => {
