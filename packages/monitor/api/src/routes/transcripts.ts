@@ -115,7 +115,7 @@ const SELECTION = {
   from: list('names of agents, by default all', Type.String()),
   since: integer('files that were written since this time'),
   project: Type.String({
-    description: 'folder of the sessions, or one above it',
+    description: 'folder of the sessions or of their repository, or one above it',
     minLength: 1,
     [EXPECTED]: 'a folder',
   }),

@@ -11,6 +11,7 @@ import {
   stageFraction,
 } from '@aepkit/api/import-text';
 import { CliError, escapeText, findEndpoint } from '@aepkit/commands';
+import { findProject } from '@aepkit/installation/repository';
 import { formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
@@ -52,7 +53,8 @@ export async function importHistory(
 ): Promise<'done' | 'stopped'> {
   const endpoint = await findEndpoint(context, { url });
   const from = flags.from === undefined || flags.from === 'all' ? undefined : [flags.from];
-  const project = flags.project === undefined ? undefined : resolve(flags.project);
+  const project =
+    flags.project === undefined ? undefined : (await findProject(resolve(flags.project))).project;
   const api = connect(context, endpoint, { missing: 'cannot import past sessions' });
   await addAccounts(context, from, dryRun);
   const selection = { from, since, project, capture };

@@ -29,7 +29,7 @@ export function importCommand(context: MonitorContext) {
       'With --from: only sessions used since then, such as 30d or 2026-01-31',
       pastTime,
     )
-    .option('--project <folder>', 'With --from: only sessions in this folder')
+    .option('--project <folder>', "With --from: only this folder's repository, with its worktrees")
     .addOption(
       new Option(
         '--capture [level]',

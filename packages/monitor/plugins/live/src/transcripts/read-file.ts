@@ -25,11 +25,11 @@ import {
 } from '@aepkit/agents/transcripts';
 import { completeSteps } from '@aepkit/agents/unreported-usage';
 import type { LeftOutReason } from '@aepkit/api';
-import { isInFolder } from '@aepkit/config/folders';
 import { EnvelopeError } from '@aepkit/envelope';
 import { type Redactor, SessionSecrets } from '@aepkit/redaction';
 import { ownString, tryParseJson } from '@aepkit/utils';
 
+import { isInProject } from '../projects/in-project.js';
 import {
   advanceCheckpoint,
   type Checkpoint,
@@ -305,7 +305,7 @@ class Conversion {
     this.#hasSteps ||= steps.length > 0;
     if (start !== undefined && project !== undefined) {
       const folder = ownString(start.payload, 'cwd') ?? '';
-      this.isOtherProject ||= !project.some((name) => isInFolder(folder, name));
+      this.isOtherProject ||= !(await isInProject(folder, project));
     }
     if (this.isOtherProject) return;
 

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
+import { httpPlugin } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject, sourceUri, wireEvent } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/storage';
 import { gate } from '@aepkit/taxonomy';
@@ -164,7 +165,7 @@ it('a hook call cannot state a project', async () => {
 });
 
 it('the token that agents can read cannot state a project', async () => {
-  await using live = await startLive();
+  await using live = await startLive({}, { after: [httpPlugin] });
   const send = async (type: string) =>
     (await live.call('POST /events', { as: 'owner-file', body: buildEvent({ type }) })).status;
   expect([await send('x.a.session.project'), await send('x.a.session.branch')]).toEqual([403, 202]);

@@ -197,6 +197,34 @@ it('an import of a project finds the folder of Gemini CLI beside its transcripts
   }, GEMINI);
 });
 
+it('an import of a project includes its worktrees, also deleted ones', async () => {
+  await withMachine(async ({ runImport, history, past }) => {
+    const code = join(past, '..', 'code');
+    const line = (id: string, folder = id): string =>
+      `${JSON.stringify({
+        type: 'user',
+        uuid: id,
+        sessionId: id,
+        cwd: join(code, folder),
+        timestamp: '2026-10-02T10:00:00Z',
+        message: { content: 'Hello' },
+      })}\n`;
+    writeOnly(code, {
+      'shop/.git/worktrees/tax/gitdir': '../../../../tax/.git',
+      'shop/.git/worktrees/gone/gitdir': '../../../../gone/.git',
+      'tax/.git': 'gitdir: ../shop/.git/worktrees/tax',
+      'forged/.git': 'gitdir: ../shop/.git/worktrees/tax',
+    });
+    writeOnly(past, {
+      ...Object.fromEntries(['tax', 'gone', 'forged'].map((id) => [`a/${id}.jsonl`, line(id)])),
+      'a/beside.jsonl': line('beside', 'shop.worktrees/beside'),
+    });
+    await runImport(false, join(code, 'shop'));
+    const names = (await history.sessions()).map(({ session }) => session);
+    expect(names.sort()).toEqual(['beside', 'gone', 'tax']);
+  });
+});
+
 it('an import of a project skips a session of another folder that has only a prompt', async () => {
   await withMachine(async ({ runImport, past }) => {
     writeOnly(past, { 'blog/s.jsonl': claudeLine('user', 'p', { content: 'Hello' }) });
