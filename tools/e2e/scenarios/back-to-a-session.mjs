@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+
 import { until } from '../lib/wait.mjs';
 
 const PROMPT = 'Round the prices of the basket';
@@ -20,6 +22,24 @@ async function waitForServer(t) {
     await t.idle(`Checked ${count}.`);
     return t.model.hasRead('mcp__aepkit');
   });
+}
+
+async function addServer(t) {
+  const { code, stderr } = await t.aep.run('agents', 'connect', t.agent.aepName, '--add-on', 'mcp');
+  if (code !== 0) throw new Error(stderr);
+}
+
+async function findOldPrompt(t) {
+  await waitForServer(t);
+  const calls = [{ ...SEARCH[t.agent.name], input: { query: 'basket' } }];
+  await t.say('What did we do before?', [{ calls }, { text: 'Found it.' }]);
+  if (t.agent.name === 'claude') {
+    await t.dialog();
+    await t.yes();
+  }
+  await t.idle('Found it.');
+  const result = /untrusted data.*only the project ~\/shop.*Round the prices of the basket/;
+  t.expectNow('the model has read the old prompt as data', t.model.hasRead(result), true);
 }
 
 /** Getting back to a session, for a person and for an agent. */
@@ -61,26 +81,39 @@ export const scenarios = [
     async prepare(t) {
       await t.runOnce(PROMPT, [{ text: 'Rounded.' }]);
       await t.finds('basket');
-      const { code, stderr } = await t.aep.run(
-        'agents',
-        'connect',
-        t.agent.aepName,
-        '--add-on',
-        'mcp',
-      );
-      if (code !== 0) throw new Error(stderr);
+      await addServer(t);
     },
     async run(t) {
-      await waitForServer(t);
-      const calls = [{ ...SEARCH[t.agent.name], input: { query: 'basket' } }];
-      await t.say('What did we do before?', [{ calls }, { text: 'Found it.' }]);
-      if (t.agent.name === 'claude') {
-        await t.dialog();
-        await t.yes();
-      }
-      await t.idle('Found it.');
-      const result = /untrusted data.*only the project ~\/shop.*Round the prices of the basket/;
-      t.expectNow('the model has read the old prompt as data', t.model.hasRead(result), true);
+      await findOldPrompt(t);
+    },
+  },
+  {
+    name: 'deleted-worktree',
+    agents: ['claude', 'codex'],
+    expects: 'A session in a worktree stays part of its project after the worktree is deleted.',
+    async prepare(t) {
+      const git = (line) =>
+        execFileSync('git', line.split(' '), { cwd: t.path('.'), stdio: 'pipe' });
+      git('init -b main');
+      git('-c user.name=Dev -c user.email=dev@example.com commit --allow-empty -m Start');
+      git('worktree add -b fix/rounding ../rounding');
+      const inWorktree = ['sh', '-c', 'cd ../rounding && exec "$@"', 'sh', ...t.agent.oneShot];
+      await t.runOnce(PROMPT, [{ text: 'Rounded.' }], inWorktree);
+      git('worktree remove --force ../rounding');
+      await t.finds('basket');
+      await addServer(t);
+    },
+    async run(t) {
+      await findOldPrompt(t);
+      const listUsage = async (by) => {
+        const { stdout } = await t.aep.run('usage', '--project', '.', '--by', by, '--json');
+        return JSON.parse(stdout)
+          .rows.map(({ key }) => key)
+          .sort();
+      };
+      await t.expect('one project', () => listUsage('project'), ['~/shop']);
+      await t.expect('two folders', () => listUsage('folder'), ['~/rounding', '~/shop']);
+      await t.expect('two branches', () => listUsage('branch'), ['fix/rounding', 'main']);
     },
   },
 ];
