@@ -59,8 +59,6 @@ const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 51
 /** The start waits this long for sessions to recover, in milliseconds. They continue afterwards. */
 const RECOVERY_MS = 5000;
 
-const REDACTED: Ceilings = { ceiling: 'redacted', ceilings: {} };
-
 /** What a {@link HookServer} needs. */
 export interface HookServerDeps {
   readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log' | 'ignored' | 'state'>;
@@ -186,7 +184,8 @@ export class HookServer {
       history,
       hookIngest,
       host: this.#adapterOptions.host,
-      createAdapter: (agent) => this.#createTranscriptAdapter(agent, REDACTED),
+      createAdapter: (agent, ceiling) =>
+        this.#createTranscriptAdapter(agent, { ceiling, ceilings: {} }),
       log,
     });
     this.imports = new Imports(state, {
@@ -205,6 +204,7 @@ export class HookServer {
       history,
       hub,
       flushSpools,
+      findProjects: this.#projects.catchUp,
       log,
     });
     this.#reconciler = new Reconciler({

@@ -7,7 +7,7 @@ import { OWNER } from '@aepkit/access';
 import { type Checkout, guessProject, type SessionActivity } from '@aepkit/activity';
 import { deriveIdempotencyKey, type HookAdapter, projectEvent } from '@aepkit/adapter-kit';
 import { expandPath, isInFolder, isSamePath, toStoredPath } from '@aepkit/config/folders';
-import { type AepEvent, sourceUri } from '@aepkit/envelope';
+import { type AepEvent, type Capture, sourceUri } from '@aepkit/envelope';
 import type { History, SessionSummary } from '@aepkit/history';
 import { findProject, type FoundProject } from '@aepkit/installation/repository';
 import type { Log } from '@aepkit/plugin';
@@ -29,16 +29,21 @@ const MAX_SESSIONS = 100_000;
 
 /** Dependencies of a {@link ProjectRecorder}. */
 export interface ProjectRecorderDeps {
-  readonly history: Pick<History, 'changes' | 'revision' | 'sessions'>;
+  readonly history: Pick<History, 'changes' | 'events' | 'revision' | 'sessions'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   /** The host in the `source` of this machine's sessions. */
   readonly host: string;
-  /** Creates an adapter for the capture level `redacted`, which an import may have used. */
-  readonly createAdapter: (agent: string) => HookAdapter | undefined;
+  /** Creates an adapter for a capture level, whatever the settings say by now. */
+  readonly createAdapter: (agent: string, ceiling: Capture) => HookAdapter | undefined;
   readonly log: Log;
 }
 
-type LocalSession = SessionSummary & { readonly activity: SessionActivity };
+interface LocalSession extends SessionSummary {
+  readonly activity: SessionActivity;
+  /** The capture level of its hook calls, if it's running. */
+  readonly level?: Capture;
+}
+
 type Finding = Checkout & { readonly recorded?: true };
 
 /** A session whose folder is gone, and the repository that is around that path now. */
@@ -80,17 +85,22 @@ export class ProjectRecorder {
    */
   recordLive(live: SessionName & Partial<Pick<SavedSession, 'folder' | 'levels'>>): Promise<void> {
     return this.#guard(async () => {
-      const session = await this.#find(live);
-      if (session === undefined) return;
-      const { activity } = session;
+      const stored = await this.#find(live);
+      if (stored === undefined) return;
+      const { activity } = stored;
       const level = ceilingOf(resolveCeilings(live.levels ?? {}), 'session.started');
       const current = level === 'redacted' || level === 'full' ? live.folder : undefined;
       // Hooks that are connected in mid-session never report a start.
       const first = findFirstFolder(activity) ?? current;
       if (first !== undefined && !activity.isProjectRecorded && isNew(activity)) {
-        await this.#examine(session, first, findProject);
+        await this.#examine({ ...stored, level }, first, findProject);
       }
-      if (current !== undefined) await this.#followMove(live, current);
+      if (current === undefined) return;
+
+      const session = await this.#find(live);
+      if (session?.activity.isProjectRecorded !== true) return;
+      const { project, worktree } = await findProject(current);
+      await this.#store({ ...session, level }, { project, worktree, recorded: true });
     });
   }
 
@@ -182,13 +192,6 @@ export class ProjectRecorder {
     }
   }
 
-  async #followMove(name: SessionName, folder: string): Promise<void> {
-    const session = await this.#find(name);
-    if (session?.activity.isProjectRecorded !== true) return;
-    const { project, worktree } = await findProject(folder);
-    await this.#store(session, { project, worktree, recorded: true });
-  }
-
   async #store(session: LocalSession, finding: Finding): Promise<void> {
     const { hookIngest, createAdapter } = this.#deps;
     const project = toStoredPath(finding.project);
@@ -203,7 +206,8 @@ export class ProjectRecorder {
       time: session.activity.lastAt,
       idempotencyKey: deriveIdempotencyKey(`project ${session.source} ${session.offset}`),
     };
-    const event = createAdapter(session.agent)?.handle(payload, options).at(-1)?.event;
+    const level = await this.#findLevel(session);
+    const event = level && createAdapter(session.agent, level)?.handle(payload, options)[0]?.event;
     // Redaction can have changed the paths, and another call can have come first.
     const isStillNew = async (): Promise<boolean> => {
       const latest = await this.#find(session);
@@ -213,6 +217,18 @@ export class ProjectRecorder {
     await hookIngest.add(session, async (adapter) =>
       (await isStillNew()) ? adapter.append(session.session, [event]) : [],
     );
+  }
+
+  /**
+   * Returns the capture level of a session's folder. Its project must have the same, or an uplink
+   * would pass on a path that it otherwise holds back.
+   */
+  async #findLevel({ source, session, level }: LocalSession): Promise<Capture | undefined> {
+    const starts = this.#deps.history.events({ source, session, types: ['session.started'] });
+    for await (const { event } of starts) {
+      if (event.data?.cwd !== undefined) return event.capture;
+    }
+    return level;
   }
 
   async #find({ agent, session }: SessionName): Promise<LocalSession | undefined> {

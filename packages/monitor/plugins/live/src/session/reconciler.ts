@@ -17,6 +17,7 @@ import { createObserver } from '@aepkit/agents/observe';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
 import type { WireEvent } from '@aepkit/envelope';
+import { expandPath, isInFolder } from '@aepkit/config/folders';
 import type { Log, State, StateStore } from '@aepkit/plugin';
 import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/utils';
 
@@ -152,6 +153,10 @@ export class Reconciler {
     const start = events.find(({ type }) => type === 'session.started');
     // A short session can end, and its worktree be deleted, before the first poll.
     if (start !== undefined) void this.#deps.projects.recordLive({ agent, session });
+    // A call that has waited on disk, or that Node has sent, has no folder but this one.
+    const cwd = ownString(start?.data, 'cwd') ?? '';
+    const folder = isInFolder(cwd, '~') ? expandPath(cwd) : cwd;
+    if (folder !== '' && isPath(folder)) tracker.saved.folder = folder;
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 

@@ -51,6 +51,8 @@ export interface ImportDeps extends StoreDeps {
   readonly planCapture: (capture: Capture | undefined) => CapturePlan;
   /** Waits until hook calls in the spools are stored, so that the import sees them. */
   readonly flushSpools: () => Promise<void>;
+  /** Waits until the stored sessions have their projects. Default: they get them later. */
+  readonly findProjects?: () => Promise<void>;
   readonly log: Log;
 }
 
@@ -131,6 +133,7 @@ export class ImportRun {
       await this.#runTasks(rest.sort((a, b) => this.#pending.compare(a.file, b.file)));
       // Orphans whose session has not come are the last.
       await this.#runTasks(rest.filter(({ isDone }) => !isDone).reverse());
+      await this.#deps.findProjects?.();
     } finally {
       await this.#save();
     }

@@ -7,7 +7,7 @@ import { httpPlugin } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject, sourceUri, wireEvent } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/storage';
 import { gate } from '@aepkit/taxonomy';
-import { buildEvent, tempDir } from '@aepkit/testkit';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
@@ -96,7 +96,7 @@ async function storePast(live: Live, session: string, cwd: string, past: Past = 
 }
 
 it('a session keeps its project after its worktree is deleted', async () => {
-  const settings = { capture: 'redacted', data: join(home, 'data') };
+  const settings = { data: join(home, 'data') };
   {
     await using live = await startLive(settings);
     await hook(live, 'a', 'SessionStart', 'tax');
@@ -128,6 +128,10 @@ it('worktree and branch follow the agent, but nothing moves a session to another
   await hook(live, 'a', 'SessionStart', 'blog');
   await expectBranch('draft');
   expect(await placeOf(live, 'a')).toBe('~/shop ~/tax recorded');
+
+  // What is stored at `full` stays out of an uplink at `redacted`.
+  const sent = (await live.stored()).map((event) => gate(wireEvent(event), 'redacted').json);
+  expect(sent.join()).not.toContain('shop');
 });
 
 it('a session whose start no hook has reported gets its project from a later call', async () => {
@@ -166,8 +170,11 @@ it('a hook call cannot state a project', async () => {
 
 it('the token that agents can read cannot state a project', async () => {
   await using live = await startLive({}, { after: [httpPlugin] });
-  const send = async (type: string) =>
-    (await live.call('POST /events', { as: 'owner-file', body: buildEvent({ type }) })).status;
+  const send = async (type: string) => {
+    const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+    const body = `${buildWire({ type }).json}\n`;
+    return (await live.call('POST /events', { as: 'owner-file', headers, body })).status;
+  };
   expect([await send('x.a.session.project'), await send('x.a.session.branch')]).toEqual([403, 202]);
 });
 
