@@ -207,8 +207,10 @@ async function measureLatestDay() {
 /** Returns the sessions that the page cannot list with all calls, or find by their last answer. */
 async function findMissing(collector, sessions) {
   for (const [index, { id, calls, word }] of sessions.entries()) {
-    const found = await collector.ask(`api/sessions?prefix=${id}&text=${word}`);
-    if (found.sessions[0]?.calls !== calls) return sessions.slice(index);
+    const [session] = (await collector.ask(`api/sessions?prefix=${id}`)).sessions;
+    if (session?.calls !== calls) return sessions.slice(index);
+    const found = await collector.ask(`api/search?sessionId=${session.sessionId}&text=${word}`);
+    if (found.results.length === 0) return sessions.slice(index);
   }
   return [];
 }

@@ -143,7 +143,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     const { stdout } = await aep.run(['doctor']);
     expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last call came \d/);
     expect(stdout).toMatch(/warning .* OpenCode has not made a hook call yet/);
-    expect(lines((await aep.call(['sessions'])).stdout)).toHaveLength(2);
+    expect(lines((await aep.call(['sessions', '--json'])).stdout)).toHaveLength(2);
     await aep.call(['agents', 'disconnect', 'opencode']);
   });
 

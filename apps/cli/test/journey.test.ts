@@ -61,8 +61,7 @@ describe('a person with an agent', () => {
       ]);
 
       const sessions = await aep.call(['sessions'], { env: at() });
-      expect(lines(sessions.stdout)).toHaveLength(2);
-      expect(sessions.stdout).toMatch(/Ended .* claude-code .* 1 turn, 1 call$/m);
+      expect(sessions.stdout).toMatch(/ Claude Code +Done [^]*^2 sessions/m);
       await collector.process.stop();
     },
   );

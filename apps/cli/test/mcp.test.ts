@@ -62,7 +62,7 @@ async function connect(folder: string): Promise<Client> {
 const inShop = await connect('shop/src');
 
 interface Result {
-  readonly results: readonly { session: string; at: string; text: string }[];
+  readonly results: readonly { session: string; hits: { at: string }[]; text: string }[];
 }
 
 async function call(name: string, input: Record<string, unknown>, client = inShop) {
@@ -81,8 +81,9 @@ it('the official client finds an old prompt and reads its session, as untrusted 
   const { tools } = await inShop.listTools();
   expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual([true, true, true]);
 
-  const [hit] = (await call('search_history', { query: 'prices' })).data?.results ?? [];
-  const { text, data } = await call('read_session', { session: hit?.session, at: hit?.at });
+  const [found] = (await call('search_history', { query: 'prices' })).data?.results ?? [];
+  const target = { session: found?.session, at: found?.hits[0]?.at };
+  const { text, data } = await call('read_session', target);
   expect(data).toMatchObject({
     items: expect.arrayContaining([
       { kind: 'prompt', turn: 1, text: HOSTILE.replace('\u{e0041}', '\\ue0041') },

@@ -250,6 +250,8 @@ it('each route answers as the description says', async () => {
     ...session,
     item: 'calls-1',
   });
+  await get('facets');
+  expect((await get('search', 'text=rule')).results).toHaveLength(1);
   await get('find/counts', 'outcome=failed,completed');
   for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) {
     expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);

@@ -190,6 +190,7 @@ describe(
         [`${rows}?only=slow,failed`]: { total: 2 },
         [`${rows}?at=same-3`]: { from: 1 },
         [`${rows}?at=same-4`]: { from: 2 },
+        '/api/facets?until=1600000000000': { agent: [{ sessions: 1 }] },
         '/api/find/counts?top=1': { by: { tool: { Bash: 2 } } },
       };
       for (const [path, part] of Object.entries(expected)) {

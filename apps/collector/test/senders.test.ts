@@ -232,6 +232,8 @@ describe('a token that is limited to its own sessions', () => {
       );
     paths.push(
       `/api/find?text=${SECRET}`,
+      `/api/search?text=${SECRET}`,
+      '/api/facets?person=ann',
       '/api/sessions?person=ann',
       '/api/usage?by=session',
       '/metrics',

@@ -57,7 +57,7 @@ export async function startServer(mode) {
   }
   const program = await startProgram(mode);
   // A search waits until the rows and the index have all Events.
-  const finishWork = () => program.ask('api/sessions?text=nothing');
+  const finishWork = () => program.ask('api/search?text=nothing');
   return { ...program, mode, finishWork: mode === 'collector' ? finishWork : undefined };
 }
 

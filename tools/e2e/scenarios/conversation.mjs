@@ -198,5 +198,5 @@ async function checkChanges(t) {
     ['-two', '+2', '+tax'],
   );
   const hits = await t.aep.rows('search', '--changed', 'tax.js');
-  t.expectNow('aep search --changed', hits, [{ call: { text: /tax\.js$/ } }]);
+  t.expectNow('aep search --changed', hits, [{ hits: [{ text: /tax\.js$/ }] }]);
 }

@@ -86,11 +86,7 @@ export const scenarios = [
       ]);
       await t.shows('the full limit', '.limits.beside .fail + *', [new RegExp(reset)]);
       const { stdout } = await t.aep.run('status');
-      t.expectNow(
-        'aep status',
-        stdout,
-        new RegExp(`5 hours: 100 %, resets .*${reset} +Week: 29 %`),
-      );
+      t.expectNow('aep status', stdout, new RegExp(` 100%, resets .*${reset}`));
 
       await t.page.locator('a.strip').click();
       await t.shows('the context', '.context-used', [`context ${shown.context} %`]);

@@ -17,6 +17,7 @@ export interface Rule {
 }
 
 const FILTER = 'type session agent source severity filter';
+const LIST = 'url json project branch agent outcome person folder since until';
 const MESSAGE: Rule = { flags: 'topic content-type timeout', args: ['socket', 'text'] };
 
 /** Settings that an agent may choose for its user's collector, by flag, variable or file. */
@@ -32,15 +33,15 @@ const COLLECTOR: Rule = { flags: `${SCRATCH_SETTINGS} open`, settings: 'collecto
 export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
     // These read the history, within the scope of `aep mcp`.
-    status: { flags: 'url json watch', isHarmless: true },
-    sessions: { flags: 'url json folder person limit', isHarmless: true },
+    status: { flags: `${LIST} watch`, isHarmless: true },
+    sessions: { flags: `${LIST} sort limit all`, isHarmless: true },
     show: { flags: 'url json turn calls thinking format', args: ['text'], isHarmless: true },
     search: {
-      flags: `${FILTER} url json changed folder tool outcome place since until limit`,
+      flags: `${LIST} session changed tool place sort limit`,
       args: ['text'],
       isHarmless: true,
     },
-    usage: { flags: 'url json by since until person agent folder limit explain', isHarmless: true },
+    usage: { flags: `${LIST} by limit explain`, isHarmless: true },
     tail: {
       flags: `${FILTER} url json capture live from-start lines no-follow no-resume delivery count`,
       args: ['log'],

@@ -2,7 +2,16 @@ export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isNegativeAnswer } from './command-name.js';
-export { isCurrent } from './current.js';
+export { sumCosts } from './costs.js';
+export {
+  findGroup,
+  findListState,
+  type Group,
+  isCurrent,
+  LIST_STATE_NAMES,
+  type ListState,
+  UNSEEN_RESULT_MS,
+} from './current.js';
 export {
   formatMinutesLeft,
   formatReset,

@@ -1,6 +1,7 @@
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberAt } from './activity.js';
+import { toPlainText } from './plain-text.js';
 import { plainType } from './vendor-events.js';
 
 /**
@@ -13,7 +14,7 @@ export type TextPlace =
 /** A string that people search for. */
 export interface EventText {
   readonly place: TextPlace;
-  /** On one line. */
+  /** On one line, and without the marks of Markdown. */
   readonly text: string;
 }
 
@@ -75,7 +76,9 @@ export function findSearchText({ type, data }: AepEvent): EventText | undefined 
     const parts: string[] = [];
     collectStrings(memberAt(data, ...path), parts);
     if (parts.length === 0) continue;
-    const line = shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ');
+    const text = shorten(parts.join(' '));
+    const isProse = place === 'prompt' || place === 'answer' || place === 'question';
+    const line = (isProse ? toPlainText(text) : text).replace(/[\s\0]+/g, ' ');
     // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
     // typed name matches.
     return { place: refinePlace(place, data, path), text: line.normalize() };

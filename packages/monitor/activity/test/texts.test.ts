@@ -34,6 +34,17 @@ describe('findSearchText', () => {
     expect(findSearchText(eventOf(type, data))).toBeUndefined();
   });
 
+  it.each([
+    ['## Plan\n\n- [x] **Fix `cart`** _now_\n> *See* [a](src/a.ts)', 'Plan Fix cart now See a'],
+    ['| a | b |\n|---|:-:|\n| 1 | [2](https://x.example) |', ' a · b 1 · 2 (https://x.example) '],
+    ['```py\n# keep **this**\n```\n`**kwargs` too', '# keep **this** **kwargs too'],
+    ['__init__ has 2*3*4 in src/**/*.ts and a_b_c', '__init__ has 2*3*4 in src/**/*.ts and a_b_c'],
+  ])('reads the Markdown %j as %j, but leaves output alone', (markdown, text) => {
+    expect(findSearchText(eventOf('run.finished', { summary: markdown }))?.text).toBe(text);
+    const output = findSearchText(eventOf('tool.completed', { result: markdown }));
+    expect(output?.text).toBe(markdown.replace(/\s+/g, ' '));
+  });
+
   it('keeps the beginning and the end of a long text, and whole characters', () => {
     const { text = '' } =
       findSearchText(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};

@@ -1,4 +1,5 @@
 // This entry imports only the types of the contracts, so it loads neither typebox nor ajv.
+export { LIST_STATES, PLACES, SESSION_SORTS } from './choices.js';
 export {
   ApiError,
   type Client,
@@ -16,4 +17,4 @@ export {
 export { readConversation } from './client/conversation.js';
 export { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from './page-size.js';
 export { describeItem, type LineStyle } from './client/item-text.js';
-export { listSessions, matchSessions, type SessionQuery } from './client/sessions.js';
+export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';

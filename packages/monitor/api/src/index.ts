@@ -1,4 +1,5 @@
 // The contracts of the collector's API, and its data. Times are in milliseconds since 1970.
+export type { SessionSort } from './choices.js';
 export { type AuditEntry } from './routes/audit.js';
 export { type BrowserKeyInfo } from './routes/browser-keys.js';
 export {
@@ -10,12 +11,15 @@ export {
 export { type ChangedFile, type ChangedFiles, type Edit } from './routes/edits.js';
 export { type AgentLimits, LIMITS, type Limits, type SessionGauges } from './routes/limits.js';
 export { type Seen } from './routes/marks.js';
+export { type SessionFilter } from './routes/parameters.js';
 export type { Reply, ReplyObstacle, ReplyState } from './routes/replies.js';
 export { FIRST_DECISION, type FirstDecision, type Question } from './routes/requests.js';
 export {
   CALL,
   type Call,
   type CallDetails,
+  COST,
+  type Cost,
   type Request,
   TURN,
   type Turn,
@@ -23,15 +27,24 @@ export {
   type Usage,
 } from './routes/rows.js';
 export type { OftenAllowed } from './routes/rules.js';
-export { type Hit, type HitCounts, type Hits, type SearchConditions } from './routes/search.js';
+export {
+  type Hit,
+  type HitCounts,
+  type Hits,
+  type SearchConditions,
+  type SearchResult,
+  type SessionSearch,
+} from './routes/search.js';
 export { type SenderInfo } from './routes/senders.js';
 export {
   CHANGES,
   type Changes,
+  type Facets,
   SESSION,
   type Session,
   type SessionDetails,
   type SessionList,
+  type SessionListQuery,
   type StoredEvent,
 } from './routes/sessions.js';
 export { type SettingState } from './routes/settings.js';
@@ -56,8 +69,6 @@ export {
   type TranscriptSelection,
 } from './routes/transcripts.js';
 export {
-  COST,
-  type Cost,
   HOUR,
   type Hour,
   type PeriodParameters,

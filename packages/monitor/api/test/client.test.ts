@@ -1,7 +1,7 @@
 import { expect, expectTypeOf, it, vi } from 'vitest';
 
-import { createClient, type Fetch, listSessions, matchSessions } from '../src/client.js';
-import type { Session, SessionList } from '../src/index.js';
+import { createClient, type Fetch, findSessions, listSessions } from '../src/client.js';
+import type { SessionList } from '../src/index.js';
 
 function clientWith(...responses: readonly Response[]) {
   const fetch = vi.fn<Fetch<Response>>();
@@ -62,21 +62,48 @@ it('the client rejects with unreachable if no response comes', async () => {
   await expect(api.call('GET /api/seen')).rejects.toMatchObject({ code: 'unreachable', cause });
 });
 
-it('listSessions follows the pages up to its limit', async () => {
-  const page = (session: string) => Response.json({ now: 7, sessions: [{ session }], next: '1_1' });
-  const { api, fetch } = clientWith(page('a'), page('b'));
-  expect(await listSessions(api, { limit: 2 })).toEqual({
+it('listSessions follows the pages up to its limit, and has each session once', async () => {
+  const page = (sessionId: number) =>
+    Response.json({ now: 7, sessions: [{ sessionId }], next: '1_1' });
+  const { api, fetch } = clientWith(page(1), page(1), page(2));
+  expect(await listSessions(api, { limit: 2 })).toMatchObject({
     now: 7,
-    sessions: [{ session: 'a' }, { session: 'b' }],
+    sessions: [{ sessionId: 1 }, { sessionId: 2 }],
   });
   expect(fetch.mock.lastCall?.[0]).toContain('?before=1_1&limit=1');
 });
 
-it('matchSessions prefers the exact session, and rejects a prefix of several', () => {
-  const sessions = ['s1', 's10', 't1'].map((session) => ({ session }) as Session);
-  expect(matchSessions(sessions, 's1')).toEqual([{ session: 's1' }]);
-  expect(matchSessions(sessions, 't')).toEqual([{ session: 't1' }]);
-  expect(() => matchSessions(sessions, 's')).toThrow(
-    expect.objectContaining({ code: 'ambiguous-session' }),
-  );
+const NAMED = [
+  ['s1', 'Fix the login page'],
+  ['s10', 'Fix the login'],
+  ['add3-f0', "Yesterday's bug"],
+  ['2', 'Add 99 coupons'],
+  ['9900-aa', 'Résumé 导出功能'],
+].map(([session, name], index) => ({ sessionId: index + 1, session, name, lastAt: -index }));
+
+it.each([
+  ['3', [3]],
+  ['#3', [3]],
+  ['s1', [1]],
+  ['s', [1, 2]],
+  ['login', [1, 2]],
+  ['fix the LOGIN', [2]],
+  ['page fix', [1]],
+  ['resume', [5]],
+  ['导出', [5]],
+  // These could mean two sessions.
+  ['2', [2, 4]],
+  ['add', [3, 4]],
+  // Neither a part of a word nor a stale number is a name.
+  ['yes', []],
+  ['99', []],
+  ['', []],
+  ['???', []],
+])('the name "%s" can mean the sessions %j', async (name, expected) => {
+  const call = (_route: string, { title = '' }) => {
+    const isCandidate = (each: { name?: string }) => title !== '导出' || each.name?.includes(title);
+    return Promise.resolve({ sessions: NAMED.filter(isCandidate) });
+  };
+  const { sessions } = await findSessions({ call } as never, name);
+  expect(sessions.map(({ sessionId }) => sessionId)).toEqual(expected);
 });

@@ -64,6 +64,7 @@ export async function sessions(
     'sender = ANY (?)': wanted.senders,
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.sessionId,
+    'session = ANY (?)': wanted.sessionIds,
     'calls_pending = ?': wanted.callsPending,
     'first_time >= ?': wanted.since,
     // Always set, to leave out rows without a `last_time`. Such a row has only commands for an

@@ -94,6 +94,7 @@ function readCandidates(
   const parts = toPathParts(wanted)?.map((part) => part.replaceAll('\0', '\ufffd'));
   const where = conditions({
     'session = ?': wanted.sessionId,
+    'session = ANY (?)': wanted.sessionIds,
     [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,

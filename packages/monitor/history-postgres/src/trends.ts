@@ -11,7 +11,7 @@ import type {
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
-import { conditions, escaped, sqlInteger, unescaped } from './sql.js';
+import { conditions, sqlInteger, unescaped } from './sql.js';
 
 /** Number of sessions that one statement reads. */
 const STEP_SESSIONS = 100;
@@ -83,16 +83,14 @@ export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> 
 function selectSessions({
   since,
   until,
-  agent,
-  folders,
+  sessionIds,
   senders,
   sessionId,
 }: PeriodQuery): Record<string, unknown> {
   return {
     'last_time >= ?': since,
     'first_time < ?': until,
-    'agent = ?': escaped(agent),
-    'folder = ANY (?)': folders,
+    'session = ANY (?)': sessionIds,
     'sender = ANY (?)': senders,
     'session = ?': sessionId,
   };

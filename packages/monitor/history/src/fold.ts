@@ -39,6 +39,11 @@ export type Range = readonly [start: number, end: number];
  * @param pattern global, and never matches an empty string
  */
 export function findFolded(text: string, pattern: RegExp): Range[] {
+  if (ASCII.test(text)) {
+    const found = text.toUpperCase().matchAll(pattern);
+    return Array.from(found, ({ 0: match, index }) => [index, index + match.length]);
+  }
+
   let folded = '';
   // For each UTF-16 unit of `folded`, the character that it comes from.
   const origins: Range[] = [];

@@ -3,6 +3,7 @@ export { HistoryError } from './errors.js';
 export { openHistory } from './open-history.js';
 export { readHistory } from './read-history.js';
 export { rescueHistory } from './rescue.js';
+export { SearchWords } from './search-words.js';
 
 export type { Deleted } from './deletion.js';
 export type { Derived } from './derive.js';

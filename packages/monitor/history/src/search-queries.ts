@@ -5,7 +5,7 @@ import { findSearchText, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/utils';
 
-import { type Conditions, conditions, type Database } from './database.js';
+import { type Conditions, conditions, type Database, IN_LIST } from './database.js';
 import { SentEvent, type StoredEvent } from './event-queries.js';
 import { NEWEST } from './positions.js';
 import type { Read } from './reader.js';
@@ -24,10 +24,14 @@ export interface SearchQuery {
   readonly text?: string | undefined;
   /** {@link SessionSummary.sessionId} */
   readonly sessionId?: number | undefined;
+  /** Only these sessions, by their {@link SessionSummary.sessionId}. */
+  readonly sessionIds?: readonly number[] | undefined;
   /** Only sessions that belong to one of these senders. */
   readonly senders?: readonly string[] | undefined;
   readonly agent?: string | undefined;
   readonly tool?: string | undefined;
+  /** Where the words have to be. */
+  readonly places?: readonly TextPlace[] | undefined;
   /** Folders. The agent works in one of them, or below it. */
   readonly folders?: readonly string[] | undefined;
   /**
@@ -216,6 +220,7 @@ function selectCandidates(query: SearchQuery, match: string | undefined): Condit
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({
     'session = ?': query.sessionId,
+    [`session ${IN_LIST}`]: query.sessionIds,
     [ofSenders('events.session')]: query.senders,
     'time >= ?': query.since,
     'time < ?': query.until,
@@ -282,7 +287,7 @@ export function hasWantedOutcome({ call, turn }: SearchHit, { outcomes }: Search
  */
 export function matchEvent(
   event: AepEvent,
-  { agent, tool, matches }: SearchQuery,
+  { agent, tool, places, matches }: SearchQuery,
   words: SearchWords | undefined,
 ): Pick<SearchHit, 'found'> | undefined {
   if (agent !== undefined && event.agent !== agent) return undefined;
@@ -293,7 +298,7 @@ export function matchEvent(
   let found: SearchHit['found'];
   if (words !== undefined) {
     found = findWords(event, words);
-    if (found === undefined) return undefined;
+    if (found === undefined || places?.includes(found.place) === false) return undefined;
   }
   return matches?.(event) === false ? undefined : { found };
 }

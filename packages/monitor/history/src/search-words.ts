@@ -68,11 +68,21 @@ export class SearchWords {
     return conditions.length === 0 ? undefined : conditions.join(' AND ');
   }
 
+  /** Returns whether a text has all the words. */
+  areIn(text: string): boolean {
+    const folded = fold(text);
+    return this.words.every((word) => folded.includes(word));
+  }
+
+  /** Returns where any of the words are in a text. */
+  locate(text: string): Excerpt['matches'] {
+    return findFolded(text, this.#any);
+  }
+
   /** Returns the surroundings of the first word if the text has all of them. */
   find(text: string): Excerpt | undefined {
-    const folded = fold(text);
-    if (!this.words.every((word) => folded.includes(word))) return undefined;
-    const from = Math.max(0, (findFolded(text, this.#any)[0]?.[0] ?? 0) - CHARS_BEFORE);
+    if (!this.areIn(text)) return undefined;
+    const from = Math.max(0, (this.locate(text)[0]?.[0] ?? 0) - CHARS_BEFORE);
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
@@ -80,10 +90,7 @@ export class SearchWords {
     return {
       text: `${start}${part}${to < text.length ? '…' : ''}`,
       // `…` folds to three dots, which a word could match. So only `part` is searched.
-      matches: findFolded(part, this.#any).map(([first, end]) => [
-        first + start.length,
-        end + start.length,
-      ]),
+      matches: this.locate(part).map(([first, end]) => [first + start.length, end + start.length]),
     };
   }
 }

@@ -74,6 +74,8 @@ export interface Changes {
 export interface SessionQuery {
   readonly source?: string | undefined;
   readonly session?: string | undefined;
+  /** Only these sessions, by their {@link SessionSummary.sessionId}. */
+  readonly sessionIds?: readonly number[] | undefined;
   /** Only sessions that belong to one of these senders. */
   readonly senders?: readonly string[] | undefined;
   /** Beginning of the name of the session. */
@@ -156,6 +158,7 @@ export function sessions(
   // `conditions` leaves out those without a value. All `?` of one condition get the same value.
   const where = conditions({
     'session = ?': wanted.sessionId,
+    [`session ${IN_LIST}`]: wanted.sessionIds,
     'uri = ?': wanted.source,
     'calls_pending = ?': wanted.callsPending && 1,
     'name = ?': wanted.session,

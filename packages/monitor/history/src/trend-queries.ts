@@ -13,10 +13,8 @@ export interface PeriodQuery {
   readonly since: number;
   /** End of the period, in milliseconds since 1970. The period does not include it. */
   readonly until: number;
-  /** Only sessions of this agent. */
-  readonly agent?: string;
-  /** Only sessions that work in exactly one of these folders. */
-  readonly folders?: readonly string[] | undefined;
+  /** Only these sessions, by their {@link SessionSummary.sessionId}. */
+  readonly sessionIds?: readonly number[] | undefined;
   /** Only sessions that belong to one of these senders. */
   readonly senders?: readonly string[] | undefined;
   /** Only this session: {@link SessionSummary.sessionId}. */
@@ -230,13 +228,12 @@ function addCall(tally: Tally, ms: number | null, failed: 0 | 1): void {
 
 function* readSessions(
   db: Database,
-  { since, until, agent, folders, senders, sessionId }: PeriodQuery,
+  { since, until, sessionIds, senders, sessionId }: PeriodQuery,
 ): Generator<SessionOfPeriod> {
   const where = conditions({
     'last_time >= ?': since,
     'first_time < ?': until,
-    'agent = ?': agent,
-    [`folder ${IN_LIST}`]: folders,
+    [`session ${IN_LIST}`]: sessionIds,
     [`sender ${IN_LIST}`]: senders,
     'session = ?': sessionId,
   });

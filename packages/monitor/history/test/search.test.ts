@@ -129,6 +129,16 @@ describe('search', () => {
     ]);
   });
 
+  it('search and the list of sessions can be limited to some sessions, and search to places', async () => {
+    await using store = await testStore();
+    const { history } = store;
+    await history.append(['a', 'b', 'c'].map((id) => prompt(0, 'word', { id, session: id })));
+    expect(await found(history, { text: 'word', sessionIds: [1, 3] })).toEqual(['c', 'a']);
+    expect(await found(history, { text: 'word', sessionIds: [] })).toEqual([]);
+    expect(await found(history, { text: 'word', places: ['output'] })).toEqual([]);
+    expect(await history.sessions({ sessionIds: [2] })).toMatchObject([{ session: 'b' }]);
+  });
+
   it('search and the list of sessions can be limited to several folders, with those below them', async () => {
     await using store = await testStore();
     const folders = { short: '~/shop/api', whole: '/home/me/shop', other: '~/shopping' };

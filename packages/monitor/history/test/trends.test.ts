@@ -84,10 +84,10 @@ it('the history adds up tokens by turn and model, with long requests apart from 
     outputTokens: 3,
     cacheReadTokens: 2,
   });
-  expect(
-    (await all(store.history.usage({ ...ALL_TIME, folders: ['/other', '~/blog'] }))).map(brief),
-  ).toEqual([[2, 1, 0, 'big', 1, 7, 0.5]]);
-  expect(await all(store.history.usage({ ...ALL_TIME, agent: 'gemini-cli' }))).toEqual([]);
+  expect((await all(store.history.usage({ ...ALL_TIME, sessionIds: [2, 99] }))).map(brief)).toEqual(
+    [[2, 1, 0, 'big', 1, 7, 0.5]],
+  );
+  expect(await all(store.history.usage({ ...ALL_TIME, sessionIds: [] }))).toEqual([]);
   expect(
     (await all(store.history.usage({ since: START + 300_000, until: START + 360_000 }))).map(brief),
   ).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
@@ -125,7 +125,7 @@ it('the history adds up calls by tool, and finds the questions of a period', asy
     { tool: 'Read', calls: 2, ms: 12 },
     { tool: 'Task', calls: 1, ms: 0, medianMs: null },
   ]);
-  expect(await store.history.tools({ ...ALL_TIME, agent: 'codex' })).toMatchObject([
+  expect(await store.history.tools({ ...ALL_TIME, sessionIds: [2] })).toMatchObject([
     { tool: 'Read', calls: 1 },
   ]);
   expect(await all(store.history.waits(ALL_TIME))).toEqual([

@@ -55,7 +55,7 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
     {
       title: 'Search earlier sessions',
       description:
-        'Finds words in the prompts, answers, commands, output and errors of earlier agent sessions, or the sessions that changed a file. The latest come first. Use read_session for what surrounds a result.',
+        'Finds earlier agent sessions by words in their titles, prompts, answers, commands, output and errors, or by a file that they changed. Each session comes once, with its three best hits. Use read_session for what surrounds a hit.',
       inputSchema: SEARCH_INPUT,
       annotations,
     },
@@ -65,7 +65,8 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
     'list_sessions',
     {
       title: 'List earlier sessions',
-      description: 'Lists agent sessions with their last prompt, the latest first.',
+      description:
+        'Lists agent sessions with their title, outcome, tests, changes and cost, by default the latest first.',
       inputSchema: LIST_INPUT,
       annotations,
     },

@@ -26,8 +26,10 @@ export function formatTime(ms: number): string {
 }
 
 /** Returns the members that name a session. */
-export function nameSession({ session, agent, name, folder, branch, sender }: Session): object {
-  return { session, agent, name, folder, branch, sentBy: sender === OWNER ? undefined : sender };
+export function nameSession(about: Session): object {
+  const { sessionId: number, session, agent, name, project, folder, branch, sender } = about;
+  const sentBy = sender === OWNER ? undefined : sender;
+  return { number, session, agent, name, project, folder, branch, sentBy };
 }
 
 /** Returns an item of a conversation without what only the page needs. */

@@ -1,8 +1,10 @@
 // The three tools. Each gets the sessions that it may return, and makes only GET requests.
-import type { Hit, Session } from '@aepkit/api';
-import { type Client, listSessions, matchSessions } from '@aepkit/api/client';
+import { describeWork, findListState } from '@aepkit/activity';
+import type { SearchResult, Session } from '@aepkit/api';
+import { type Client, findSessions, PLACES, SESSION_SORTS } from '@aepkit/api/client';
 import * as z from 'zod';
 
+import { FILTER_INPUT, toFilter } from './filter.js';
 import type { Selection } from './project.js';
 import { formatTime, nameSession, viewItem } from './results.js';
 
@@ -16,9 +18,10 @@ export interface ToolContext {
 const MAX_PAGES = 10;
 /** Characters of JSON in a window of a conversation. Agents cut or reject long results. */
 const MAX_WINDOW_CHARS = 30_000;
-/** Our own calls contain the words that were searched, and copies of what was found. */
-const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session)$/;
+const MAX_PROMPT_CHARS = 200;
+const MAX_SUGGESTIONS = 10;
 
+const CURSOR = z.string().max(1000).optional().describe('`next` of the previous result');
 const count = (max: number, byDefault: number) => z.int().min(1).max(max).default(byDefault);
 
 /** Input of {@link searchHistory}. */
@@ -35,64 +38,62 @@ export const SEARCH_INPUT = z.strictObject({
     .max(1000)
     .optional()
     .describe('Path of a file, or its end: finds the calls that changed it'),
-  place: z
-    .enum(['prompt', 'answer', 'command', 'output', 'error'])
-    .optional()
-    .describe('Only words in this part'),
-  limit: count(50, 10),
-  before: z.int().min(0).optional().describe('`next` of the previous result'),
+  place: z.enum(PLACES).optional().describe('Only words in this part'),
+  ...FILTER_INPUT,
+  sort: z.enum(['best', 'latest']).default('best'),
+  limit: count(30, 10).describe('Number of sessions'),
+  before: CURSOR,
 });
 
-/** Finds words or changed files, the latest first. */
+/** Finds the sessions that have some words, or that changed a file. */
 export async function searchHistory(
   { client, selection }: ToolContext,
-  { query, changed, place, limit, before }: z.output<typeof SEARCH_INPUT>,
+  { query, changed, place, sort, limit, before, ...filter }: z.output<typeof SEARCH_INPUT>,
 ): Promise<object> {
   if ((query ?? changed) === undefined) throw new Error('give query, changed, or both');
-  const conditions = { text: query, changed, place, folder: selection.folders };
+  const conditions = { ...toFilter(filter, selection), text: query, changed, sort };
   const results: object[] = [];
   let next = before;
   for (let pages = 0; pages < MAX_PAGES; pages += 1) {
-    const rest = { before: next, limit: limit - results.length };
-    const page = await client.call('GET /api/find', { ...conditions, ...rest });
-    for (const hit of page.hits) {
-      const session = page.sessions.find(({ sessionId }) => sessionId === hit.sessionId);
-      if (session === undefined || !selection.includes(session)) continue;
-      if (!OWN_TOOL.test(hit.call?.tool ?? '')) results.push(viewHit(hit, session));
-    }
+    const rest = { place: place && [place], before: next, limit: limit - results.length };
+    const page = await client.call('GET /api/search', { ...conditions, ...rest });
+    const allowed = page.results.filter(({ session }) => selection.includes(session));
+    results.push(...allowed.map(viewResult));
     next = page.next;
     if (next === undefined || results.length >= limit) break;
   }
   return { results, next };
 }
 
-function viewHit({ time, event, turn, call, place, text }: Hit, session: Session): object {
-  const found = { place, tool: call?.tool, text: text ?? call?.text };
+function viewResult({ session, hits, count: hitCount }: SearchResult): object {
   return {
-    ...nameSession(session),
-    time: formatTime(time),
-    turn: turn?.number,
-    at: event,
-    ...found,
+    ...viewSession(session),
+    hitCount,
+    hits: hits.map(({ time, turn, event, place, tool, text }) => {
+      return { time: formatTime(time), turn, at: event, place, tool, text };
+    }),
   };
 }
 
 /** Input of {@link listRecentSessions}. */
 export const LIST_INPUT = z.strictObject({
+  ...FILTER_INPUT,
+  sort: z.enum(SESSION_SORTS).default('latest'),
   limit: count(50, 10),
-  before: z.string().max(60).optional().describe('`next` of the previous result'),
+  before: CURSOR,
 });
 
-/** Lists sessions, the latest first. */
+/** Lists sessions, by default the latest first. */
 export async function listRecentSessions(
   { client, selection }: ToolContext,
-  { limit, before }: z.output<typeof LIST_INPUT>,
+  { sort, limit, before, ...filter }: z.output<typeof LIST_INPUT>,
 ): Promise<object> {
+  const conditions = { ...toFilter(filter, selection), sort, pinnedFirst: false };
   const sessions: object[] = [];
   let next = before;
   for (let pages = 0; pages < MAX_PAGES; pages += 1) {
-    const query = { folder: selection.folders, before: next, limit: limit - sessions.length };
-    const page = await client.call('GET /api/sessions', query);
+    const rest = { before: next, limit: limit - sessions.length };
+    const page = await client.call('GET /api/sessions', { ...conditions, ...rest });
     sessions.push(...page.sessions.filter(selection.includes).map(viewSession));
     next = page.next;
     if (next === undefined || sessions.length >= limit) break;
@@ -101,14 +102,29 @@ export async function listRecentSessions(
 }
 
 function viewSession(session: Session): object {
-  const { state, startedAt, lastAt, turns, turn } = session;
-  const times = { started: formatTime(startedAt), lastActive: formatTime(lastAt) };
-  return { ...nameSession(session), state, ...times, turns, lastPrompt: turn?.prompt };
+  const { startedAt, lastAt, turns, turn, cost } = session;
+  const usd = cost?.usd ?? null;
+  return {
+    ...nameSession(session),
+    outcome: findListState(session),
+    work: describeWork(session).join(', ') || undefined,
+    costUsd: usd === null ? undefined : Number(usd.toFixed(2)),
+    started: formatTime(startedAt),
+    lastActive: formatTime(lastAt),
+    turns,
+    lastPrompt: turn?.prompt?.slice(0, MAX_PROMPT_CHARS),
+  };
 }
 
 /** Input of {@link readSession}. */
 export const READ_INPUT = z.strictObject({
-  session: z.string().min(4).max(200).describe('Id of the session, or its first characters'),
+  session: z
+    .string()
+    .min(1)
+    .max(200)
+    .describe(
+      'Number or id of the session, the first characters of its id, or words from its title',
+    ),
   at: z.string().max(200).optional().describe('`at` of a search result: read around it'),
   from: z
     .int()
@@ -121,14 +137,10 @@ export const READ_INPUT = z.strictObject({
 
 /** Returns a window of the conversation of a session. */
 export async function readSession(
-  { client, selection }: ToolContext,
-  { session: prefix, at, ...window }: z.output<typeof READ_INPUT>,
+  context: ToolContext,
+  { session: name, at, ...window }: z.output<typeof READ_INPUT>,
 ): Promise<object> {
-  const { sessions } = await listSessions(client, { prefix, folder: selection.folders, limit: 50 });
-  // A session of another project gets the same error as one that does not exist.
-  const [session] = matchSessions(sessions.filter(selection.includes), prefix);
-  if (session === undefined) throw new Error(`found no such session in ${selection.description}`);
-
+  const session = await findSession(context, name);
   const target =
     window.from === undefined && at !== undefined
       ? { at, lead: Math.min(3, window.count - 1) }
@@ -137,7 +149,7 @@ export async function readSession(
     total,
     from,
     items: all,
-  } = await client.call('GET /api/sessions/{sessionId}/conversation', {
+  } = await context.client.call('GET /api/sessions/{sessionId}/conversation', {
     sessionId: session.sessionId,
     ...window,
     ...target,
@@ -145,6 +157,22 @@ export async function readSession(
   const items = takeWithin(all.map(viewItem), MAX_WINDOW_CHARS);
   const end = from + items.length;
   return { ...nameSession(session), total, from, items, nextFrom: end < total ? end : undefined };
+}
+
+async function findSession({ client, selection }: ToolContext, name: string): Promise<Session> {
+  // Sessions of other projects must not even decide which of ours a name means.
+  const list = async (route: 'GET /api/sessions', query: object) => {
+    const page = await client.call(route, { ...query, ...toFilter({}, selection) });
+    return { ...page, sessions: page.sessions.filter(selection.includes) };
+  };
+  const { sessions } = await findSessions({ call: list as Client['call'] }, name);
+  const [latest] = sessions;
+  // A session of another project gets the same error as one that does not exist.
+  if (latest === undefined) throw new Error(`found no such session in ${selection.description}`);
+  if (sessions.every(({ session }) => session === latest.session)) return latest;
+  // Errors lack the warning about untrusted text, so they quote no title.
+  const numbers = sessions.slice(0, MAX_SUGGESTIONS).map(({ sessionId }) => sessionId);
+  throw new Error(`several sessions match. Use one of their numbers: ${numbers.join(', ')}`);
 }
 
 /** Returns the first items that fit, and at least one. */

@@ -11,7 +11,16 @@ import {
   type ToolContext,
 } from '../src/tools.js';
 
-const MINE = { sessionId: 1, session: 'mine', folder: '/shop', startedAt: 0, lastAt: 0 };
+const MINE = {
+  sessionId: 1,
+  session: 'mine',
+  name: 'Prices',
+  tests: null,
+  changedFiles: 0,
+  folder: '/shop',
+  startedAt: 0,
+  lastAt: 0,
+};
 const FOREIGN = { ...MINE, sessionId: 2, session: 'foreign', folder: '/bank' };
 
 /** The collector ignores the folder filter here, so only the selection keeps `/bank` out. */
@@ -28,16 +37,21 @@ function withCollector(respond: (route: string) => object) {
   return { call, context };
 }
 
-it("a search leaves out other projects, and the copies in aepkit's own tool calls", async () => {
-  const hits = [
-    { sessionId: 2, time: 0, text: 'salaries' },
-    { sessionId: 1, time: 0, text: 'copy', call: { tool: 'mcp__aepkit__search_history' } },
-    { sessionId: 1, time: 0, text: 'prices' },
+it('a search leaves out other projects, whatever its filter says', async () => {
+  const results = [
+    { session: FOREIGN, hits: [{ time: 0, text: 'salaries' }] },
+    { session: MINE, hits: [{ time: 0, text: 'prices' }] },
   ];
-  const { context } = withCollector(() => ({ hits, sessions: [MINE, FOREIGN] }));
-  expect(await searchHistory(context, SEARCH_INPUT.parse({ query: 'round' }))).toMatchObject({
-    results: [{ session: 'mine', text: 'prices' }],
+  const { call, context } = withCollector(() => ({ results }));
+  const input = SEARCH_INPUT.parse({ query: 'round', project: 'bank', since: '2026-01-31' });
+  expect(await searchHistory(context, input)).toMatchObject({
+    results: [{ session: 'mine', hits: [{ text: 'prices' }] }],
   });
+  expect(call).toHaveBeenCalledWith(
+    'GET /api/search',
+    expect.objectContaining({ folder: ['/shop'], project: ['bank'], since: Date.UTC(2026, 0, 31) }),
+  );
+  expect(() => SEARCH_INPUT.parse({ query: 'round', since: 'last week' })).toThrow('7d');
 });
 
 it('a list stops after ten pages of foreign sessions, and says where to continue', async () => {

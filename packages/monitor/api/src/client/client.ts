@@ -74,7 +74,6 @@ export interface Client<Table = Routes, R extends FetchResponse = FetchResponse>
  * A request has failed. `code` is that of the error response, or one of these:
  * - `unreachable`: no response came. `cause` says why.
  * - `invalid-response`: the response is not from this API, but for example from a proxy.
- * - `ambiguous-session`: see `matchSessions`.
  */
 export class ApiError extends CodedError<string> {
   override readonly name = 'ApiError';

@@ -1,50 +1,113 @@
-// Lists sessions across pages, and picks one by the beginning of its name.
+// Lists sessions across pages, and finds the ones that a person means by a name.
+import { own } from '@aepkit/utils';
+
 import { MAX_PAGE_ROWS } from '../page-size.js';
-import type { Session } from '../routes/sessions.js';
+import type { Session, SessionList } from '../routes/sessions.js';
 import { ApiError, type Client, type Input } from './client.js';
 
-const MAX_SUGGESTIONS = 5;
+/** Fewer letters than this name no title. */
+const MIN_TITLE_LETTERS = 3;
+/** Fewer digits than this are the number of a session, and never the beginning of an id. */
+const MIN_PREFIX_DIGITS = 6;
+/** More candidates than this would be no help in choosing. */
+const MAX_CANDIDATES = 100;
 
 /** Conditions for sessions. `limit` is for all pages together. Default: no limit. */
-export type SessionQuery = Omit<Input<'GET /api/sessions'>, 'before'>;
+export type SessionQuery = Omit<Input<'GET /api/sessions'>, 'before' | 'skip'>;
 
-/**
- * Returns sessions from as many pages as it takes, the one with the latest Event first. `now` is
- * the time of the collector. Rejects with ApiError.
- */
+/** Returns sessions from as many pages as it takes, as one page. Rejects with ApiError. */
 export async function listSessions(
   client: Pick<Client, 'call'>,
   { limit = Infinity, ...query }: SessionQuery = {},
-): Promise<{ readonly now: number; readonly sessions: Session[] }> {
-  const sessions: Session[] = [];
+): Promise<SessionList> {
+  const sessions = new Map<number, Session>();
   let before: string | undefined;
   for (;;) {
-    const pageLimit = Math.min(MAX_PAGE_ROWS, limit - sessions.length);
+    const pageLimit = Math.min(MAX_PAGE_ROWS, limit - sessions.size);
     const page = await client.call('GET /api/sessions', { ...query, before, limit: pageLimit });
     if (!Array.isArray(page.sessions satisfies readonly Session[])) {
       throw new ApiError('invalid-response', 'the program at this address is not a collector');
     }
 
-    sessions.push(...page.sessions);
+    // A session that changes meanwhile can move to a later page.
+    for (const session of page.sessions) sessions.set(session.sessionId, session);
     before = page.next;
-    if (before === undefined || sessions.length >= limit) return { now: page.now, sessions };
+    if (before === undefined || sessions.size >= limit) {
+      return { ...page, sessions: [...sessions.values()] };
+    }
   }
 }
 
-/**
- * Returns those of the sessions whose `session` is this string, or else the only one that starts
- * with it. If several sources report that session, there is one for each. Throws ApiError
- * `ambiguous-session`.
- */
-export function matchSessions(sessions: readonly Session[], prefix: string): readonly Session[] {
-  const found = sessions.filter(({ session }) => session.startsWith(prefix));
-  const names = new Set(found.map(({ session }) => session));
-  if (names.has(prefix)) return found.filter(({ session }) => session === prefix);
-  if (names.size <= 1) return found;
+/** The sessions that a name can mean, the latest first. */
+export interface NamedSessions {
+  readonly sessions: readonly Session[];
+  /** `id`: a number, a whole id or its beginning. `title`: at least one matches by its title. */
+  readonly by: 'id' | 'title';
+}
 
-  const suggestions = [...names].slice(0, MAX_SUGGESTIONS).join(', ');
-  throw new ApiError(
-    'ambiguous-session',
-    `the ids of ${names.size} sessions start with ${prefix}. Use more characters: ${suggestions}`,
+/**
+ * Finds sessions by a name that a person has typed. A number or a whole id comes first, then a
+ * whole title, and then the beginning of an id or whole words of a title. Rejects with ApiError.
+ */
+export async function findSessions(
+  client: Pick<Client, 'call'>,
+  name: string,
+): Promise<NamedSessions> {
+  if (name.trim() === '') return { sessions: [], by: 'id' };
+  const list = async (query: SessionQuery): Promise<readonly Session[]> =>
+    (await listSessions(client, { ...query, pinnedFirst: false, limit: MAX_CANDIDATES })).sessions;
+  const number = /^#?[1-9]\d{0,14}$/.test(name) ? Number(name.replace('#', '')) : undefined;
+
+  const numbered = number === undefined ? [] : await list({ sessionId: [number] });
+  const prefixed = (await list({ prefix: name })).filter(({ session }) => session.startsWith(name));
+  const exact = merge(
+    numbered.filter(({ sessionId }) => sessionId === number),
+    prefixed.filter(({ session }) => session === name),
   );
+  if (exact.length > 0) return { sessions: exact, by: 'id' };
+  // The number of a deleted session must not come to mean another one.
+  if (number !== undefined)
+    {return { sessions: name.length >= MIN_PREFIX_DIGITS ? prefixed : [], by: 'id' };}
+
+  const titled = await findByTitle(list, name);
+  if (titled.length === 0) return { sessions: prefixed, by: 'id' };
+  return { sessions: merge(prefixed, titled), by: 'title' };
+}
+
+async function findByTitle(
+  list: (query: SessionQuery) => Promise<readonly Session[]>,
+  name: string,
+): Promise<readonly Session[]> {
+  const words = toWords(name);
+  const letters = words.join('');
+  if (letters.length < MIN_TITLE_LETTERS && /^\p{ASCII}*$/u.test(letters)) return [];
+  const found = await list({ title: name.replaceAll('"', ' ') }).catch(ignoreForbidden);
+  const matching = found.filter((session) => {
+    const title = toWords(session.name);
+    // Chinese and Japanese have no spaces between words.
+    return words.every((word) => title.includes(word) || /[^\p{ASCII}]/u.test(word));
+  });
+  const whole = matching.filter((session) => toWords(session.name).join() === words.join());
+  // If the list was cut, an older session may match as well.
+  if (found.length === MAX_CANDIDATES && matching.length > 0) return merge(matching, found);
+  return whole.length > 0 ? whole : matching;
+}
+
+function toWords(text: string): readonly string[] {
+  const plain = text
+    .normalize('NFKD')
+    .replace(/[\u0300-\u036f]/g, '')
+    .toLowerCase();
+  return plain.match(/[a-z\d]+|[^\p{ASCII}\p{P}\s]+/gu) ?? [];
+}
+
+/** A caller that may not read titles can still name a session by its id. */
+function ignoreForbidden(error: unknown): readonly Session[] {
+  if (own(error, 'status') === 403 || own(own(error, 'cause'), 'status') === 403) return [];
+  throw error;
+}
+
+function merge(...lists: readonly (readonly Session[])[]): readonly Session[] {
+  const byId = new Map(lists.flat().map((session) => [session.sessionId, session]));
+  return [...byId.values()].sort((a, b) => b.lastAt - a.lastAt);
 }

@@ -1,7 +1,8 @@
 // Parameters that several routes share. Times are in milliseconds since 1970.
 import * as Type from 'typebox';
 
-import { COMMAS, withDefault } from '../schema.js';
+import { LIST_STATES } from '../choices.js';
+import { COMMAS, type Data, EXPECTED, withDefault } from '../schema.js';
 
 const MAX_FOLDERS = 40;
 
@@ -38,3 +39,37 @@ export const SESSION_ID = integer('`sessionId` of the session');
 
 /** The person, or the sender, whose sessions a response is about. */
 export const PERSON = string('only sessions of this person or sender: see `/api/senders`');
+
+/** The values of a set of parameters, all optional. */
+export type Given<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
+  readonly [Name in keyof Parameters]?: Data<Parameters[Name]> | undefined;
+};
+
+/** Parameters that select sessions. A session has to match each one, by any of its values. */
+export const SESSION_FILTER = {
+  project: folders('path of a project, or its name, such as `web` or `acme/web`; needs a token'),
+  branch: Type.Array(Type.String(), {
+    description: 'Git branch that the session has worked on; needs a token',
+  }),
+  agent: list('names of agents, such as `codex`', Type.String()),
+  outcome: list('how the latest turn ended, or what is going on', Type.Enum([...LIST_STATES])),
+  person: PERSON,
+  folder: folders("folder in which the session began, its project's, or one above; needs a token"),
+  trusted: Type.Boolean({ description: 'leave out sessions that were sent without a token' }),
+  since: integer('sessions that were active at this time or later'),
+  until: integer('sessions that began before this time'),
+};
+/** The filter that the list of sessions, search, usage and insights share. */
+export type SessionFilter = Given<typeof SESSION_FILTER>;
+
+/** Where a list of sessions continues. */
+export const CURSOR = Type.String({
+  description: '`next` of the previous response',
+  pattern: '^[\\w-]{1,1000}$',
+  [EXPECTED]: 'the value of next in an earlier response',
+});
+
+/** The time zone of a client. */
+export const ZONE = string(
+  'time zone of the days, such as `Europe/Berlin`, by default that of the collector',
+);

@@ -29,6 +29,20 @@ export const TOKENS = {
   cacheWriteTokens: NUMBER,
 };
 
+/** Schema of {@link Cost}. */
+export const COST = Type.Object({
+  usd: NUMBER_OR_NULL,
+  estimatedUsd: NUMBER,
+  guessedUsd: NUMBER,
+  unpricedTokens: NUMBER,
+});
+/**
+ * A cost in US dollars. `usd` is null if no price is known. `estimatedUsd` is the part of `usd`
+ * that is estimated from list prices. `guessedUsd` is the part of that for new models, which are
+ * priced like a relative. `usd` leaves out the `unpricedTokens`.
+ */
+export type Cost = Data<typeof COST>;
+
 /** Schema of how a turn has ended, in the words that people see. */
 export const OUTCOME = Type.Enum([
   'done',

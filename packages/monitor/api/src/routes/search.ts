@@ -1,11 +1,76 @@
-// The search for Events, and the numbers of what it finds.
+// The search for sessions, the search for Events, and the numbers of what that finds.
 import * as Type from 'typebox';
 
+import { EVENT_PLACES, PLACES } from '../choices.js';
 import { defineRoute, routeTable } from '../contract.js';
-import { type Data, METADATA, NUMBER, prefiltered, record, withDefault } from '../schema.js';
-import { FILTER, folders, integer, limit, list, PERSON, string } from './parameters.js';
+import {
+  type Data,
+  METADATA,
+  nullable,
+  NUMBER,
+  prefiltered,
+  record,
+  withDefault,
+} from '../schema.js';
+import {
+  CURSOR,
+  FILTER,
+  folders,
+  type Given,
+  integer,
+  limit,
+  list,
+  PERSON,
+  SESSION_FILTER,
+  SESSION_ID,
+  string,
+} from './parameters.js';
 import { CALL, TURN } from './rows.js';
 import { SESSION, SESSION_NAME } from './sessions.js';
+
+const RANGES = Type.Array(Type.Tuple([NUMBER, NUMBER]));
+
+const SEARCH_RESULT = Type.Object({
+  session: SESSION,
+  titleMatches: RANGES,
+  hits: Type.Array(
+    Type.Object({
+      event: METADATA,
+      time: NUMBER,
+      turn: nullable(NUMBER),
+      tool: nullable(METADATA),
+      place: Type.Enum([...EVENT_PLACES]),
+      text: Type.String(),
+      matches: RANGES,
+    }),
+  ),
+  count: NUMBER,
+  isCapped: Type.Boolean(),
+});
+/**
+ * A session that a search has found, with its three best hits in the order of the conversation.
+ * - `matches` and `titleMatches` have the start and end of each word, in UTF-16 units.
+ * - To open the conversation at a hit, pass its `event` as `at`.
+ * - `count` is the number of all its hits. If it `isCapped`, there may be more.
+ */
+export type SearchResult = Data<typeof SEARCH_RESULT>;
+
+const CHANGED = Type.String({
+  description:
+    'path of a file or folder, or a part such as `src/cart.ts`: finds the calls that changed it; needs a token',
+  minLength: 1,
+});
+
+const SESSION_SEARCH = {
+  ...SESSION_FILTER,
+  text: string('words that one title, message, command or output has. Quote a phrase'),
+  changed: CHANGED,
+  place: list('where the words are', Type.Enum([...PLACES])),
+  tool: string('name of a tool'),
+  sessionId: list('only these sessions', SESSION_ID),
+};
+/** The conditions of a search for sessions. `since` and `until` apply to the hits as well. */
+export type SessionSearch = Given<typeof SESSION_SEARCH>;
 
 const HIT = Type.Object({
   time: NUMBER,
@@ -14,11 +79,9 @@ const HIT = Type.Object({
   sessionId: Type.Optional(NUMBER),
   turn: Type.Optional(TURN),
   call: Type.Optional(CALL),
-  place: Type.Optional(
-    Type.Enum(['prompt', 'command', 'path', 'output', 'answer', 'thinking', 'error', 'question']),
-  ),
+  place: Type.Optional(Type.Enum([...PLACES])),
   text: Type.Optional(Type.String()),
-  matches: Type.Optional(Type.Array(Type.Tuple([NUMBER, NUMBER]))),
+  matches: Type.Optional(RANGES),
 });
 /** An Event that a search has found. `matches` has start and end of each word in `text`. */
 export type Hit = Data<typeof HIT>;
@@ -70,11 +133,7 @@ const CONDITIONS = {
   agent: string('name of an agent'),
   tool: string('name of a tool'),
   folder: folders('folder of the session, or one above it; needs a token'),
-  changed: Type.String({
-    description:
-      'path of a file or folder, or a part such as `src/cart.ts`: finds the calls that changed it; needs a token',
-    minLength: 1,
-  }),
+  changed: CHANGED,
   outcome: list('outcomes of the call, or of the turn', Type.String()),
   place: string('where the words are, such as `prompt`, `command` or `error`; needs a token'),
   since: integer('earliest time'),
@@ -83,12 +142,30 @@ const CONDITIONS = {
   before: integer('`next` of the previous response'),
 };
 /** The conditions of a search. An Event has to meet all of them. */
-export type SearchConditions = {
-  readonly [Name in keyof typeof CONDITIONS]?: Data<(typeof CONDITIONS)[Name]> | undefined;
-};
+export type SearchConditions = Given<typeof CONDITIONS>;
 
 /** Routes of the search. */
 export const SEARCH_ROUTES = routeTable(
+  defineRoute('GET /api/search', {
+    summary:
+      'sessions that contain words or changed a file, each once and with its best hits; needs a token. ' +
+      'While there is a `next`, continue with it as `before`. With `total.hasOlder`, there were ' +
+      'too many hits to search older sessions yet, and later pages have a total of their own',
+    scope: 'observe',
+    parameters: {
+      ...SESSION_SEARCH,
+      sort: withDefault(Type.Enum(['best', 'latest'], { description: 'order' }), 'best'),
+      before: CURSOR,
+      limit: limit({ max: 100, byDefault: 20 }),
+    },
+    response: Type.Object({
+      now: NUMBER,
+      results: Type.Array(SEARCH_RESULT),
+      total: Type.Object({ sessions: NUMBER, hits: NUMBER, hasOlder: Type.Boolean() }),
+      next: Type.Optional(METADATA),
+    }),
+  }),
+
   defineRoute('GET /api/find', {
     summary:
       'Events that contain words or meet other conditions, the newest first. ' +

@@ -1,24 +1,36 @@
 // Sessions: what agents did, and what they do now.
 import * as Type from 'typebox';
 
+import { SESSION_SORTS } from '../choices.js';
 import { defineRoute, routeTable } from '../contract.js';
 import {
   ANY_OBJECT,
   CONTENT,
   type Data,
-  EXPECTED,
   METADATA,
   nullable,
   NUMBER,
   NUMBER_OR_NULL,
   prefiltered,
+  withDefault,
 } from '../schema.js';
-import { FILTER, folders, integer, limit, list, PERSON, SESSION_ID, string } from './parameters.js';
-import { CALL_RESULT, OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from './rows.js';
+import {
+  CURSOR,
+  type Given,
+  integer,
+  limit,
+  list,
+  PERSON,
+  SESSION_FILTER,
+  SESSION_ID,
+  string,
+  ZONE,
+} from './parameters.js';
+import { CALL_RESULT, COST, OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from './rows.js';
 
 /**
- * The title of a session: the person's, else the agent's, else the first prompt. That's content, so a
- * caller without the right to content gets the beginning of `session` instead.
+ * The title of a session: the person's, else the agent's, else the first prompt. That's content, so
+ * a caller without the right to content gets the beginning of `session` instead.
  */
 export const SESSION_NAME = prefiltered(Type.String());
 
@@ -77,6 +89,8 @@ export const SESSION = Type.Object(
     failedCalls: NUMBER,
     toolMs: NUMBER,
     waitedMs: NUMBER,
+    projectName: Type.Optional(CONTENT),
+    cost: Type.Optional(COST),
   },
   { title: 'Session' },
 );
@@ -94,14 +108,23 @@ export const SESSION = Type.Object(
  * - `clockAheadMs` is how far its last Event was in the future. That Event counts as of its
  *   arrival.
  * - It has a `phase` while its turn is asked to stop or pause. Only `paused` is confirmed.
+ * - The list, search, `/api/changes` and the session's own route add `cost` and `projectName`.
  * - `usualMs` is how long the last call with the same input took.
  */
 export type Session = Data<typeof SESSION>;
 
 const SNAPSHOT = { now: NUMBER, revision: NUMBER, sessions: Type.Array(SESSION) };
 
-const SESSION_LIST = Type.Object({ ...SNAPSHOT, next: Type.Optional(METADATA) });
-/** A page of sessions, with the time of the collector and the number of its latest change. */
+const SESSION_LIST = Type.Object({
+  ...SNAPSHOT,
+  total: Type.Object({ sessions: NUMBER, projects: NUMBER, cost: COST }),
+  rebuilding: Type.Optional(NUMBER),
+  next: Type.Optional(METADATA),
+});
+/**
+ * A page of sessions, with the time of the collector and the number of its latest change. `total`
+ * covers all pages. `rebuilding` counts the sessions that an upgrade has yet to add.
+ */
 export type SessionList = Data<typeof SESSION_LIST>;
 
 /** Schema of {@link Changes}. */
@@ -123,35 +146,64 @@ const STORED_EVENT = prefiltered(
 /** An Event. Only its payload is described here: `@aepkit/envelope` has the rest. */
 export type StoredEvent = Data<typeof STORED_EVENT>;
 
-const CURSOR = Type.String({
-  description: '`next` of the previous response',
-  pattern: '^-?\\d{1,16}_\\d{1,16}(_\\d{1,16})?$',
-  [EXPECTED]: 'the value of next in an earlier response',
+const LIST_CONDITIONS = {
+  ...SESSION_FILTER,
+  sessionId: list('only these sessions', SESSION_ID),
+  prefix: string('beginning of `session`'),
+  title: string('words in the title; needs a token'),
+  current: Type.Boolean({
+    description: 'only sessions that need you, work, or have a result for you',
+  }),
+};
+/** The conditions of the list of sessions. */
+export type SessionListQuery = Given<typeof LIST_CONDITIONS>;
+
+const FACET = { sessions: NUMBER, pinned: NUMBER, cost: COST, lastAt: NUMBER };
+const METADATA_FACETS = Type.Array(Type.Object({ ...FACET, value: METADATA }));
+const FACETS = Type.Object({
+  project: Type.Array(Type.Object({ ...FACET, value: Type.String(), name: Type.String() })),
+  branch: Type.Array(Type.Object({ ...FACET, value: Type.String() })),
+  agent: METADATA_FACETS,
+  outcome: METADATA_FACETS,
+  person: METADATA_FACETS,
+  day: METADATA_FACETS,
 });
+/**
+ * The values that each filter can take, with the sessions that it would find and their cost.
+ * `day` groups sessions by their last activity. Days, projects and branches come the latest first,
+ * and the others the most frequent first.
+ */
+export type Facets = Data<typeof FACETS>;
 
 /** Routes for sessions and their changes. */
 export const SESSION_ROUTES = routeTable(
   defineRoute('GET /api/sessions', {
     summary:
-      'sessions with what they do and need, the latest first. ' +
+      'sessions with what they do and need, and their total. ' +
       'While there is a `next`, continue with it as `before`',
     scope: 'observe',
     parameters: {
-      person: PERSON,
-      prefix: string('beginning of `session`'),
-      folder: folders('folder, or one above it; needs a token'),
-      since: integer('sessions whose first Event is not before this time'),
-      until: integer('sessions whose last Event is before this time'),
-      text: string('words in an Event of the session; needs a token'),
-      filter: FILTER,
-      state: list(
-        'states, such as `asks-you`. A page can then have fewer sessions than `limit`',
-        Type.String(),
+      ...LIST_CONDITIONS,
+      sort: withDefault(
+        Type.Enum([...SESSION_SORTS], { description: 'order; numbers come the largest first' }),
+        'latest',
       ),
+      pinnedFirst: withDefault(Type.Boolean({ description: 'pinned sessions come first' }), true),
+      perProject: integer('at most this many sessions of each project; needs a token', 1),
       before: CURSOR,
+      skip: integer('rows to leave out, for a jump in a long list'),
       limit: limit({ max: 500, byDefault: 100 }),
     },
     response: SESSION_LIST,
+  }),
+
+  defineRoute('GET /api/facets', {
+    summary:
+      'the projects, branches, agents, outcomes, people and days that sessions have, with counts. ' +
+      'Each list obeys all filters but its own',
+    scope: 'observe',
+    parameters: { ...SESSION_FILTER, zone: ZONE },
+    response: FACETS,
   }),
 
   defineRoute('GET /api/sessions/{sessionId}', {

@@ -13,25 +13,11 @@ import {
   record,
   withDefault,
 } from '../schema.js';
-import { folders, integer, limit, PERSON, string } from './parameters.js';
-import { TOKENS } from './rows.js';
+import { type Given, integer, limit, PERSON, SESSION_FILTER, ZONE } from './parameters.js';
+import { COST, TOKENS } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
 const PERIOD = { since: NUMBER, until: NUMBER };
-
-/** Schema of {@link Cost}. */
-export const COST = Type.Object({
-  usd: NUMBER_OR_NULL,
-  estimatedUsd: NUMBER,
-  guessedUsd: NUMBER,
-  unpricedTokens: NUMBER,
-});
-/**
- * A cost in US dollars. `usd` is null if no price is known. `estimatedUsd` is the part of `usd`
- * that is estimated from list prices. `guessedUsd` is the part of that for new models, which are
- * priced like a relative. `usd` leaves out the `unpricedTokens`.
- */
-export type Cost = Data<typeof COST>;
 
 const USAGE_SUMS = Type.Object({
   ...TOKENS,
@@ -129,19 +115,14 @@ export type Hour = Data<typeof HOUR>;
 const MAX_TIME = Date.UTC(9999, 0);
 
 const PERIOD_PARAMETERS = {
+  ...SESSION_FILTER,
   since: integer('start of the period, by default six days before the day of its end', 0, MAX_TIME),
   until: integer('end of the period, by default now', 0, MAX_TIME),
-  zone: string('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
-  person: PERSON,
-  agent: string('name of an agent'),
-  folder: folders('folder of the sessions; needs a token'),
+  zone: ZONE,
   sessionId: integer('`sessionId` of a session, by default with all its time'),
 };
 /** The parameters that choose a period and its sessions. */
-export type PeriodParameters = {
-  readonly [Name in keyof typeof PERIOD_PARAMETERS]?:
-    Data<(typeof PERIOD_PARAMETERS)[Name]> | undefined;
-};
+export type PeriodParameters = Given<typeof PERIOD_PARAMETERS>;
 
 const LIMIT = limit({ max: 1000, byDefault: 100 });
 

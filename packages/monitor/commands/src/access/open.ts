@@ -1,17 +1,26 @@
 import { URL_FLAG } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
+import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { findToRead } from '../sessions/named-session.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
 import { createPageAddress } from './pair.js';
 
 /** `aep open`. */
 export function openCommand(context: MonitorContext) {
   return new Command('open')
     .description('Open aepkit in your browser, and print its address.')
+    .argument('[session...]', SESSION_HELP)
     .option(...URL_FLAG)
     .addHelpText('after', '\nTo sign in another browser or your phone, run: aep access pair')
-    .action(async (flags) => {
-      const address = await createPageAddress(context, flags);
+    .action(async (words, flags) => {
+      const history = new HistoryClient(context, flags);
+      const session = words.length === 0 ? undefined : await findToRead(history, words);
+      const home = await createPageAddress(context, flags);
+      // The page's address has a code in its query and fragment, and its path goes before them.
+      const address =
+        session === undefined ? home : home.replace(/\/?(?=[?#]|$)/, `/s/${session.sessionId}`);
       await context.print(address);
       await context.app.openBrowser(address);
     });

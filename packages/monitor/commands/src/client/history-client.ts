@@ -1,26 +1,30 @@
 import { existsSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
 
-import type { Limits, Session, UplinkState } from '@aepkit/api';
+import type { Limits, Session, SessionList, UplinkState } from '@aepkit/api';
 import {
   ApiError,
   type Client,
   createClient,
+  findSessions,
   listSessions,
-  matchSessions,
   type SessionQuery,
 } from '@aepkit/api/client';
 import {
   CliError,
   type EndpointFlags,
-  EXIT,
   findEndpoint,
   isCreatedToken,
   NoCollectorError,
+  oneLine,
 } from '@aepkit/commands';
 import { loadSomeSettings } from '@aepkit/config';
+import { expandPath, isInFolder } from '@aepkit/config/folders';
 import { historyFile } from '@aepkit/storage/data-folder';
+import { quoteWord } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
+import { pickSession } from '../sessions/pick-session.js';
 import { findSelection } from './agent-scope.js';
 import { connect, RequestError } from './api.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
@@ -69,6 +73,13 @@ export class HistoryClient {
     return await limitClient(this.unlimited, selection).call(name, ...rest);
   };
 
+  /** Returns the absolute form of a path that a person has typed. */
+  resolvePath(path: string): string {
+    return isInFolder(path, '~') || isAbsolute(path)
+      ? expandPath(path)
+      : resolve(this.#context.cwd(), path);
+  }
+
   /** For callers that apply the scope of an agent themselves. */
   readonly unlimited: Pick<Client, 'call'> = {
     call: async (name, ...rest) => {
@@ -93,46 +104,73 @@ export class HistoryClient {
     },
   };
 
-  /** Returns sessions, the one with the latest Event first. */
-  async sessions(query: SessionQuery): Promise<Session[]> {
-    const { now, sessions } = await listSessions(this, query).catch((error: unknown) => {
-      throw error instanceof ApiError ? new CliError(`${error.message}. Check --url`) : error;
-    });
-    this.now = now;
-    return sessions;
+  /** Returns sessions with their total. */
+  async list(query: SessionQuery): Promise<SessionList> {
+    const list = await listSessions(this, query).catch(rethrowForPeople);
+    this.now = list.now;
+    return list;
+  }
+
+  /** Returns sessions, by default the one with the latest Event first. */
+  async sessions(query: SessionQuery): Promise<readonly Session[]> {
+    return (await this.list({ pinnedFirst: false, ...query })).sessions;
   }
 
   /**
-   * Returns the session with an id, or the only one whose id starts with it. If several sources
-   * report that session, there is one for each.
+   * Returns the session with a number, with an id that starts with this name, or with these words
+   * in its title. If several sources report that session, there is one for each. If the name fits
+   * several sessions, a person picks one. With `guess`, the latest of several titles is taken.
    */
-  async find(id: string): Promise<readonly [Session, ...Session[]]> {
-    const found = id === '' ? [] : await this.sessions({ prefix: id });
-    const [first, ...others] = pickSessions(found, id);
+  async find(name: string, { guess = false } = {}): Promise<readonly [Session, ...Session[]]> {
+    const { sessions, by } = await findSessions(this, name).catch(rethrowForPeople);
+    const [first, ...others] = await this.#choose(name, sessions, { by, guess });
     if (first === undefined) {
       throw new CliError(
-        `found no session whose id starts with ${id}. List them with: aep sessions`,
+        `no session has the number, id or title ${quoteWord(name)}. List them with: aep sessions`,
       );
     }
     return [first, ...others];
   }
 
   /**
-   * Like {@link HistoryClient.find}, but returns undefined for an unknown id, and for an endpoint
+   * Like {@link HistoryClient.find}, but returns undefined for an unknown name, and for an endpoint
    * that can't list sessions, such as a relay.
    */
-  async lookUp(id: string): Promise<Session | undefined> {
-    const found = id === '' ? [] : await this.sessions({ prefix: id }).catch(() => []);
-    return pickSessions(found, id)[0];
+  async lookUp(name: string, { minPrefix = 1 } = {}): Promise<Session | undefined> {
+    const found = await findSessions(this, name).catch(() => undefined);
+    if (found === undefined) return undefined;
+    const sessions = found.sessions.filter(
+      ({ session }) => name.length >= minPrefix || session === name || !session.startsWith(name),
+    );
+    return (await this.#choose(name, sessions, { by: found.by, guess: false }))[0];
   }
 
   /**
-   * Completes the beginning of a session id. Returns an unknown id unchanged, because the session
-   * may start later, and a relay cannot list sessions.
+   * Returns the id of the session that a name stands for. An unknown name is returned unchanged,
+   * because the session may start later, and a relay cannot list sessions.
    */
-  async wholeId(id: string): Promise<string> {
-    if (id.length < MIN_PREFIX_LENGTH) return id;
-    return (await this.lookUp(id))?.session ?? id;
+  async wholeId(name: string): Promise<string> {
+    return (await this.lookUp(name, { minPrefix: MIN_PREFIX_LENGTH }))?.session ?? name;
+  }
+
+  async #choose(
+    name: string,
+    sessions: readonly Session[],
+    { by, guess }: { readonly by: 'id' | 'title'; readonly guess: boolean },
+  ): Promise<readonly Session[]> {
+    const [latest] = sessions;
+    if (latest === undefined) return [];
+    const count = new Set(sessions.map(({ session }) => session)).size;
+    if (count > 1 && !(guess && by === 'title')) {
+      const problem = `${count} sessions match ${quoteWord(name)}`;
+      const { session: id } = await pickSession(this.#context, sessions, problem);
+      return sessions.filter(({ session }) => session === id);
+    }
+    if (by === 'title') {
+      const others = count > 1 ? ` (the latest of ${count} that match)` : '';
+      this.#context.say(`Session ${latest.sessionId}: ${oneLine(latest.name)}${others}`);
+    }
+    return sessions.filter(({ session }) => session === latest.session);
   }
 
   /**
@@ -187,10 +225,6 @@ function connectToFolder(context: MonitorContext, folder: string): Client {
   });
 }
 
-function pickSessions(found: readonly Session[], id: string): readonly Session[] {
-  try {
-    return matchSessions(found, id);
-  } catch (error) {
-    throw error instanceof ApiError ? new CliError(error.message, EXIT.usage) : error;
-  }
+function rethrowForPeople(error: unknown): never {
+  throw error instanceof ApiError ? new CliError(`${error.message}. Check --url`) : error;
 }

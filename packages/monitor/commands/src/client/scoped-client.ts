@@ -1,10 +1,13 @@
+import { sumCosts } from '@aepkit/activity';
+import type { Session, SessionList } from '@aepkit/api';
 import { type Client, listSessions } from '@aepkit/api/client';
+import { CliError } from '@aepkit/commands';
 import type { Selection } from '@aepkit/mcp/scope';
+import { own } from '@aepkit/utils';
 
 type Caller = Pick<Client, 'call'>;
 interface Query {
   readonly folder?: readonly string[] | undefined;
-  readonly sessionId?: number;
 }
 
 /** The most folders that one request can name. */
@@ -18,21 +21,28 @@ export function limitClient(client: Caller, selection: Selection): Caller {
   const narrow = <Q extends Query>(query: Q): Q => ({
     ...query,
     folder: query.folder ?? selection.folders,
+    trusted: true,
   });
 
   const limited: Caller = {
     call: (async (name: string, query: Query = {}) => {
       if (name === 'GET /api/sessions') {
         const page = await client.call(name, narrow(query));
-        return { ...page, sessions: page.sessions.filter(selection.includes) };
-      }
-      if (name === 'GET /api/find') {
-        const page = await client.call(name, narrow(query));
         const sessions = page.sessions.filter(selection.includes);
-        const ids = new Set<unknown>(sessions.map(({ sessionId }) => sessionId));
-        return { ...page, sessions, hits: page.hits.filter(({ sessionId }) => ids.has(sessionId)) };
+        // The collector's total may count sessions that the selection leaves out.
+        return { ...page, sessions, total: sumSessions(sessions), rebuilding: undefined };
       }
-      if (name === 'GET /api/usage' && query.sessionId === undefined && selection.folders) {
+      if (name === 'GET /api/search') {
+        const page = await client.call(name, narrow(query));
+        const results = page.results.filter(({ session }) => selection.includes(session));
+        const hits = results.reduce((sum, { count }) => sum + count, 0);
+        const total = { sessions: results.length, hits, hasOlder: page.next !== undefined };
+        return { ...page, results, total };
+      }
+      if (name === 'GET /api/facets' || name === 'GET /api/find') {
+        throw new CliError(`agents can't use ${name}`);
+      }
+      if (name === 'GET /api/usage' && own(query, 'sessionId') === undefined && selection.folders) {
         return await client.call(name, { ...query, folder: await listFolders(query) });
       }
       return await (client.call as (name: string, query: Query) => Promise<unknown>)(name, query);
@@ -48,4 +58,13 @@ export function limitClient(client: Caller, selection: Selection): Caller {
     return chosen.length === 0 ? ['(none)'] : chosen.slice(0, MAX_FOLDERS);
   }
   return limited;
+}
+
+/** Returns the total of some sessions. */
+export function sumSessions(sessions: readonly Session[]): SessionList['total'] {
+  return {
+    sessions: sessions.length,
+    projects: new Set(sessions.flatMap(({ project }) => project ?? [])).size,
+    cost: sumCosts(sessions.flatMap(({ cost }) => cost ?? [])),
+  };
 }

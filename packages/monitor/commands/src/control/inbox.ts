@@ -32,10 +32,7 @@ import { SentAnswers } from './sent-answers.js';
 export function inboxCommand(context: MonitorContext) {
   const command = clientCommand('inbox')
     .description('Review and answer the requests of your agents. In a script, it only lists them.')
-    .option(
-      '--session <session...>',
-      'Only these sessions: their ids, or at least four first characters',
-    )
+    .option('--session <session...>', 'Only these sessions: their numbers, ids or titles')
     .option('--list', 'Only list the questions, also in a terminal')
     .option('-i, --interactive', 'Take answers from standard input, also in a script')
     .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')

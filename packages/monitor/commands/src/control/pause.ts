@@ -1,4 +1,5 @@
 import type { MonitorContext } from '../context.js';
+import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
@@ -9,8 +10,14 @@ const isAwaited: IsAwaited = ({ data }, isResult) => isResult && data?.phase !==
 export function pauseCommand(context: MonitorContext) {
   return sessionCommand('pause')
     .description('Pause an agent before its next tool call.')
-    .addHelpText('after', '\nExample: aep pause s1')
-    .action(async (id, flags) => {
+    .addHelpText('after', '\nExample: aep pause 1281')
+    .action(async (name, flags) => {
+      const id =
+        name ??
+        (await askForSession(context, flags, {
+          query: { outcome: ['needs-you', 'working'] },
+          problem: 'name the session that you want to pause',
+        }));
       const target = await findCurrentTurn(context, id, flags);
       await sendToSession(context, 'control.pause', { ...target, data: {} }, { flags, isAwaited });
     });

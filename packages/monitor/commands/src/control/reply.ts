@@ -8,6 +8,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
 
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
 const POLL_INTERVAL_MS = 300;
@@ -16,7 +17,7 @@ const POLL_INTERVAL_MS = 300;
 export function replyCommand(context: MonitorContext) {
   const command = new Command('reply')
     .description('Give an agent its next prompt. If it still works, the prompt waits for the turn.')
-    .argument('<session>', 'Id of the session, or its first characters')
+    .argument('<session>', SESSION_HELP)
     .argument('[text...]', 'The prompt. With -, it comes from standard input')
     .option('--note', 'Send a note if a prompt is not possible. A note does not count as approval')
     .option('--wait', 'If the reply is queued, wait until it has arrived')
@@ -24,7 +25,7 @@ export function replyCommand(context: MonitorContext) {
     .option(...URL_FLAG)
     .addHelpText(
       'after',
-      '\nReplies are off until you turn them on in the Settings of the page, or set replies = true.\n\nExample: aep reply 3f2a "Yes, go ahead"',
+      '\nReplies are off until you turn them on in the Settings of the page, or set replies = true.\n\nExample: aep reply 1281 "Yes, go ahead"',
     );
   command.action((id, words, flags) => reply(context, id, words, flags));
   return command;
@@ -55,7 +56,9 @@ async function reply(
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
   if (when === 'after-turn') {
-    context.say(`Queued until this turn ends. To take it back, run: aep reply ${id} --take-back`);
+    context.say(
+      `Queued until this turn ends. To take it back, run: aep reply ${sessionId} --take-back`,
+    );
     if (flags.wait !== true) return;
   }
   await waitForArrival(history, sessionId, body.id);

@@ -9,6 +9,7 @@ import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { sendToSession, sessionCommand } from './send-command.js';
 
@@ -26,9 +27,12 @@ export function resumeCommand(context: MonitorContext) {
     )
     .addHelpText(
       'after',
-      '\nExamples: aep resume 3f2a\n          eval "$(aep resume 3f2a --print)"',
+      '\nExamples: aep resume 1281\n          eval "$(aep resume 1281 --print)"',
     );
-  command.action((id, flags) => resume(context, id, flags));
+  command.action(async (name, flags) => {
+    const problem = 'name the session that you want to resume';
+    await resume(context, name ?? (await askForSession(context, flags, { problem })), flags);
+  });
   return command;
 }
 
@@ -47,7 +51,7 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
   if (isUnpaused && UNPAUSE_FLAGS.every((name) => flags[name] === undefined)) {
     return reopen(context, history, session, flags);
   }
-  const target = await findCurrentTurn(context, id, flags);
+  const target = await findCurrentTurn(context, session?.session ?? id, flags);
   await sendToSession(context, 'control.resume', { ...target, data: {} }, { flags });
 }
 

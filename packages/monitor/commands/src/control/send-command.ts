@@ -17,6 +17,7 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
 import { outcomeJson, outcomeText } from './outcome-text.js';
 
 /** Creates a command with the flags of all commands that control an agent. */
@@ -47,7 +48,7 @@ export function controlCommand(name: string) {
 
 /** Like {@link controlCommand}, with a session as its argument. */
 export const sessionCommand = (name: string) =>
-  controlCommand(name).argument('<session>', 'Id of the session, or its first characters');
+  controlCommand(name).argument('[session]', SESSION_HELP);
 
 type CommandFlags = FlagsOf<typeof controlCommand>;
 

@@ -1,26 +1,26 @@
-import { CliError, EXIT } from '@aepkit/commands';
 import { defined } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
-import { controlCommand, type IsAwaited, sendToSession } from './send-command.js';
+import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
 /** `aep stop`. */
 export function stopCommand(context: MonitorContext) {
-  return controlCommand('stop')
+  return sessionCommand('stop')
     .description("Stop the current turn. A program that isn't a coding agent may end its session.")
-    .argument('[session]', 'Id of the session, or its first characters')
     .option('--run <run>', 'Id of the turn to stop (default: the current one)')
     .option('--reason <text>', 'Reason that the agent gets')
-    .addHelpText('after', '\nExample: aep stop 3f2a --wait 30')
-    .action(async (id, { run: named, reason, ...flags }) => {
-      if (id === undefined) {
-        throw new CliError(
-          'name the session whose turn you want to stop. To stop the collector, run `aep collector stop`',
-          EXIT.usage,
-        );
-      }
+    .addHelpText('after', '\nExample: aep stop 1281 --wait 30')
+    .action(async (name, { run: named, reason, ...flags }) => {
+      const id =
+        name ??
+        (await askForSession(context, flags, {
+          query: { outcome: ['needs-you', 'working'] },
+          problem:
+            'name the session whose turn you want to stop. To stop the collector, run `aep collector stop`',
+        }));
       const { session, run } =
         named === undefined
           ? await findCurrentTurn(context, id, flags)

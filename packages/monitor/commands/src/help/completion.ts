@@ -1,4 +1,3 @@
-import { STATE_NAMES } from '@aepkit/activity';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { escapeText, findEndpoint } from '@aepkit/commands';
 import {
@@ -53,9 +52,7 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 export function completionCommand(context: MonitorContext) {
   return (
     new Command('completion')
-      .description(
-        'Print a script that completes commands, flags and session ids when you press Tab.',
-      )
+      .description('Print a script that completes commands, flags and sessions when you press Tab.')
       .addArgument(
         new Argument('<shell>', 'Your shell').choices([
           'bash',
@@ -170,11 +167,8 @@ async function suggestSessions(
   const endpoint = await findEndpoint(context, { url });
   const api = connect(context, endpoint, { timeoutMs: TIMEOUT_MS });
   const page = await api.call('GET /api/sessions', { limit: 100 });
-  // An id that starts with a dash would be read as a flag.
-  return page.sessions
-    .filter(({ session }) => !session.startsWith('-'))
-    .map(({ session, name, agent, state }) => [
-      session,
-      `${name}, ${agent}, ${STATE_NAMES[state]}`,
-    ]);
+  return page.sessions.map(({ sessionId, name, projectName }) => [
+    String(sessionId),
+    projectName ? `${name}, in ${projectName}` : name,
+  ]);
 }

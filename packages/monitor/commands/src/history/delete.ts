@@ -16,6 +16,7 @@ import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
 import { sessionLines } from '../sessions/session-text.js';
 import { DELETING, printDeleted } from './deletion.js';
 
@@ -25,7 +26,7 @@ export function deleteCommand(context: MonitorContext) {
     .description(
       'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
     )
-    .argument('[session...]', 'Ids of sessions, or their first characters')
+    .argument('[session...]', SESSION_HELP)
     .option('--folder <path>', 'All sessions in this folder and below it')
     .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
     .option(
@@ -90,18 +91,22 @@ async function selectSessions(
   flags: DeleteFlags,
 ): Promise<Session[]> {
   const { folder, agent, since, before } = flags;
-  const lists =
-    ids.length > 0
-      ? await Promise.all(ids.map((id) => history.find(id)))
-      : [
-          await history.sessions({
-            since,
-            until: before,
-            folder: folder === undefined ? undefined : folderNames(folder),
-          }),
-        ];
+  const found: Session[] = [];
+  // One after the other, since a person may have to pick.
+  for (const id of ids) found.push(...(await history.find(id)));
+  if (ids.length === 0) {
+    const folders = folder === undefined ? undefined : folderNames(folder);
+    // The list has every session that was active in a period, also those that reach beyond it.
+    const active = await history.sessions({ since, until: before, folder: folders });
+    found.push(
+      ...active.filter(
+        ({ startedAt, lastAt }) =>
+          startedAt >= (since ?? -Infinity) && lastAt < (before ?? Infinity),
+      ),
+    );
+  }
   // Two ids can mean the same session.
-  const unique = new Map(lists.flat().map((session) => [session.sessionId, session]));
+  const unique = new Map(found.map((session) => [session.sessionId, session]));
   return [...unique.values()].filter((session) => agent === undefined || session.agent === agent);
 }
 
@@ -111,7 +116,7 @@ async function confirmDeletion(
   sessions: readonly Session[],
   now: number,
 ): Promise<void> {
-  for (const line of sessionLines(context, sessions.slice(0, MAX_SHOWN), now)) {
+  for (const line of await sessionLines(context, sessions.slice(0, MAX_SHOWN), now)) {
     context.stderr.write(`${line}\n`);
   }
   if (sessions.length > MAX_SHOWN) context.say(`… and ${sessions.length - MAX_SHOWN} more`);

@@ -11,7 +11,7 @@ import {
   roundPercent,
 } from '@aepkit/activity';
 import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
-import { column, oneLine, paint, shortId } from '@aepkit/commands';
+import { column, oneLine, paint } from '@aepkit/commands';
 
 /** Figures that are older than this get their age, in milliseconds. */
 const FRESH_MS = 60_000;
@@ -37,6 +37,26 @@ function describeLimit(limit: AgentLimits['limits'][number], now: number): strin
   return percent >= NEARLY_FULL_PERCENT ? paint.bold(text) : text;
 }
 
+/** Returns the fullest limit of each agent: `Codex 22%`, or `Claude Code 100%, resets 16:00`. */
+export function summarizeLimits({ agents, now }: Limits): string[] {
+  return agents.flatMap((agent) => {
+    const limit = findFullestLimit(agent, now);
+    if (limit === undefined) return [];
+    const percent = roundPercent(limit.usedPercent);
+    const text = `${oneLine(agent.title)} ${percent}%`;
+    if (percent < NEARLY_FULL_PERCENT) return text;
+    const withReset = `${text}, resets ${formatReset(limit.resetsAt, now)}`;
+    return percent === 100 ? paint.red(withReset) : paint.bold(withReset);
+  });
+}
+
+/** Of two limits that are used up, the one that resets later counts. */
+export function findFullestLimit({ limits }: AgentLimits, now: number) {
+  return limits
+    .filter(({ resetsAt }) => resetsAt > now)
+    .sort((a, b) => b.usedPercent - a.usedPercent || b.resetsAt - a.resetsAt)[0];
+}
+
 /** Returns the figures of a session. */
 export function findGauges(
   { sessions }: Limits,
@@ -50,7 +70,7 @@ export function limitHintLines(limits: Limits, sessions: readonly Session[]): st
   const lines = sessions.flatMap((session) => {
     const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);
     const remarks = gauges === undefined ? [] : describeGauges(gauges, session, limits.now);
-    const name = oneLine(`${session.name} (${shortId(session.session)})`);
+    const name = oneLine(`${session.sessionId}  ${session.name}`);
     return remarks.length === 0 ? [] : `${name}: ${remarks.join(', ')}`;
   });
   return lines.length === 0 ? [] : ['', ...lines];

@@ -1,142 +1,133 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { shortenPaths } from '@aepkit/activity';
-import type { Hit, Session } from '@aepkit/api';
+import { findToolAction } from '@aepkit/activity';
+import type { SearchResult, SessionSearch } from '@aepkit/api';
+import { PLACES } from '@aepkit/api/client';
 import {
   CliError,
   clip,
-  column,
   escapeText,
+  exactJson,
   EXIT,
-  filterCommand,
   type FlagsOf,
-  formatTime,
   paint,
   positive,
-  shortId,
   SINCE_FLAG,
-  toFilter,
+  stringWidth,
   UNTIL_FLAG,
 } from '@aepkit/commands';
-import { folderNames } from '@aepkit/config/folders';
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { formatCount } from '@aepkit/utils';
+import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { adviseOnFilter, hasFilter, listCommand, toSessionFilter } from './filter.js';
+import { sessionTable } from './session-text.js';
+import { terminalWidth } from './table.js';
 
 /** `aep search`. */
 export function searchCommand(context: MonitorContext) {
-  const command = filterCommand('search')
+  const command = listCommand('search')
     .description(
-      'Find words in prompts, commands, output, answers, thinking, errors and questions. The latest results come first.',
+      'Search every conversation: titles, prompts, messages, commands, output, errors and paths.',
     )
     .argument(
       '[words...]',
-      'Words, or parts of words. Put quotes around words that follow each other, and -- before a word that begins with -',
-    )
-    .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
-    .option('--folder <path>', 'Only sessions in this folder and below it')
-    .option('--tool <name>', 'Only calls of this tool, such as Bash')
-    .option(
-      '--outcome <outcomes>',
-      'Only calls and turns with these outcomes, such as failed,denied',
-      checkOutcomes,
-    )
-    .addOption(
-      new Option('--place <place>', 'Only words in this part').choices([
-        'prompt',
-        'command',
-        'path',
-        'output',
-        'answer',
-        'thinking',
-        'error',
-        'question',
-      ]),
+      'Words, or parts of words. Put quotes around a phrase, and -- before a word that begins with -',
     )
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
-    .option('--limit <n>', 'Maximum number of results', positive, 20)
-    .option('--json', 'Print each result as a JSON object')
+    .option('--session <session>', 'Only this session: its number, id or title')
+    .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
+    .option('--tool <name>', 'Only calls of this tool, such as Bash')
+    .addOption(new Option('--place <place>', 'Only words in this part').choices(PLACES))
+    .addOption(
+      new Option('--sort <order>', 'Order of the sessions')
+        .choices(['best', 'latest'] as const)
+        .default('best' as const),
+    )
+    .option('--limit <n>', 'Maximum number of sessions', positive, 10)
     .addHelpText(
       'after',
-      '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed\n          aep search --changed src/cart.ts',
+      '\nExamples: aep search migration --project . --since 7d\n          aep search "no such file" --place error\n          aep search --changed src/cart.ts',
     );
   command.action((words, flags) => search(context, words, flags));
   return command;
 }
 
-/** Maximum number of results that one request returns. */
-const MAX_PAGE = 200;
-/** Outcomes of calls and of turns. */
-const OUTCOMES = [
-  'running',
-  'completed',
-  'failed',
-  'denied',
-  'working',
-  'finished',
-  'limited',
-  'crashed',
-  'cancelled',
-  'unfinished',
-];
+type SearchFlags = FlagsOf<typeof searchCommand>;
+type Hit = SearchResult['hits'][number];
 
-function checkOutcomes(text: string): string {
-  if (!text.split(',').every((word) => OUTCOMES.includes(word))) {
-    throw new InvalidArgumentError(`Use one or more of ${OUTCOMES.join(',')}.`);
-  }
-  return text;
-}
+/** Maximum number of sessions that one request returns. */
+const MAX_PAGE = 100;
+/** In a narrow terminal, this many characters stay before the first word that was found. */
+const LEAD_CHARS = 16;
 
-/**
- * Prints where words occur in prompts, commands, output, answers, errors and questions, the newest
- * first.
- */
+const LABELS: Readonly<Record<Hit['place'], string>> = {
+  prompt: 'You',
+  answer: 'Agent',
+  command: 'Command',
+  path: 'File',
+  output: 'Output',
+  error: 'Error',
+  question: 'Request',
+  thinking: 'Thinking',
+};
+
 async function search(
   context: MonitorContext,
   words: readonly string[],
-  flags: FlagsOf<typeof searchCommand>,
+  flags: SearchFlags,
 ): Promise<void> {
-  const { tool, outcome, place, since, until } = flags;
   const changed = flags.changed === undefined ? undefined : toChangedPath(flags.changed);
-  if (words.length === 0 && changed === undefined) {
+  const text = words.map(quotePhrase).join(' ').trim() || undefined;
+  if ((text ?? changed) === undefined) {
     throw new CliError('name the words to find, or a file with --changed', EXIT.usage);
   }
   const history = new HistoryClient(context, flags);
-  const session = flags.session && (await findWholeIds(history, flags.session));
+  const filter = await toSessionFilter(history, flags);
+  const sessions = flags.session === undefined ? undefined : await history.find(flags.session);
   const query = {
-    text: words.length === 0 ? undefined : words.map(quotePhrase).join(' '),
+    ...filter,
+    text,
     changed,
-    filter: toFilter(session === undefined ? flags : { ...flags, session }),
-    folder: flags.folder === undefined ? undefined : folderNames(flags.folder),
-    tool,
-    outcome: outcome?.split(','),
-    place,
-    since,
-    until,
+    tool: flags.tool,
+    place: flags.place && [flags.place],
+    sessionId: sessions?.map(({ sessionId }) => sessionId),
   };
+  const found = await loadResults(history, query, flags);
 
-  let left = flags.limit;
-  let before: number | undefined;
-  do {
-    const page = { ...query, before, limit: Math.min(MAX_PAGE, left) };
-    const { hits, sessions, next } = await history.call('GET /api/find', page);
-    for (const hit of hits) {
-      const session = sessions.find(({ sessionId }) => sessionId === hit.sessionId);
-      await context.print(
-        flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session),
-      );
-    }
-    left -= hits.length;
-    before = next;
-  } while (before !== undefined && left > 0);
-
-  if (left === flags.limit && flags.json !== true) {
-    context.say(`aep: found nothing. ${await adviseOnNoResults(history)}`);
+  if (flags.json === true) return await context.print(found.results.map(exactJson));
+  if (found.results.length === 0) {
+    const advice = hasFilter(flags) ? adviseOnFilter(history, filter) : adviseOnNoResults(history);
+    return context.say(`No results. ${await advice}`);
   }
+  await context.print([...(await resultLines(context, found)), paint.dim(describeTotal(found))]);
 }
+
+/** Reads pages until there are enough results. */
+async function loadResults(
+  history: HistoryClient,
+  query: SessionSearch,
+  { sort, limit }: SearchFlags,
+) {
+  const results: SearchResult[] = [];
+  const load = (before?: string) => {
+    const pageLimit = Math.min(MAX_PAGE, limit - results.length);
+    return history.call('GET /api/search', { ...query, sort, before, limit: pageLimit });
+  };
+  let page = await load();
+  const { now, total } = page;
+  results.push(...page.results);
+  while (page.next !== undefined && results.length < limit) {
+    page = await load(page.next);
+    results.push(...page.results);
+  }
+  return { now, total, results, hasMore: page.next !== undefined };
+}
+
+type Found = Awaited<ReturnType<typeof loadResults>>;
 
 /** A path that leads to a file from here means that file. Any other can be in any project. */
 function toChangedPath(path: string): string {
@@ -144,15 +135,9 @@ function toChangedPath(path: string): string {
   return existsSync(path) || /^\.\.?[\\/]/.test(path) ? resolve(path) : path;
 }
 
-/** Throws for an unknown id, which would otherwise look like a search without results. */
-async function findWholeIds(history: HistoryClient, ids: readonly string[]): Promise<string[]> {
-  const found = await Promise.all(ids.map((id) => history.find(id)));
-  return found.map(([first]) => first.session);
-}
-
 /** The shell has removed the quotes around words that belong together. */
 function quotePhrase(word: string): string {
-  return /\s/.test(word) && !word.includes('"') ? `"${word}"` : word;
+  return /\S\s+\S/.test(word) && !word.includes('"') ? `"${word}"` : word;
 }
 
 /**
@@ -164,31 +149,73 @@ async function adviseOnNoResults(history: HistoryClient): Promise<string> {
   const sessions = await history.sessions({ limit: MAX_PAGE });
   const turns = sessions.flatMap(({ turn }) => turn ?? []);
   if (turns.length === 0) return 'To add your past sessions, run: aep history import --from all';
-  if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words, or fewer filters.';
-  return 'Your latest sessions have no prompts and no output. To store those of new sessions, run: aep setup';
+  if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words.';
+  return "Conversations aren't being saved, so only titles can match. To save them, run: aep setup";
 }
 
-/** Returns a result as a line: time, session, place, and the text around the words. */
-function hitLine(hit: Hit, session: Session | undefined): string {
-  const { time, call, place } = hit;
-  const where = [call?.tool, place].filter(Boolean).join(' ');
-  const cells = [
-    formatTime(time),
-    column(escapeText(session?.name ?? ''), 18),
-    paint.dim(column(shortId(session?.session ?? ''), 13)),
-    clip(escapeText(where), 24),
-  ];
-  const text = hit.text ?? shortenPaths(call?.text ?? '', session?.folder ?? null);
-  return `${cells.join('  ')}: ${highlightMatches({ ...hit, text })}`;
+async function resultLines(context: MonitorContext, { results, now }: Found): Promise<string[]> {
+  const sessions = results.map(({ session }) => session);
+  const { lines } = await sessionTable(context, sessions, { now, paintTitle: paint.bold });
+  const allHits = results.flatMap(({ hits }) => hits);
+  const turnWidth = Math.max(0, ...allHits.map((hit) => formatTurn(hit).length));
+  const labelWidth = Math.max(0, ...allHits.map((hit) => toLabel(hit).length));
+  const indent = ' '.repeat(Math.max(...sessions.map(({ sessionId }) => `${sessionId}  `.length)));
+
+  return results.flatMap(({ hits, count, isCapped }, index) => {
+    const hitLines = hits.map((hit) => {
+      const start = `${formatTurn(hit).padEnd(turnWidth)}  ${toLabel(hit).padEnd(labelWidth)}  `;
+      const room = terminalWidth(context) - indent.length - start.length;
+      return paint.dim(start) + highlight(hit, Math.max(LEAD_CHARS * 2, room));
+    });
+    const more = `${count - hits.length}${isCapped ? '+' : ''} more in this session`;
+    if (count > hits.length) hitLines.push(paint.dim(more));
+    return [lines[index] ?? '', ...hitLines.map((line) => indent + line), ''];
+  });
 }
 
-function highlightMatches({ text = '', matches = [] }: Hit): string {
-  let result = '';
-  let done = 0;
+function formatTurn({ turn }: Hit): string {
+  return turn === null ? '' : `turn ${turn}`;
+}
+
+function toLabel({ place, tool }: Hit): string {
+  if (tool === null || (place !== 'path' && place !== 'command')) return LABELS[place];
+  const action = findToolAction(tool);
+  if (action === 'edit') return 'Edit';
+  return action === 'command' || place === 'path' ? LABELS[place] : 'Tool';
+}
+
+/** Returns the text of a hit within a width, with the words that were found in bold. */
+function highlight({ text, matches }: Hit, width: number): string {
+  const [first = 0] = matches[0] ?? [];
+  const isTooWide = stringWidth(escapeText(text)) > width;
+  let done = isTooWide && first > width / 2 ? first - LEAD_CHARS : 0;
+  const parts: (readonly [text: string, isMatch: boolean])[] = done > 0 ? [['…', false]] : [];
   for (const [start, end] of matches) {
-    result += escapeText(text.slice(done, start));
-    result += paint.bold(escapeText(text.slice(start, end)));
+    parts.push([text.slice(done, start), false], [text.slice(start, end), true]);
     done = end;
   }
-  return result + escapeText(text.slice(done));
+  parts.push([text.slice(done), false]);
+
+  let room = width;
+  let line = '';
+  for (const [part, isMatch] of parts) {
+    const safe = escapeText(part);
+    const shown = clip(safe, room);
+    line += isMatch ? paint.bold(shown) : shown;
+    room -= stringWidth(shown);
+    if (shown !== safe || room <= 0) break;
+  }
+  return line;
+}
+
+function describeTotal({ results, total, hasMore }: Found): string {
+  const sessions = Math.max(total.sessions, results.length);
+  const hits = Math.max(
+    total.hits,
+    results.reduce((sum, { count }) => sum + count, 0),
+  );
+  const isPartial = (total.hasOlder && hasMore) || results.some(({ isCapped }) => isCapped);
+  const matches = hits === 0 ? '' : `${formatCount(hits, 'hit')} in `;
+  const count = `${isPartial ? 'At least ' : ''}${matches}${formatCount(sessions, 'session')}`;
+  return hasMore ? `${count} · showing ${results.length}; for more, use --limit` : count;
 }

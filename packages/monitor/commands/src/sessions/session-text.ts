@@ -1,60 +1,110 @@
 import { OWNER, UNKNOWN } from '@aepkit/access/principal';
-import { describeState, formatDuration } from '@aepkit/activity';
+import {
+  describeState,
+  describeTests,
+  findListState,
+  formatCost,
+  LIST_STATE_NAMES,
+  type ListState,
+} from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
-import { clip, column, oneLine, paint, shortId, stringWidth } from '@aepkit/commands';
-import { formatCount } from '@aepkit/utils';
+import { oneLine, paint } from '@aepkit/commands';
 
 import type { MonitorContext } from '../context.js';
+import { type Column, layOut, type Squeeze, terminalWidth } from './table.js';
 
-const COLOURS = {
-  'asks-you': 'yellow',
-  failed: 'red',
+const COLOURS: Readonly<Record<ListState, keyof typeof paint>> = {
+  'needs-you': 'yellow',
   working: 'cyan',
-  'your-turn': 'bold',
-  quiet: 'dim',
-  ended: 'dim',
-} as const;
-/** Width of a line if the output is not a terminal. */
-const PIPE_COLUMNS = 160;
-const MAX_CELL_COLUMNS = 18;
-const MIN_SUBJECT_COLUMNS = 10;
+  done: 'green',
+  stopped: 'dim',
+  failed: 'red',
+  crashed: 'red',
+  limited: 'red',
+  interrupted: 'dim',
+};
 
-/**
- * Returns a line per session: state and since when, name, agent, id, and what it is about. With
- * several machines, it names the machine. Unless all sessions are yours, it names the sender.
- */
-export function sessionLines(
-  context: MonitorContext,
-  found: readonly Session[],
-  now: number,
-): string[] {
-  const machines = found.map(findMachine);
-  const hasMachines = new Set(machines.filter((name) => name !== '')).size > 1;
-  const hasSenders = found.some(({ sender }) => sender !== OWNER && sender !== UNKNOWN);
-  const columns = [
-    found.map((session) => formatDuration(now - findStart(session))),
-    ...(hasSenders ? [found.map(({ sender }) => sender)] : []),
-    ...(hasMachines ? [machines] : []),
-    found.map(({ name }) => name),
-    found.map(({ agent }) => agent),
-    found.map(({ session }) => shortId(session)),
-  ].map(align);
-  const width = context.stdout.columns || PIPE_COLUMNS;
+const MAX_NAME_COLUMNS = 22;
 
-  return found.map((session, index) => {
-    const { state } = session;
-    const stateCell = paint[COLOURS[state]](column(describeState(session), 9));
-    const start = `${stateCell}  ${columns.map((cells) => cells[index]).join('  ')}  `;
-    const room = Math.max(MIN_SUBJECT_COLUMNS, width - stringWidth(start));
-    return start + clip(oneLine(describeSubject(session)), room);
-  });
+const SQUEEZES: readonly Squeeze[] = [
+  ['TITLE', 40],
+  ['BRANCH', 0],
+  ['AGENT', 0],
+  ['MACHINE', 0],
+  ['TITLE', 20],
+  ['PROJECT', 12],
+  ['TESTS', 0],
+  ['CHANGES', 0],
+  ['PROJECT', 0],
+  ['COST', 0],
+  ['PERSON', 0],
+  ['TITLE', 8],
+];
+
+interface TableOptions {
+  readonly now: number;
+  /** Whether to leave out the column PROJECT, because the list says which one it's about. */
+  readonly isOneProject?: boolean;
+  readonly paintTitle?: (text: string, session: Session) => string;
 }
 
-/** Returns cells with the width of the widest one. */
-function align(texts: readonly string[]): string[] {
-  const cells = texts.map((text) => clip(oneLine(text), MAX_CELL_COLUMNS));
-  const width = cells.reduce((widest, cell) => Math.max(widest, stringWidth(cell)), 0);
-  return cells.map((cell) => column(cell, width));
+/** Returns a table of sessions. Columns without any value are left out. */
+export async function sessionTable(
+  context: MonitorContext,
+  sessions: readonly Session[],
+  { now, isOneProject = false, paintTitle = (text) => text }: TableOptions,
+): Promise<ReturnType<typeof layOut>> {
+  const agents = await loadAgentTitles(sessions);
+  const columns: Column<Session>[] = [
+    { heading: 'ID', text: ({ sessionId }) => String(sessionId), paint: paint.dim },
+    { heading: 'TITLE', text: formatTitle, paint: paintTitle },
+    nameColumn('PROJECT', ({ projectName }) => (isOneProject ? null : projectName)),
+    ...teamColumns(sessions),
+    nameColumn('BRANCH', ({ branch }) => branch),
+    nameColumn('AGENT', ({ agent }) => agents.get(agent) ?? agent),
+    { heading: 'STATUS', text: formatStatus, paint: paintStatus },
+    {
+      heading: 'TESTS',
+      text: (session) => describeTests(session) ?? '',
+      paint: (text, { tests }) => (tests === 'failed' ? paint.red(text) : text),
+    },
+    { heading: 'CHANGES', text: (session) => formatChanges(session) + markUncommitted(session) },
+    {
+      heading: 'COST',
+      text: ({ cost }) => (typeof cost?.usd === 'number' ? formatCost(cost) : ''),
+      alignRight: true,
+    },
+    { heading: 'WHEN', text: ({ lastAt }) => formatWhen(lastAt, now) },
+  ];
+  return layOut(sessions, columns, { width: terminalWidth(context), squeezes: SQUEEZES });
+}
+
+/** Returns a line per session, without a heading. */
+export async function sessionLines(
+  context: MonitorContext,
+  sessions: readonly Session[],
+  now: number,
+): Promise<string[]> {
+  return (await sessionTable(context, sessions, { now })).lines;
+}
+
+/** Returns a column for a name that agents or people have chosen. */
+export function nameColumn(
+  heading: string,
+  findName: (session: Session) => string | null | undefined,
+): Column<Session> {
+  return { heading, text: (row) => oneLine(findName(row) ?? ''), maxWidth: MAX_NAME_COLUMNS };
+}
+
+/** Names the sender unless all sessions are yours, and the machine if there are several. */
+export function teamColumns(sessions: readonly Session[]): Column<Session>[] {
+  const hasSenders = sessions.some(({ sender }) => sender !== OWNER && sender !== UNKNOWN);
+  const hasMachines = new Set(sessions.map(findMachine).filter((name) => name !== '')).size > 1;
+  return [
+    ...(hasSenders ? [nameColumn('PERSON', ({ sender }) => sender)] : []),
+    ...(hasMachines ? [nameColumn('MACHINE', findMachine)] : []),
+  ];
 }
 
 /**
@@ -66,26 +116,45 @@ function findMachine({ source }: Session): string {
   return host === 'localhost' ? '' : host;
 }
 
-function describeSubject(session: Session): string {
-  const { state, turn, asks, doing } = session;
-  const action = state === 'asks-you' ? asks : doing;
-  if (action !== null && (state === 'asks-you' || state === 'working')) {
-    return `${action.tool ?? ''} ${action.text ?? ''}`;
+async function loadAgentTitles(sessions: readonly Session[]): Promise<Map<string, string>> {
+  const titles = new Map<string, string>();
+  for (const name of new Set(sessions.map(({ agent }) => agent))) {
+    titles.set(name, (await AGENTS.get(name)?.())?.hookSettings.title ?? name);
   }
-  if (turn?.outcome === 'crashed' && state === 'ended') return `Crashed: ${describeWork(session)}`;
-  if (turn?.outcome !== 'failed') return describeWork(session);
-  // An agent in a script ends right after its turn, and `Ended` alone would hide the failure.
-  const reason = turn.error ?? describeWork(session);
-  return state === 'failed' ? reason : `Failed: ${reason}`;
+  return titles;
 }
 
-function describeWork({ turn, turns, calls }: Session): string {
-  const failedCalls = turn?.failedCalls ?? 0;
-  const subject = turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
-  return failedCalls === 0 ? subject : `(${formatCount(failedCalls, 'call')} failed) ${subject}`;
+function formatTitle({ name, pinned }: Session): string {
+  return (pinned ? '[pinned] ' : '') + oneLine(name);
 }
 
-/** Returns since when a session has the state that its line names, such as "Paused". */
-function findStart({ state, since, phase }: Session): number {
-  return state === 'working' && phase !== undefined ? phase.since : since;
+/** Returns the outcome of a session, or what is going on, such as `Needs you` or `Paused`. */
+export function formatStatus(session: Session): string {
+  const state = findListState(session);
+  if (state === null) return session.state === 'ended' ? 'Ended' : 'Idle';
+  return state === 'working' ? describeState(session) : LIST_STATE_NAMES[state];
+}
+
+/** Colours a text by the status of its session. */
+export function paintStatus(text: string, session: Session): string {
+  const state = findListState(session);
+  return paint[state === null ? 'dim' : COLOURS[state]](text);
+}
+
+/** Returns `+48 −6`, or nothing if the session has changed no file. */
+export function formatChanges({ changedFiles, linesAdded, linesRemoved }: Session): string {
+  return changedFiles === 0 ? '' : `+${linesAdded} −${linesRemoved}`;
+}
+
+function markUncommitted({ uncommittedFiles }: Session): string {
+  return (uncommittedFiles ?? 0) > 0 ? '*' : '';
+}
+
+/** Returns a local time as `14:28` for today, `Dec 16` for this year, and else `Dec 16, 2025`. */
+export function formatWhen(time: number, now: number): string {
+  const date = new Date(time);
+  const today = new Date(now);
+  if (date.toDateString() === today.toDateString()) return date.toTimeString().slice(0, 5);
+  const day = `${date.toDateString().slice(4, 7)} ${date.getDate()}`;
+  return date.getFullYear() === today.getFullYear() ? day : `${day}, ${date.getFullYear()}`;
 }

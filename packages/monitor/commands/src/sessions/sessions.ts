@@ -1,30 +1,84 @@
-import { clientCommand, exactJson, positive } from '@aepkit/commands';
-import { folderNames } from '@aepkit/config/folders';
+import { formatCost } from '@aepkit/activity';
+import type { SessionList } from '@aepkit/api';
+import { SESSION_SORTS } from '@aepkit/api/client';
+import {
+  exactJson,
+  type FlagsOf,
+  oneLine,
+  paint,
+  positive,
+  SINCE_FLAG,
+  UNTIL_FLAG,
+} from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
+import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
+import { sumSessions } from '../client/scoped-client.js';
 import type { MonitorContext } from '../context.js';
-import { sessionLines } from './session-text.js';
+import { adviseOnFilter, hasFilter, listCommand, toSessionFilter } from './filter.js';
+import { sessionTable } from './session-text.js';
 
 /** `aep sessions`. */
 export function sessionsCommand(context: MonitorContext) {
-  return clientCommand('sessions')
-    .description('List sessions, the latest first.')
-    .option('--folder <path>', 'Only sessions in this folder and below it')
-    .option('--person <name>', 'Only sessions of this person or token')
+  const command = listCommand('sessions')
+    .description('List sessions: pinned ones first, then by their last activity.')
+    .option(...SINCE_FLAG)
+    .option(...UNTIL_FLAG)
+    .addOption(
+      new Option('--sort <order>', 'Order of the list. Numbers come the largest first')
+        .choices(SESSION_SORTS)
+        .default('latest' as const),
+    )
     .option('--limit <n>', 'Maximum number of sessions', positive, 20)
-    .addHelpText('after', '\nExample: aep sessions --folder . --limit 5')
-    .action(async (flags) => {
-      const history = new HistoryClient(context, flags);
-      const found = await history.sessions({
-        folder: flags.folder === undefined ? undefined : folderNames(flags.folder),
-        person: flags.person,
-        limit: flags.limit,
-      });
-      if (found.length === 0 && flags.json !== true) {
-        context.say('found no sessions. To add past ones, run: aep history import --from all');
-      }
-      await context.print(
-        flags.json === true ? found.map(exactJson) : sessionLines(context, found, history.now),
-      );
-    });
+    .addOption(new Option('--all', 'List every session').conflicts('limit'))
+    .addHelpText(
+      'after',
+      '\nExamples: aep sessions --project . --since 2d\n          aep sessions --outcome failed,crashed\n          aep sessions --since 30d --sort cost',
+    );
+  command.action((flags) => listSessions(context, flags));
+  return command;
+}
+
+async function listSessions(
+  context: MonitorContext,
+  flags: FlagsOf<typeof sessionsCommand>,
+): Promise<void> {
+  const history = new HistoryClient(context, flags);
+  const filter = await toSessionFilter(history, flags);
+  const limit = flags.all === true ? Infinity : flags.limit;
+  const list = await history.list({ ...filter, sort: flags.sort, limit });
+  const { sessions, now, rebuilding, next } = list;
+  const total = next === undefined ? sumSessions(sessions) : list.total;
+
+  if (flags.json === true) {
+    await context.print(sessions.map(exactJson));
+    if (next !== undefined)
+      {context.say(`These are the first ${sessions.length}. For all, add --all`);}
+  } else if (sessions.length > 0) {
+    const isOneProject = total.projects === 1 && sessions.every(({ project }) => project !== null);
+    const { heading, lines } = await sessionTable(context, sessions, { now, isOneProject });
+    const footer = describeTotal({ ...list, total }, isOneProject);
+    if (lines.some((line) => /−\d+\*/.test(line))) footer.push('* uncommitted');
+    if (next !== undefined) footer.push('--all lists the rest');
+    await context.print([heading, ...lines, paint.dim(footer.join(' · '))]);
+  } else if (hasFilter(flags)) {
+    context.say(`No sessions match. ${await adviseOnFilter(history, filter)}`);
+  } else if (rebuilding === undefined) {
+    context.say('No sessions yet. To add past ones, run: aep history import --from all');
+  }
+  if (rebuilding !== undefined) {
+    context.say(`Still updating ${formatCount(rebuilding, 'session')}. They'll be listed shortly.`);
+  }
+}
+
+/** Returns parts such as `20 of 84 sessions in shop`, and their cost. */
+function describeTotal({ sessions, total }: SessionList, isOneProject: boolean): string[] {
+  const share = sessions.length < total.sessions ? `${sessions.length} of ` : '';
+  const projects = isOneProject
+    ? oneLine(sessions[0]?.projectName ?? '')
+    : formatCount(total.projects, 'project');
+  const place = total.projects === 0 ? '' : ` in ${projects}`;
+  const count = `${share}${formatCount(total.sessions, 'session')}${place}`;
+  return total.cost.usd === null ? [count] : [count, formatCost(total.cost)];
 }

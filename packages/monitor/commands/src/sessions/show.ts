@@ -21,13 +21,15 @@ import {
   itemLines,
   turnHeading,
 } from './conversation-text.js';
+import { findToRead } from './named-session.js';
+import { SESSION_HELP } from './pick-session.js';
 import { sessionLines } from './session-text.js';
 
 /** `aep show`. */
 export function showCommand(context: MonitorContext) {
   const command = clientCommand('show')
     .description('Show the conversation of a session, and the files that it changed.')
-    .argument('<session>', 'Id of the session, or its first characters')
+    .argument('[session...]', `${SESSION_HELP} (default: this project's latest)`)
     .option('--turn <n>', 'Show only the turn with this number', positive)
     .option('--calls', 'List each call. Without this, calls that follow each other share a line')
     .option('--thinking', 'Show all thinking, not only its first words')
@@ -42,9 +44,9 @@ export function showCommand(context: MonitorContext) {
     )
     .addHelpText(
       'after',
-      '\nExamples: aep show 3f2a\n          aep show 3f2a --format markdown > session.md',
+      '\nExamples: aep show 1281\n          aep show cart totals --format markdown > session.md',
     );
-  command.action((id, flags) => show(context, id, flags));
+  command.action((words, flags) => show(context, words, flags));
   return command;
 }
 
@@ -53,10 +55,13 @@ type Flags = FlagsOf<typeof showCommand>;
 /** Kinds of items that stand for calls. */
 const WITH_CALLS = new Set<ConversationItem['kind']>(['calls', 'edits', 'subagent']);
 
-async function show(context: MonitorContext, id: string, flags: Flags): Promise<void> {
+async function show(
+  context: MonitorContext,
+  words: readonly string[],
+  flags: Flags,
+): Promise<void> {
   const history = new HistoryClient(context, flags);
-  // If several sources report this session, show the one with the latest Event.
-  const [session] = await history.find(id);
+  const session = await findToRead(history, words);
   const query = { sessionId: session.sessionId, turn: flags.turn };
   const turns = await loadTurns(history, query);
 
@@ -86,7 +91,7 @@ async function show(context: MonitorContext, id: string, flags: Flags): Promise<
     return;
   }
 
-  await context.print(headingLines(context, session, history.now));
+  await context.print(await headingLines(context, session, history.now));
   // Without text, the calls are all that there is to see.
   const listsCalls = flags.calls === true || changes.textState !== 'shown';
   for await (const item of items) {
@@ -127,11 +132,18 @@ async function loadTurns(
   return turns.sort((a, b) => a.startedAt - b.startedAt);
 }
 
-function headingLines(context: MonitorContext, session: Session, now: number): string[] {
+async function headingLines(
+  context: MonitorContext,
+  session: Session,
+  now: number,
+): Promise<string[]> {
   const about = [session.session, session.folder, session.branch, session.model].filter(
     (part) => part !== null,
   );
-  return [...sessionLines(context, [session], now), paint.dim(about.map(oneLine).join('  '))];
+  return [
+    ...(await sessionLines(context, [session], now)),
+    paint.dim(about.map(oneLine).join('  ')),
+  ];
 }
 
 async function printCalls(

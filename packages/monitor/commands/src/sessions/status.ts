@@ -1,41 +1,37 @@
-import { formatDuration, isCurrent } from '@aepkit/activity';
+import { formatCost } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/lost-calls';
-import type { Seen, Session } from '@aepkit/api';
-import { MAX_PAGE_ROWS } from '@aepkit/api/client';
-import { clientCommand, exactJson, findEndpoint, type FlagsOf, oneLine } from '@aepkit/commands';
+import type { Seen, Session, SessionFilter } from '@aepkit/api';
+import {
+  exactJson,
+  findEndpoint,
+  type FlagsOf,
+  oneLine,
+  pastTime,
+  SINCE_FLAG,
+} from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
 import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { connect, RequestError } from '../client/api.js';
 import { describeOffline, HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
-import { findGauges, limitHintLines, limitLines } from './limit-text.js';
-import { sessionLines } from './session-text.js';
+import { listCommand, toSessionFilter } from './filter.js';
+import { findGauges, limitHintLines, summarizeLimits } from './limit-text.js';
+import { groupLines, toGroups } from './status-text.js';
+import { terminalWidth } from './table.js';
 
 /** `aep status`. */
 export function statusCommand(context: MonitorContext) {
-  const command = clientCommand('status')
-    .description('Show which agent needs you, what the others do, and how near their limits are.')
+  const command = listCommand('status')
+    .description("See what's running and what needs you.")
+    .option(...SINCE_FLAG)
     .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
-    .option('--seen', 'Mark all that has happened as seen, here and on the page');
+    .option('--seen', 'Mark all results as seen, here and on the page');
   command.action((flags) => status(context, flags));
   return command;
 }
 
 const REFRESH_MS = 2000;
-/** Time for which `status` shows ended sessions. */
-const RECENT_MS = 12 * 3_600_000;
-/** Sessions that need you come first. */
-const ORDER: readonly Session['state'][] = [
-  'asks-you',
-  'working',
-  'failed',
-  'your-turn',
-  'ended',
-  'quiet',
-];
-/** Lines of the screen that `status` keeps free for its notes and the prompt. */
-const SPARE_ROWS = 8;
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 type StatusFlags = FlagsOf<typeof statusCommand>;
@@ -77,65 +73,44 @@ async function watch(
 async function loadLines(
   context: MonitorContext,
   history: HistoryClient,
-  { json, url }: StatusFlags,
+  flags: StatusFlags,
 ): Promise<string[]> {
-  const [all, seen] = await Promise.all([
-    history.sessions({ limit: MAX_PAGE_ROWS }),
-    history.call('GET /api/seen'),
-  ]);
-  const current = all.filter((session) => isListed(session, history.now, seen)).sort(byUrgency);
+  const filter = await toSessionFilter(history, flags);
+  const groups = toGroups(await history.sessions({ ...filter, current: true }), history.now);
+  const current = [...groups.values()].flat();
   const limits = await history.limits();
-  if (json === true) {
-    return current.map((session) => exactJson({ ...session, ...findGauges(limits, session) }));
+  if (flags.json === true) {
+    return [...groups].flatMap(([group, sessions]) =>
+      sessions.map((session) => exactJson({ ...session, ...findGauges(limits, session), group })),
+    );
   }
-  const notes = [...limitHintLines(limits, current), ...limitLines(limits)];
-  return [
-    ...statusLines(context, current, history.now, { seen, noteRows: notes.length }),
-    ...notes,
-    ...lostLines(context, url, seen),
+
+  const summary = [...summarizeLimits(limits), ...(await costToday(history, filter))];
+  const notes = [
+    ...(summary.length === 0 ? [] : [summary.join(' · ')]),
+    ...requestLines(current),
+    ...lostLines(context, flags.url, await history.call('GET /api/seen')),
     ...(await uplinkLines(history)),
+  ];
+  return [
+    ...groupLines(groups, { now: history.now, limits, width: terminalWidth(context) }),
+    ...limitHintLines(limits, current),
+    ...(notes.length === 0 ? [] : ['', ...notes]),
   ];
 }
 
-/**
- * Returns whether `status` shows a session: those that the page counts, and ended ones until you
- * have seen them. Agents in scripts end right after their turn.
- */
-function isListed(session: Session, now: number, { seenAt }: Seen): boolean {
-  const { state, lastAt, turns } = session;
-  if (isCurrent(session, now)) return true;
-  return state === 'ended' && turns > 0 && lastAt > seenAt && now - lastAt < RECENT_MS;
+/** Totals wait for the end of an upgrade, and the status is still useful without them. */
+async function costToday(history: HistoryClient, filter: SessionFilter): Promise<string[]> {
+  const query = { ...filter, by: 'agent', since: pastTime('today') } as const;
+  const usage = await history.call('GET /api/usage', query).catch(() => undefined);
+  const cost = usage?.total.cost;
+  return cost === undefined || cost.usd === null ? [] : [`${formatCost(cost)} today`];
 }
 
-/**
- * Sorts by state. Among those that ask you, the one that has waited longest comes first. In other
- * states, the latest one does.
- */
-function byUrgency(a: Session, b: Session): number {
-  const byState = ORDER.indexOf(a.state) - ORDER.indexOf(b.state);
-  if (byState !== 0) return byState;
-  return a.state === 'asks-you' ? a.since - b.since : b.since - a.since;
-}
-
-function statusLines(
-  context: MonitorContext,
-  current: readonly Session[],
-  now: number,
-  { seen, noteRows }: { readonly seen: Seen; readonly noteRows: number },
-): string[] {
-  const { seenAt, finished, failed } = seen;
-  const room = Math.max(1, (context.stdout.rows || Infinity) - SPARE_ROWS - noteRows);
-  const lines = sessionLines(context, current.slice(0, room), now);
-  if (current.length === 0) lines.push('No agent needs you, and none works.');
-  if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);
-  const failures = failed === 0 ? '' : `, ${failed} failed`;
-  if (finished > 0) {
-    lines.push(
-      '',
-      `New in the last ${formatDuration(now - seenAt)}: ${formatCount(finished, 'turn')}${failures}. Clear it with --seen.`,
-    );
-  }
-  return lines;
+function requestLines(sessions: readonly Session[]): string[] {
+  const waiting = sessions.filter(({ state }) => state === 'asks-you');
+  const count = waiting.reduce((sum, { openRequests }) => sum + openRequests, 0);
+  return count === 0 ? [] : [`Run \`aep inbox\` to answer ${formatCount(count, 'request')}.`];
 }
 
 /**

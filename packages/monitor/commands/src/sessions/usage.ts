@@ -1,8 +1,6 @@
 import { formatCost, GUESS_NOTE } from '@aepkit/activity';
-import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/api';
 import {
-  clientCommand,
   column,
   type FlagsOf,
   oneLine,
@@ -13,17 +11,17 @@ import {
   stringWidth,
   UNTIL_FLAG,
 } from '@aepkit/commands';
-import { folderNames } from '@aepkit/config/folders';
 import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { listCommand, toSessionFilter } from './filter.js';
 import { limitLines } from './limit-text.js';
 
 /** `aep usage`. */
 export function usageCommand(context: MonitorContext) {
-  const command = clientCommand('usage')
+  const command = listCommand('usage')
     .description(
       'Show how many tokens your agents used, what they cost, and how near the limits are.',
     )
@@ -38,9 +36,6 @@ export function usageCommand(context: MonitorContext) {
       firstDay,
     )
     .option(...UNTIL_FLAG)
-    .option('--person <name>', 'Only sessions of this person or token')
-    .option('--agent <name>', `Only this agent, such as ${EXAMPLE_AGENT.name}`)
-    .option('--folder <path>', 'Only sessions in exactly this folder')
     .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
     .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
     .addHelpText(
@@ -56,18 +51,17 @@ const MAX_NAME_COLUMNS = 40;
 /** Prints tokens and cost of a period. */
 async function usage(context: MonitorContext, flags: FlagsOf<typeof usageCommand>): Promise<void> {
   const history = new HistoryClient(context, flags);
+  const filter = await toSessionFilter(history, flags);
   const report = await history.call('GET /api/usage', {
+    ...filter,
     by: flags.by === 'project' ? 'folder' : flags.by,
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-    person: flags.person,
-    agent: flags.agent,
-    folder: flags.folder === undefined ? undefined : folderNames(flags.folder),
     since: flags.since ?? firstDay('7d'),
     until: flags.until,
   });
   const { now, agents: all } = await history.limits();
-  const agents = all.filter(({ agent }) => agent === (flags.agent ?? agent));
+  const agents = all.filter(({ agent }) => filter.agent?.includes(agent) !== false);
   if (flags.json === true) return context.print(JSON.stringify({ ...report, limits: agents }));
   const lines = usageLines(report, flags.explain ? explanation : summary);
   await context.print([...lines, ...limitLines({ now, agents })]);

@@ -30,7 +30,10 @@ async function reply(
   const pending = [...steps];
   await using home = await tempDir();
   await using api = await fakeApi({
-    'GET /api/sessions': () => ({ now: 0, sessions: [{ sessionId: 7, session: '3f2a-whole' }] }),
+    'GET /api/sessions': () => ({
+      now: 0,
+      sessions: [{ sessionId: 7, session: '3f2a-whole', name: 'Coupons' }],
+    }),
     [`GET ${REPLIES}`]: (): ReplyState => {
       const initial: ReplyState = {
         turn: 3,
@@ -127,7 +130,7 @@ describe('a queued reply', () => {
   it('aep reply returns once a reply is queued, and says how to take it back', async () => {
     expect(await reply(['Go'], AFTER_TURN)).toMatchObject({
       code: 0,
-      stderr: 'Queued until this turn ends. To take it back, run: aep reply 3f2a --take-back\n',
+      stderr: 'Queued until this turn ends. To take it back, run: aep reply 7 --take-back\n',
       unseenSteps: 1,
     });
   });

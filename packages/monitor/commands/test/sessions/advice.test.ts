@@ -70,9 +70,7 @@ it('a fresh copy of an old transcript is new only once, and search then needs no
     /no changes\n.*The collector adds it later/,
   );
   expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 .* no end reported/);
-  expect((await aep('search', 'zebra')).stderr).toBe(
-    'aep: found nothing. Try fewer words, or fewer filters.\n',
-  );
+  expect((await aep('search', 'zebra')).stderr).toBe('No results. Try fewer words.\n');
 });
 
 it('doctor reports that the collector of the team is down', async () => {

@@ -64,13 +64,25 @@ it.each([
 it("a session of another project stays hidden after a report that it has moved to the agent's", async () => {
   const lines = ['shop-secret', 'shop'].map((folder, seq) => {
     const data = { cwd: home.file(folder) };
-    return buildWire({ type: 'session.started', session: 'moved', capture: 'full', seq, data })
+    return buildWire({ type: 'session.started', session: 'wandered', capture: 'full', seq, data })
       .json;
   });
   await aep.run(['emit', '-'], { input: lines.join('\n') });
-  for (const line of ['sessions --json', 'show moved', 'tail --no-follow --no-resume']) {
-    expect(await read(line, {})).toContain('moved');
-    expect(await read(line)).not.toContain('moved');
+  for (const line of ['sessions --json', 'show wandered', 'tail --no-follow --no-resume']) {
+    expect(await read(line, {})).toContain('wandered');
+    expect(await read(line)).not.toContain('wandered');
+  }
+});
+
+it('totals and advice tell an agent nothing about other projects', async () => {
+  expect(await read('sessions --folder ~')).toMatch(/^1 session in \w+$/m);
+  expect(await read('search word --folder ~')).toMatch(/^1 hit in 1 session$/m);
+  const asAgent = { env: { CODEX_THREAD_ID: 't' }, cwd: home.file('shop') };
+  for (const args of [
+    ['sessions', '--project', 'other'],
+    ['show', 'word'],
+  ]) {
+    expect((await aep.run(args, asAgent)).stderr).not.toMatch(/theirs|shop-secret|latest of/);
   }
 });
 

@@ -74,9 +74,9 @@ afterEach(async () => {
 
 it('status says who works, why an ended session failed, and what is new until you have seen it', async () => {
   expect((await aep('status')).stdout).toMatch(
-    /^Working .* 01a2a8bc-b1a4 {2}the slow .*\nEnded .* shop .* Failed: the model is overloaded\n\nNew in the last .*: 1 turn, 1 failed\./,
+    /^Your turn\n +1 +Fix the .*shop .* Failed · the model is overloaded +\d+s\nWorking\n +2 +the slow migration .* Working +\d+s\n$/,
   );
-  expect(lines((await aep('status', '--seen')).stdout)).toHaveLength(1);
+  expect((await aep('status', '--seen')).stdout).toMatch(/^Working\n.*\n$/);
 });
 
 it('sessions lists the latest work first, also if the past arrived later', async () => {
@@ -92,17 +92,17 @@ it('show says why calls and turns failed, and names the sessions that an id coul
   );
   expect(await aep('show', '01a2')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining(`${WORKING}, ${FAILED}`) as string,
+    stderr: expect.stringMatching(/2 sessions match 01a2. Use a number: 2 \(the slow/) as string,
   });
 });
 
-it('search takes the filters of tail, and escapes what it prints', async () => {
-  expect(
-    (await aep('search', 'migration', '--type', 'run.*', '--folder', home.path)).stdout,
-  ).toMatch(/^.* shop .* prompt: Fix the \\x1b\[31mmigration\n$/);
+it('search shows a session with its hits, and escapes what it prints', async () => {
+  expect((await aep('search', 'migration', '--folder', home.path)).stdout).toMatch(
+    /^1 .*shop .*\n {3}turn 1 {2}You +Fix the \\x1b\[31mmigration\n {3}turn 1 {2}Error {2}migration 7 is missing\n\n2 hits in 1 session\n$/,
+  );
   expect(
     await json('search', 'migration', '--session', '01a2a8bc-b', '--since', '1h'),
-  ).toMatchObject([{ place: 'prompt', session: { session: WORKING } }]);
+  ).toMatchObject([{ hits: [{ place: 'prompt' }], session: { session: WORKING } }]);
 });
 
 it('tail and export accept the beginning of a session id', async () => {
@@ -148,7 +148,7 @@ it.each([
   async (_name, key, code, text) => {
     const env = { AEP_DATA: home.file('data') };
     const terminal = aepIn(home.path).start(['history', 'delete', 'old2'], { env, terminal: true });
-    await terminal.output(/Quiet[^]*Delete 1 session for good/);
+    await terminal.output(/shopping[^]*Delete 1 session for good/);
     terminal.stdin.write(key);
     const exit = await terminal.exit;
     expect([exit.code, exit.stdout + exit.stderr]).toEqual([code, expect.stringContaining(text)]);

@@ -29,29 +29,31 @@ function session(name: string): Session {
   };
 }
 
-it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
-  const lines = sessionLines(
+it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', async () => {
+  const lines = await sessionLines(
     context,
     ['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(
       session,
     ),
     NOW,
   );
-  const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Add a test'))));
+  const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Working'))));
   expect(new Set(starts).size).toBe(1);
-  expect(lines[0]).toMatch(/^Working {4}5 s/);
+  expect(lines[0]).toMatch(/^1 +reviewer +a1 +Working/);
   expect(lines.join('')).not.toContain('\u001b');
 });
 
-it('the list of sessions does not treat localhost as another machine', () => {
-  const text = (...hosts: string[]) =>
-    sessionLines(
-      context,
-      hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })),
-      NOW,
+it('the list of sessions does not treat localhost as another machine', async () => {
+  const text = async (...hosts: string[]) =>
+    (
+      await sessionLines(
+        context,
+        hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })),
+        NOW,
+      )
     ).join();
-  expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
-  expect(text('server', 'laptop')).toMatch(/server.*laptop/);
+  expect(await text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
+  expect(await text('server', 'laptop')).toMatch(/server.*laptop/);
 });
 
 it('long text is cut between characters', () => {

@@ -116,7 +116,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   expect(
     (await aep.run(['usage', '--by', 'folder', '--folder', home.file('shop')], { env })).stdout,
   ).toMatch(/^~\/shop +101K/m);
-  expect((await aep.run(['usage', '--folder', home.path], { env })).stdout).toBe(
+  expect((await aep.run(['usage', '--folder', home.file('blog')], { env })).stdout).toBe(
     'No turns in this period.\n',
   );
   expect((await aep.run(['usage', '--explain'], { env })).stdout).toMatch(

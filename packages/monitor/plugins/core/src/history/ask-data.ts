@@ -11,6 +11,7 @@ import { addLimitedRoutes } from './limited-history.js';
 import { readingRoutes } from './plugin.js';
 import { createPrices } from './prices.js';
 import { sendersRoute } from './sender-routes.js';
+import { SessionCatalog } from './sessions/catalog.js';
 
 /**
  * Longest wait for the search index and the rebuilds that a collector has not finished, in
@@ -38,7 +39,9 @@ export async function askData(
   // Without the tokens, only the names of people are missing.
   const tokens = await listTokens(tokenFile(folder)).catch(() => []);
   const readPeople = () => new Map(tokens.map(({ name, person }) => [name, person]));
-  const history = openData(folder);
+  const store = openData(folder);
+  const prices = createPrices(ownPrices);
+  const history = { ...store, catalog: new SessionCatalog(store, prices) };
   const app = createApp(mapHistoryError);
   const api: AddRoute = (contract, handler) => {
     const handle = createRouteHandler(contract, handler);
@@ -47,7 +50,7 @@ export async function askData(
   addLimitedRoutes(
     afterCatchingUp(api, history, CATCH_UP_MS),
     { history, readPeople },
-    (add, limited) => readingRoutes(add, limited, createPrices(ownPrices)),
+    (add, limited) => readingRoutes(add, limited, { prices, readPeople }),
   );
   sendersRoute(api, history, readPeople);
   try {

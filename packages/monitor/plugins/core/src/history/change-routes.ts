@@ -3,12 +3,12 @@ import { FairBudget } from '@aepkit/access/fair-budget';
 import { type Changes, ROUTES } from '@aepkit/api';
 import type { AddRoute, StreamMessage } from '@aepkit/api/server';
 import type { History } from '@aepkit/history';
-import type { Lifecycle } from '@aepkit/plugin';
 import { delay, systemTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { limitHistory, type People, selectSenders } from './limited-history.js';
-import { viewSession } from './views.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { viewRows } from './sessions/rows.js';
 
 /** Shortest time between two updates of one client, in milliseconds. */
 const UPDATE_MS = 250;
@@ -31,7 +31,11 @@ interface Subscription {
  * Adds `GET /api/changes`. The `id` of a message is the revision of the history to continue from,
  * so a client that slept or reads slowly gets one update, however much happened.
  */
-export function changeRoutes(api: AddRoute, history: History, readPeople: () => People): Lifecycle {
+export function changeRoutes(
+  api: AddRoute,
+  history: History & CatalogReader,
+  readPeople: () => People,
+): { stop(): void } {
   const clients = new Set<AbortController>();
   const budget = new FairBudget(MAX_CLIENTS);
 
@@ -78,7 +82,7 @@ export function changeRoutes(api: AddRoute, history: History, readPeople: () => 
 
 /** Returns the messages for one client, until the signal aborts. */
 async function* updates(
-  history: History,
+  history: History & CatalogReader,
   subscription: Subscription,
   signal: AbortSignal,
 ): AsyncGenerator<StreamMessage<Changes>> {
@@ -111,15 +115,14 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
 }
 
 async function readChanges(
-  history: History,
+  history: CatalogReader,
   { after, sessionId, caller }: Subscription,
 ): Promise<Changes> {
   const isWanted = (id: number): boolean => sessionId === undefined || id === sessionId;
   const now = Date.now();
   const changes = await history.changes(after, MAX_SESSIONS);
 
-  const sessions = changes.sessions
-    .filter((summary) => isWanted(summary.sessionId))
-    .flatMap((summary) => viewSession(summary, now, caller) ?? []);
+  const wanted = changes.sessions.filter((summary) => isWanted(summary.sessionId));
+  const sessions = await viewRows(history, wanted, caller);
   return { now, revision: changes.revision, sessions, deleted: changes.deleted.filter(isWanted) };
 }

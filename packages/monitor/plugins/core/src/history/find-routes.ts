@@ -4,15 +4,9 @@ import { type Hit, type HitCounts, ROUTES, type SearchConditions, type Session }
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import { withTilde } from '@aepkit/config/folders';
 import type { AepEvent } from '@aepkit/envelope';
-import type {
-  HistoryReader,
-  SearchHit,
-  SearchPage,
-  SearchQuery,
-  SessionSummary,
-} from '@aepkit/history';
+import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
-import { expandFolders, readFilter, type SessionCursor } from './parameters.js';
+import { expandFolders, readFilter, toChangedPaths } from './parameters.js';
 import { requireContentRight, viewEvent, viewSessions } from './views.js';
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
@@ -45,13 +39,11 @@ function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQ
   const folders = expandFolders(folder);
   if (changed === undefined) return { ...query, sessionId, folders, outcomes: outcome, matches };
 
-  // A session can have either form of a path in the home folder.
-  const paths = expandFolders([withTilde(changed.replace(/^\.[\\/]/, ''))]);
   return {
     ...query,
     sessionId,
     folders,
-    changed: paths,
+    changed: toChangedPaths(changed),
     outcomes: outcome ?? ['completed'],
     matches,
   };
@@ -188,45 +180,4 @@ function countHit(tallies: Tallies, hit: SearchHit, caller: Principal): void {
   tallies.subject.add(event.subject);
   tallies.severity.add(event.severity ?? 'info');
   tallies.error.add(ended?.error);
-}
-
-/** `sessionsWith` starts no further search after this time, in milliseconds. */
-const PAGE_MS = 500;
-
-/** Sessions in which a search has found an Event. With `next`, the search has stopped early. */
-export interface SearchedSessions {
-  readonly found: readonly SessionSummary[];
-  readonly next?: SessionCursor | undefined;
-}
-
-/** Searches each of these sessions. `cursor` is `next` of the previous page. */
-export async function sessionsWith(
-  history: Pick<HistoryReader, 'search'>,
-  sessions: readonly SessionSummary[],
-  { cursor, ...query }: SearchQuery & { readonly cursor: SessionCursor | undefined },
-): Promise<SearchedSessions> {
-  const deadline = performance.now() + PAGE_MS;
-  const found: SessionSummary[] = [];
-
-  for (const summary of sessions) {
-    const { sessionId, firstTime, lastTime } = summary;
-    // The next page of sessions begins below the session id of the cursor. So a search that stops
-    // inside a session puts the id after it there, to get that session again.
-    const idAfter = sessionId + 1;
-    const { hits, next } = await search(history, {
-      ...query,
-      before: cursor?.sessionId === idAfter ? cursor.search : undefined,
-      sessionId,
-      since: firstTime,
-      until: lastTime + 1,
-      limit: 1,
-    });
-
-    if (hits.length > 0) found.push(summary);
-    else if (next !== undefined) {
-      return { found, next: { lastTime, sessionId: idAfter, search: next } };
-    }
-    if (performance.now() > deadline) return { found, next: { lastTime, sessionId } };
-  }
-  return { found };
 }

@@ -2,8 +2,9 @@
 // need no code for either: they get a history that has no other sessions.
 import type { Principal } from '@aepkit/access';
 import type { AddRoute, Contract, Handler } from '@aepkit/api/server';
-import type { HistoryReader } from '@aepkit/history';
 import { BoundedMap } from '@aepkit/utils';
+
+import type { CatalogReader } from './sessions/catalog.js';
 
 /** Names of the tokens, each with its person if it has one. */
 export type People = ReadonlyMap<string, string | undefined>;
@@ -26,12 +27,17 @@ export function selectSenders(
 }
 
 /** Returns a history in which queries find only the sessions of some senders. */
-export function limitHistory<H extends HistoryReader>(history: H, senders: readonly string[]): H {
+export function limitHistory<H extends CatalogReader>(history: H, senders: readonly string[]): H {
   const isOwn = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
     (await history.sessions({ ...query, senders, limit: 1 })).length > 0;
 
   // This lists all methods, so that a new one does not compile until it is limited too.
-  const reader: HistoryReader = {
+  const reader: CatalogReader = {
+    catalog: {
+      entries: async () =>
+        (await history.catalog.entries()).filter(({ sender }) => senders.includes(sender)),
+      costs: (entries) => history.catalog.costs(entries),
+    },
     offset: () => history.offset(),
     revision: () => history.revision(),
     caughtUp: (part) => history.caughtUp(part),
@@ -75,7 +81,7 @@ export function limitHistory<H extends HistoryReader>(history: H, senders: reado
  * Adds routes that obey the limit of a token and the parameter `person`. It calls `addRoutes` for
  * the whole history, and again for each list of senders that a request selects.
  */
-export function addLimitedRoutes<H extends HistoryReader>(
+export function addLimitedRoutes<H extends CatalogReader>(
   api: AddRoute,
   { history, readPeople }: { readonly history: H; readonly readPeople: () => People },
   addRoutes: (api: AddRoute, history: H) => void,

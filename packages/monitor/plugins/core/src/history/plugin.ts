@@ -1,5 +1,4 @@
 import type { AddRoute } from '@aepkit/api/server';
-import { type HistoryReader } from '@aepkit/history';
 import { definePlugin, defineService, toBatchLimits } from '@aepkit/plugin';
 import { HISTORY, mapHistoryError } from '@aepkit/storage';
 
@@ -23,6 +22,11 @@ import { requestRoutes } from './request-routes.js';
 import { rowRoutes } from './row-routes.js';
 import { moveRoute, sendersRoute } from './sender-routes.js';
 import { sessionRoutes } from './session-routes.js';
+import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
+import { facetRoute } from './sessions/facet-route.js';
+import { keepWarm } from './sessions/keep-warm.js';
+import { listRoute } from './sessions/list-route.js';
+import { searchRoute } from './sessions/search-route.js';
 import { trendRoutes } from './trend-routes.js';
 
 /** Longest wait of a request for turns, calls and the search, in milliseconds. */
@@ -52,11 +56,12 @@ export const historyApiPlugin = definePlugin({
   needs: { api: API, history: HISTORY },
   provides: [DECISIONS, PRICES, OPENED_OUTLINES],
   doctor: (_values, context) => checkClock(context),
-  setup(host, values, { api, history }) {
+  setup(host, values, { api, history: store }) {
     const { hub } = host;
+    const prices = createPrices(values.prices);
+    const history = { ...store, catalog: new SessionCatalog(store, prices) };
     host.mapErrors(mapHistoryError);
     host.provide(DECISIONS, (given) => decideRequest({ ...given, history, hub }));
-    const prices = createPrices(values.prices);
     host.provide(PRICES, prices);
 
     const listeners: ((session: string) => void)[] = [];
@@ -67,7 +72,7 @@ export const historyApiPlugin = definePlugin({
     const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
     const readPeople = (): People => host.access.people();
     addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
-      readingRoutes(reportingOpened(add, limited, listeners), limited, prices);
+      readingRoutes(reportingOpened(add, limited, listeners), limited, { prices, readPeople });
       requestRoutes(add, limited, hub);
     });
     addLimitedRoutes(api, { history, readPeople }, (add, limited) => {
@@ -80,12 +85,26 @@ export const historyApiPlugin = definePlugin({
     markSeenRoute(api, history);
     moveRoute(api, history, readPeople);
     importRoutes(host, { api, history, limits: toBatchLimits(values) });
-    return changeRoutes(api, history, readPeople);
+    const changes = changeRoutes(api, history, readPeople);
+    const stopWarming = keepWarm(history);
+    return {
+      async stop() {
+        changes.stop();
+        await stopWarming();
+      },
+    };
   },
 });
 
 /** Adds the routes that also work on a data folder without a collector. */
-export function readingRoutes(api: AddRoute, history: HistoryReader, prices: Prices): void {
+export function readingRoutes(
+  api: AddRoute,
+  history: CatalogReader,
+  { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
+): void {
+  listRoute(api, history);
+  facetRoute(api, history, readPeople);
+  searchRoute(api, history);
   sessionRoutes(api, history);
   rowRoutes(api, history);
   conversationRoutes(api, history);

@@ -1,20 +1,11 @@
 import { viewTurn } from '@aepkit/activity';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
-import { sessionsWith } from './find-routes.js';
 import { readTimeline } from './overview.js';
-import { expandFolders, formatCursor, parseCursor, readFilter } from './parameters.js';
-import {
-  findEvent,
-  requireContentRight,
-  unknownEvent,
-  unknownSession,
-  viewEvent,
-  viewSession,
-  viewSessions,
-} from './views.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { viewRows } from './sessions/rows.js';
+import { findEvent, unknownEvent, unknownSession, viewEvent } from './views.js';
 
 /** Turns in the details of a session. */
 const MAX_TURNS = 500;
@@ -25,12 +16,10 @@ const EVENT_HEADERS = {
   'x-content-type-options': 'nosniff',
 };
 
-/** Adds the routes for sessions: what agents did, and what they do now. */
-export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
-  listRoute(api, history);
-
+/** Adds the routes for one session: what its agent did, and what it does now. */
+export function sessionRoutes(api: AddRoute, history: CatalogReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}'], async ({ sessionId }, caller) => {
-    const [session] = await viewSessions(history, [sessionId], caller);
+    const [session] = await viewRows(history, await history.sessions({ sessionId }), caller);
     if (session === undefined) throw unknownSession();
 
     const query = { sessionId, order: 'descending', limit: MAX_TURNS } as const;
@@ -52,45 +41,4 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const headers = { ...EVENT_HEADERS, 'aep-sender': event.sender };
     return new Response(viewEvent(event, caller).json, { headers });
   });
-}
-
-function listRoute(api: AddRoute, history: HistoryReader): void {
-  api(ROUTES['GET /api/sessions'], async (input, caller) => {
-    const { text, folder, state, limit } = input;
-    const filter = readFilter(input.filter);
-    const cursor = input.before === undefined ? undefined : parseCursor(input.before);
-    if (folder !== undefined || text !== undefined) requireContentRight(caller);
-
-    const now = Date.now();
-    // Read the revision before the sessions. A client continues `/api/changes` from it, and so also
-    // gets the changes made during this request.
-    const revision = history.revision();
-    const summaries = await history.sessions({
-      prefix: input.prefix,
-      folders: expandFolders(folder),
-      since: input.since,
-      until: input.until,
-      before: cursor,
-      limit,
-    });
-
-    const isSearch = text !== undefined || filter !== undefined;
-    const { found, next = cursorAfter(summaries[limit - 1]) } = isSearch
-      ? await sessionsWith(history, summaries, {
-          text,
-          matches: (event) => filter?.matches(event) !== false,
-          cursor,
-        })
-      : { found: summaries };
-
-    const sessions = found
-      .flatMap((summary) => viewSession(summary, now, caller) ?? [])
-      .filter((session) => state === undefined || state.includes(session.state));
-    return { now, revision, sessions, next: next && formatCursor(next) };
-  });
-}
-
-/** Returns where the next page begins. Without a last session, the page was not full. */
-function cursorAfter(last: SessionSummary | undefined) {
-  return last && { lastTime: last.lastTime, sessionId: last.sessionId };
 }

@@ -12,8 +12,9 @@ import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/histor
 import { defined } from '@aepkit/utils';
 
 import { Calendar, type Day } from './days.js';
-import { expandFolders } from './parameters.js';
 import type { Prices } from './prices.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { selectSessionIds } from './sessions/filter.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { findSummary, requireContentRight, viewSessions } from './views.js';
 import { lengthOfWait, totalWaitMs } from './waits.js';
@@ -25,13 +26,13 @@ const DEFAULT_DAYS = 7;
  * Adds the routes of the trends: what agents cost, how long they waited for people, and the time
  * and failures of their tools.
  */
-export function trendRoutes(api: AddRoute, history: HistoryReader, prices: Prices): void {
+export function trendRoutes(api: AddRoute, history: CatalogReader, prices: Prices): void {
   usageRoute(api, history, prices);
   waitsRoute(api, history);
   toolsRoute(api, history);
 }
 
-function usageRoute(api: AddRoute, history: HistoryReader, prices: Prices): void {
+function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
     if (by === 'folder') requireContentRight(caller);
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
@@ -66,7 +67,7 @@ function usageRoute(api: AddRoute, history: HistoryReader, prices: Prices): void
   });
 }
 
-function waitsRoute(api: AddRoute, history: HistoryReader): void {
+function waitsRoute(api: AddRoute, history: CatalogReader): void {
   api(ROUTES['GET /api/waits'], async (parameters, caller) => {
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
     const { since, until } = period;
@@ -83,7 +84,7 @@ function waitsRoute(api: AddRoute, history: HistoryReader): void {
   });
 }
 
-function toolsRoute(api: AddRoute, history: HistoryReader): void {
+function toolsRoute(api: AddRoute, history: CatalogReader): void {
   api(ROUTES['GET /api/tools'], async ({ limit, ...parameters }, caller) => {
     const { period } = await resolvePeriod(history, parameters, caller);
     const tools = await history.tools(period);
@@ -104,19 +105,18 @@ function toolsRoute(api: AddRoute, history: HistoryReader): void {
 
 /** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
 async function resolvePeriod(
-  history: HistoryReader,
+  history: CatalogReader,
   parameters: PeriodParameters,
   caller: Principal,
 ): Promise<{ readonly period: PeriodQuery; readonly calendar: Calendar }> {
-  const { agent, folder, sessionId } = parameters;
+  const { sessionId } = parameters;
   const calendar = new Calendar(parameters.zone);
   const until = parameters.until ?? Date.now();
   const since = parameters.since ?? (await findStart(history, calendar, { sessionId, until }));
   if (since >= until) throw invalidParameter('since must be before until');
-  // The result would show in which folders agents work.
-  if (folder !== undefined) requireContentRight(caller);
 
-  const selection = defined({ agent, sessionId, folders: expandFolders(folder) });
+  const sessionIds = await selectSessionIds(history, parameters, caller);
+  const selection = defined({ sessionId, sessionIds });
   return { period: { ...selection, since, until }, calendar };
 }
 

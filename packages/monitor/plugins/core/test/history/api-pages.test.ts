@@ -100,16 +100,7 @@ it('calls, counts and the search for sessions reveal no content without a key', 
   for (const path of ['sessions/1/calls/2', 'find/counts']) {
     expect(JSON.stringify(await get(path, {}))).not.toContain('no rule');
   }
-  expect(await get('sessions?text=make', {})).toMatchObject({ error: 'key-needed' });
-});
-
-it('sessions are found by words and filters', async () => {
-  expect(await allPages('sessions?text=write&limit=1', 'sessions')).toMatchObject([
-    { session: 'blog' },
-  ]);
-  expect(await allPages('sessions?filter={"type":"tool.failed"}', 'sessions')).toMatchObject([
-    { session: 'shop' },
-  ]);
+  expect(await get('search?text=make', {})).toMatchObject({ error: 'key-needed' });
 });
 
 it.each(['open', 'settled'])(

@@ -53,11 +53,6 @@ async function get(
 describe('/api/sessions', () => {
   beforeAll(startShop);
 
-  it('the list of sessions can be limited to some states', async () => {
-    expect((await get('sessions?state=working,failed')).body.sessions).toHaveLength(1);
-    expect((await get('sessions?state=ended')).body.sessions).toEqual([]);
-  });
-
   it('the API says what each session does and needs', async () => {
     const { body } = await get('sessions?limit=1');
     expect(body).toMatchObject({

@@ -23,7 +23,8 @@ function session(
   start: number,
   events: readonly (readonly [type: string, run: string, data?: object, cause?: string])[],
 ) {
-  const all = [['session.started', undefined, { cwd: `~/code/${name}` }], ...events] as const;
+  const started = ['session.started', undefined, { cwd: `~/code/${name}` }] as const;
+  const all = events[0]?.[0] === 'session.started' ? events : [started, ...events];
   return all.map(([type, run, data, cause], seq) =>
     buildWire({
       session: name,
@@ -151,7 +152,7 @@ it.each([
   [
     'session',
     [
-      { key: 2, session: 'blog', name: 'blog', agent: 'codex' },
+      { key: 2, session: 'blog', name: 'Write about it', agent: 'codex' },
       { key: 1, folder: '~/code/shop' },
     ],
   ],
@@ -284,6 +285,6 @@ it('a folder counts once, also if some sessions have it with ~ and others with t
     total: { turns: 2 },
   });
   expect((await get(`find/counts?${period}`)).body).toMatchObject({
-    by: { folder: { [short]: 6, [outside]: 3 } },
+    by: { folder: { [short]: 4, [outside]: 2 } },
   });
 });

@@ -1,0 +1,19 @@
+/** A cost in US dollars, with its parts. The API's `Cost` explains them. */
+interface Cost {
+  usd: number | null;
+  estimatedUsd: number;
+  guessedUsd: number;
+  unpricedTokens: number;
+}
+
+/** Adds up costs. `usd` is null only if none of them is known. */
+export function sumCosts(costs: Iterable<Readonly<Cost>>): Cost {
+  const sum: Cost = { usd: null, estimatedUsd: 0, guessedUsd: 0, unpricedTokens: 0 };
+  for (const { usd, estimatedUsd, guessedUsd, unpricedTokens } of costs) {
+    if (usd !== null) sum.usd = (sum.usd ?? 0) + usd;
+    sum.estimatedUsd += estimatedUsd;
+    sum.guessedUsd += guessedUsd;
+    sum.unpricedTokens += unpricedTokens;
+  }
+  return sum;
+}

@@ -1,0 +1,175 @@
+// The flags that every list shares, and how they become parameters of the API.
+import { existsSync } from 'node:fs';
+
+import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import type { Facets, SessionFilter } from '@aepkit/api';
+import { clientCommand, CliError, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
+import { folderNames } from '@aepkit/config/folders';
+import { findProject } from '@aepkit/installation/repository';
+import { quoteWord } from '@aepkit/utils';
+import { InvalidArgumentError } from '@commander-js/extra-typings';
+
+import type { HistoryClient } from '../client/history-client.js';
+
+const STATES = Object.keys(LIST_STATE_NAMES) as ListState[];
+const PATH = /^(?:\.\.?(?:[\\/]|$)|[~\\/]|[a-z]:[\\/])/i;
+const MAX_SUGGESTIONS = 12;
+
+/**
+ * Creates a command with `--url`, `--json` and the flags that select sessions. Add `--since` and
+ * `--until` yourself, since their defaults differ.
+ */
+export function listCommand(name: string) {
+  return clientCommand(name)
+    .option('--project <project>', 'Only this project: its name, or a path in it, such as .', text)
+    .option('--branch <name>', 'Only sessions that worked on this Git branch', text)
+    .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, words)
+    .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, outcomes)
+    .option('--person <name>', 'Only sessions of this person or token', text)
+    .option('--folder <path>', 'Only sessions that began in this folder or below it', text);
+}
+
+/** The flags of {@link listCommand}, and a period. */
+export type FilterFlags = FlagsOf<typeof listCommand> & {
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+};
+
+/** An unset variable in a script would otherwise select everything, or the current folder. */
+function text(value: string): string {
+  if (value.trim() === '') throw new InvalidArgumentError('It must not be empty.');
+  return value;
+}
+
+function words(value: string, earlier: readonly string[] | undefined): string[] {
+  return [...(earlier ?? []), ...value.split(',').map((word) => text(word).trim())];
+}
+
+function outcomes(value: string, earlier: readonly ListState[] | undefined): ListState[] {
+  const given = words(value, []).map((word) => {
+    const state = STATES.find((each) => [each, LIST_STATE_NAMES[each]].some(isSpelled(word)));
+    if (state !== undefined) return state;
+    throw new InvalidArgumentError(`Use one or more of ${STATES.join(', ')}.`);
+  });
+  return [...(earlier ?? []), ...given];
+}
+
+/** Lists print `Limit reached` and `Claude Code`, so people type these as well. */
+function isSpelled(word: string): (name: string) => boolean {
+  const simplify = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, '');
+  return (name) => simplify(name) === simplify(word);
+}
+
+/** Returns whether any flag narrows a list. */
+export function hasFilter(flags: FilterFlags): boolean {
+  const { project, branch, agent, outcome, person, folder, since, until } = flags;
+  return (
+    (project ?? branch ?? agent ?? outcome ?? person ?? folder ?? since ?? until) !== undefined
+  );
+}
+
+/** Returns the parameters of the API. Rejects with CliError for a name that no session has. */
+export async function toSessionFilter(
+  history: HistoryClient,
+  flags: FilterFlags,
+): Promise<SessionFilter> {
+  const { project, branch, agent, outcome, person, folder, since, until } = flags;
+  if (since !== undefined && until !== undefined && since >= until) {
+    throw new CliError('--since must be before --until', EXIT.usage);
+  }
+  // Agents can't read the values that exist. Their names go to the collector unchecked.
+  const facets =
+    (project ?? agent ?? person) === undefined
+      ? undefined
+      : await history.call('GET /api/facets').catch(() => undefined);
+  if (person !== undefined) await checkPerson(history, person, facets);
+  return {
+    project: project === undefined ? undefined : await findProjectPaths(history, project, facets),
+    branch: branch === undefined ? undefined : [branch],
+    agent: agent?.map((name) => findAgent(name, facets)),
+    folder: folder === undefined ? undefined : folderNames(history.resolvePath(folder)),
+    outcome,
+    person,
+    since,
+    until,
+  };
+}
+
+/** Returns the names that sessions can have for the project around an absolute path. */
+export async function findProjectAround(path: string): Promise<readonly string[]> {
+  return folderNames((await findProject(path)).project);
+}
+
+async function findProjectPaths(
+  history: HistoryClient,
+  given: string,
+  facets: Facets | undefined,
+): Promise<readonly string[]> {
+  const projects = facets?.project ?? [];
+  // A teammate's project isn't on this disk.
+  if (projects.some(({ value }) => value === given)) return [given];
+  if (PATH.test(given)) return await findProjectAround(history.resolvePath(given));
+
+  const named = projects.filter(({ value }) => isProjectNamed(value, given));
+  const names = named.map(({ name }) => name);
+  if (named.length > 1) {
+    const problem = `${named.length} projects are named ${quoteWord(given)}`;
+    throw new CliError(oneLine(`${problem}. Use one of: ${suggest(names)}`), EXIT.usage);
+  }
+  if (named.length === 0 && existsSync(history.resolvePath(given)))
+    {return await findProjectAround(history.resolvePath(given));}
+  if (named.length === 1 || projects.length === 0) return [given];
+  throw unknown(
+    'project',
+    given,
+    projects.map(({ name }) => name),
+  );
+}
+
+function findAgent(given: string, facets: Facets | undefined): string {
+  const used = facets?.agent.map(({ value }) => value) ?? [];
+  const known = [...new Set([...used, ...AGENTS.keys()])];
+  const exact = known.find((name) => name === given) ?? known.find(isSpelled(given));
+  if (exact !== undefined) return exact;
+  const [similar, ...others] = known.filter((name) => name.startsWith(`${given.toLowerCase()}-`));
+  if (similar !== undefined && others.length === 0) return similar;
+  if (used.length === 0) return given;
+  throw unknown('agent', given, used);
+}
+
+/** A person's sessions can also be selected by the name of their token. */
+async function checkPerson(
+  history: HistoryClient,
+  person: string,
+  facets: Facets | undefined,
+): Promise<void> {
+  const people = facets?.person.map(({ value }) => value) ?? [];
+  if (people.length === 0 || people.includes(person)) return;
+  const { senders } = await history.call('GET /api/senders');
+  if (senders.some((each) => each.sender === person || each.person === person)) return;
+  throw unknown('person', person, people);
+}
+
+function unknown(kind: string, given: string, values: readonly string[]): CliError {
+  const problem = `no session has the ${kind} ${quoteWord(given)}`;
+  return new CliError(oneLine(`${problem}. Use one of: ${suggest(values)}`), EXIT.usage);
+}
+
+function suggest(values: readonly string[]): string {
+  const rest = values.length - MAX_SUGGESTIONS;
+  return values.slice(0, MAX_SUGGESTIONS).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+}
+
+/** Returns what to try after a filter has left nothing. */
+export async function adviseOnFilter(
+  history: HistoryClient,
+  { branch, ...filter }: SessionFilter,
+): Promise<string> {
+  const facets = branch && (await history.call('GET /api/facets', filter).catch(() => undefined));
+  const branches = facets?.branch.map(({ value }) => value) ?? [];
+  return branches.length === 0
+    ? 'Try fewer filters.'
+    : oneLine(`Try one of these branches: ${suggest(branches)}`);
+}

@@ -1,0 +1,44 @@
+// The session that a command is about, if its argument is missing.
+import type { Session } from '@aepkit/api';
+import type { SessionQuery } from '@aepkit/api/client';
+import { CliError, type EndpointFlags, EXIT } from '@aepkit/commands';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { findProjectAround } from './filter.js';
+import { canPick, pickSession } from './pick-session.js';
+
+const MAX_OFFERED = 15;
+
+/** Returns the session for a command that only reads. Without words: this project's latest. */
+export async function findToRead(
+  history: HistoryClient,
+  words: readonly string[],
+): Promise<Session> {
+  // If several sources report the session, the one with the latest Event is first.
+  if (words.length > 0) return (await history.find(words.join(' '), { guess: true }))[0];
+
+  const project = await findProjectAround(history.resolvePath('.'));
+  const recent = await history.sessions({ project, limit: MAX_OFFERED });
+  // An agent that has just been started has nothing to show yet.
+  const latest = recent.find(({ turns }) => turns > 0) ?? recent[0];
+  if (latest !== undefined) return latest;
+  throw new CliError('this project has no sessions. Name one from the list of: aep sessions');
+}
+
+/**
+ * Asks which session a command should act on, and returns its id. It never guesses, not even if
+ * there is only one. In a script, it throws CliError with the `problem`.
+ */
+export async function askForSession(
+  context: MonitorContext,
+  flags: EndpointFlags,
+  { query, problem }: { readonly query?: SessionQuery; readonly problem: string },
+): Promise<string> {
+  const history = new HistoryClient(context, flags);
+  const sessions = canPick(context)
+    ? await history.sessions({ ...query, limit: MAX_OFFERED }).catch(() => [])
+    : [];
+  if (sessions.length === 0) throw new CliError(problem, EXIT.usage);
+  return (await pickSession(context, sessions, problem)).session;
+}

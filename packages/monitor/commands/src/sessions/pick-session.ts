@@ -1,0 +1,49 @@
+import type { Session } from '@aepkit/api';
+import { CliError, clip, EXIT, oneLine } from '@aepkit/commands';
+
+import type { MonitorContext } from '../context.js';
+import { formatStatus, formatWhen } from './session-text.js';
+
+/** Help for an argument that names a session. */
+export const SESSION_HELP = "The session's number, the start of its id, or words from its title";
+
+const MAX_CHOICES = 15;
+const MAX_NAMED = 5;
+const TITLE_COLUMNS = 40;
+
+/** Returns whether a person can answer a question. Output may be captured, as by `$(…)`. */
+export function canPick({ stdin, stdout }: MonitorContext): boolean {
+  return stdin.isTTY === true && stdout.isTTY === true;
+}
+
+/** Lets a person pick a session. In a script, it throws CliError with the choices. */
+export async function pickSession(
+  context: MonitorContext,
+  sessions: readonly Session[],
+  problem: string,
+): Promise<Session> {
+  if (!canPick(context)) {
+    const named = sessions.slice(0, MAX_NAMED).map((each) => `${each.sessionId} (${title(each)})`);
+    const more = sessions.length > MAX_NAMED ? ', …' : '';
+    throw new CliError(`${problem}. Use a number: ${named.join(', ')}${more}`, EXIT.usage);
+  }
+  // Most commands never ask, and the library for menus is slow to load.
+  const { choose } = await import('../prompts.js');
+  // Keys that are plain numbers would be sorted by their value.
+  const byKey = new Map(sessions.slice(0, MAX_CHOICES).map((each) => [`#${each.sessionId}`, each]));
+  const labels = Object.fromEntries(Array.from(byKey, ([key, each]) => [key, toLabel(each)]));
+  const [first = ''] = byKey.keys();
+  const picked = byKey.get(await choose(context, 'Which session?', labels, first));
+  if (picked === undefined) throw new CliError(problem, EXIT.usage);
+  return picked;
+}
+
+function title({ name }: Session): string {
+  return clip(oneLine(name), TITLE_COLUMNS);
+}
+
+function toLabel(session: Session): string {
+  const { sessionId, projectName, lastAt } = session;
+  const about = [oneLine(projectName ?? ''), formatStatus(session), formatWhen(lastAt, Date.now())];
+  return `${sessionId}  ${[title(session), ...about].filter((part) => part !== '').join(' · ')}`;
+}

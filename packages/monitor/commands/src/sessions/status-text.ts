@@ -1,0 +1,160 @@
+// The groups of `aep status`, which are those of the page's Now.
+import {
+  findGroup,
+  findToolAction,
+  formatReset,
+  type Group,
+  shortenPaths,
+  type ToolAction,
+} from '@aepkit/activity';
+import type { Limits, Session } from '@aepkit/api';
+import { oneLine, paint } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
+
+import { findFullestLimit } from './limit-text.js';
+import {
+  formatChanges,
+  formatStatus,
+  nameColumn,
+  paintStatus,
+  teamColumns,
+} from './session-text.js';
+import { type Column, layOut, type Squeeze } from './table.js';
+
+const HEADINGS: Readonly<Record<Group, string>> = {
+  'needs-you': 'Needs you',
+  'your-turn': 'Your turn',
+  working: 'Working',
+};
+
+/** What an agent wants to do, and what it's doing. */
+const VERBS: Partial<Record<ToolAction, readonly [wants: string, doing: string]>> = {
+  read: ['read', 'Reading'],
+  search: ['search for', 'Searching for'],
+  command: ['run', 'Running'],
+  web: ['fetch', 'Fetching'],
+  edit: ['edit', 'Editing'],
+};
+
+const SQUEEZES: readonly Squeeze[] = [
+  ['DETAIL', 40],
+  ['TITLE', 32],
+  ['MACHINE', 0],
+  ['DETAIL', 28],
+  ['TITLE', 20],
+  ['PROJECT', 0],
+  ['DETAIL', 12],
+  ['TITLE', 8],
+];
+
+const INDENT = '  ';
+const SILENT_MS = 300_000;
+/** Results pile up if nobody opens them. They mustn't push the rest off the screen. */
+const MAX_RESULTS = 10;
+
+/** Sessions by group, in the order of the screen. Empty groups are left out. */
+export type Groups = ReadonlyMap<Group, readonly Session[]>;
+
+/** Requests and work come the oldest first, and results the newest first. */
+export function toGroups(sessions: readonly Session[], now: number): Groups {
+  const groups = new Map<Group, Session[]>();
+  for (const group of Object.keys(HEADINGS) as Group[]) {
+    const members = sessions.filter((session) => findGroup(session, now) === group);
+    members.sort((a, b) => findStart(a) - findStart(b));
+    if (members.length > 0) groups.set(group, group === 'your-turn' ? members.reverse() : members);
+  }
+  return groups;
+}
+
+/** Returns each group under its heading, with the columns in line across all of them. */
+export function groupLines(
+  groups: Groups,
+  { now, limits, width }: { readonly now: number; readonly limits: Limits; readonly width: number },
+): string[] {
+  if (groups.size === 0) return ['All clear'];
+  const hidden = new Set(groups.get('your-turn')?.slice(MAX_RESULTS));
+  const shown = [...groups.values()].flat().filter((session) => !hidden.has(session));
+  const columns: Column<Session>[] = [
+    { heading: 'ID', text: ({ sessionId }) => String(sessionId), paint: paint.dim },
+    { heading: 'TITLE', text: ({ name }) => oneLine(name), maxWidth: 60 },
+    nameColumn('PROJECT', ({ projectName }) => projectName),
+    ...teamColumns(shown),
+    {
+      heading: 'DETAIL',
+      text: (session) => oneLine(describe(session, now, limits)),
+      paint: (text, session) => text.replace(/^.*?(?= · |$)/, (lead) => paintStatus(lead, session)),
+      maxWidth: 100,
+    },
+    { heading: 'AGE', text: (session) => formatAge(now - findStart(session)), alignRight: true },
+  ];
+  const { lines } = layOut(shown, columns, { width: width - INDENT.length, squeezes: SQUEEZES });
+
+  const more = paint.dim(`… and ${hidden.size} more. To clear them, run: aep status --seen`);
+  return [...groups].flatMap(([group, members]) => {
+    const rows = lines.splice(0, members.filter((session) => !hidden.has(session)).length);
+    if (group === 'your-turn' && hidden.size > 0) rows.push(more);
+    return [paint.bold(HEADINGS[group]), ...rows.map((row) => INDENT + row)];
+  });
+}
+
+/** Returns since when a session has the status that its line names, such as "Paused". */
+function findStart({ state, since, phase, turn }: Session): number {
+  if (state === 'working') return phase?.since ?? since;
+  return state === 'asks-you' ? since : (turn?.endedAt ?? since);
+}
+
+function describe(session: Session, now: number, limits: Limits): string {
+  if (session.state === 'asks-you') return describeRequest(session);
+  if (session.state === 'working') return describeProgress(session, now);
+  if (session.outcome === null) return 'Waiting for the first prompt';
+  return [formatStatus(session), ...describeResult(session, now, limits)].join(' · ');
+}
+
+function describeRequest({ asks, folder }: Session): string {
+  const text = shortenPaths(asks?.text ?? '', folder);
+  const tool = asks?.tool ?? null;
+  const action = tool === null ? 'question' : findToolAction(tool);
+  if (action === 'question') return text === '' ? 'Has a question' : `Asks: ${text}`;
+  if (action === 'plan') return 'Has a plan for you to review';
+  const verb = text === '' ? undefined : VERBS[action]?.[0];
+  return `Wants to ${verb ?? `use ${tool}`} ${text}`;
+}
+
+function describeProgress(session: Session, now: number): string {
+  const { doing, phase, folder, lastAt } = session;
+  if (phase !== undefined) return formatStatus(session);
+  const silence =
+    now - lastAt >= SILENT_MS ? `No activity for ${formatAge(now - lastAt)}` : undefined;
+  if (doing === null) return silence ?? 'Working';
+  const text = shortenPaths(doing.text ?? '', folder);
+  const verb = text === '' ? undefined : VERBS[findToolAction(doing.tool)]?.[1];
+  const work = `${verb ?? `Using ${doing.tool}`} ${text}`;
+  return silence === undefined ? work : `${silence} · ${work}`;
+}
+
+function describeResult(session: Session, now: number, { agents }: Limits): string[] {
+  const { outcome, turn, tests, testsFailed } = session;
+  if (outcome === 'limited') {
+    const agent = agents.find((each) => each.agent === session.agent);
+    const limit = agent && findFullestLimit(agent, now);
+    if (limit && limit.usedPercent >= 100) return [`resets at ${formatReset(limit.resetsAt, now)}`];
+  }
+  if ((outcome === 'limited' || outcome === 'failed') && turn?.error) return [turn.error];
+
+  const results = {
+    passed: 'tests passed',
+    failed: `${testsFailed ? formatCount(testsFailed, 'test') : 'tests'} failed`,
+    stale: 'not retested',
+  };
+  return [tests === null ? '' : results[tests], formatChanges(session)].filter(
+    (part) => part !== '',
+  );
+}
+
+/** Returns a length of time in one unit: `40s`, `4m`, `2h`, `3d`. */
+function formatAge(ms: number): string {
+  const seconds = Math.max(0, Math.floor(ms / 1000));
+  if (seconds < 60) return `${seconds}s`;
+  if (seconds < 3600) return `${Math.floor(seconds / 60)}m`;
+  return seconds < 86_400 ? `${Math.floor(seconds / 3600)}h` : `${Math.floor(seconds / 86_400)}d`;
+}

@@ -1,0 +1,218 @@
+// Keeps a small entry per session in memory, so that lists can filter, count and sort a whole
+// history in a few milliseconds. SQL couldn't do it alone: a session's outcome depends on the
+// clock, and its cost on the user's prices. This way, both stores also follow the same code.
+import { setImmediate as nextTick } from 'node:timers/promises';
+
+import {
+  findListState,
+  findTitle,
+  type ListState,
+  type SessionActivity,
+  sumCosts,
+  toOverview,
+} from '@aepkit/activity';
+import type { Cost } from '@aepkit/api';
+import { withTilde } from '@aepkit/config/folders';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { serial } from '@aepkit/utils';
+
+import type { Prices } from '../prices.js';
+import { findCost, UsageAdder } from '../usage-table.js';
+
+/** Changed sessions to read at once. Other requests are served between two pages. */
+const PAGE_SESSIONS = 250;
+
+/** What lists know about a session. Paths in the home folder begin with `~`. */
+export interface Entry extends Pick<
+  SessionActivity,
+  'session' | 'agent' | 'project' | 'worktree' | 'branch' | 'startedAt' | 'lastAt' | 'turns'
+> {
+  readonly sessionId: number;
+  readonly sender: string;
+  readonly title: string;
+  /** The folder in which it began. */
+  readonly folder: string | null;
+  /** Every branch that it has worked on. */
+  readonly branches: readonly string[];
+  readonly pinned: boolean;
+  readonly changedLines: number;
+  /** The earliest time of its Events. */
+  readonly firstTime: number;
+  readonly state: ListState | null;
+}
+
+/** The sessions that a caller may see. */
+export interface Catalog {
+  /** Returns an entry for each session, as of now. */
+  entries(): Promise<readonly Entry[]>;
+  /** Returns the cost of whole sessions, by their id. */
+  costs(entries: readonly Entry[]): Promise<ReadonlyMap<number, Cost>>;
+}
+
+/** A history with a catalog of its sessions. */
+export interface CatalogReader extends HistoryReader {
+  readonly catalog: Catalog;
+}
+
+/** A store that several collectors share has these two methods as well. */
+interface Store extends HistoryReader {
+  sync?(): Promise<void>;
+  onReset?(listener: () => void): () => void;
+}
+
+interface Kept {
+  entry: Entry;
+  /** Only while the passing of time alone can change the session's state. */
+  live: SessionActivity | undefined;
+  /** These tell whether a change can concern the cost. */
+  readonly tokens: number;
+  readonly usages: number;
+}
+
+interface KeptCost extends Pick<Kept, 'tokens' | 'usages'> {
+  readonly cost: Cost;
+}
+
+/** Follows the changes of a history. It reads only when it's asked, and only what is new. */
+export class SessionCatalog implements Catalog {
+  readonly #history: Store;
+  readonly #prices: Prices;
+  readonly #sessions = new Map<number, Kept>();
+  readonly #costs = new Map<number, KeptCost>();
+  readonly #reading = serial();
+  readonly #pricing = serial();
+  #revision = 0;
+  #isStale = false;
+
+  constructor(history: Store, prices: Prices) {
+    this.#history = history;
+    this.#prices = prices;
+    // A failover can lose sessions without reporting them as deleted.
+    history.onReset?.(() => {
+      this.#isStale = true;
+    });
+  }
+
+  async entries(): Promise<readonly Entry[]> {
+    await this.#history.sync?.();
+    return await this.#reading(async () => {
+      await this.#readChanges();
+      const now = Date.now();
+      return Array.from(this.#sessions.values(), (kept) => updateState(kept, now));
+    });
+  }
+
+  costs(entries: readonly Entry[]): Promise<ReadonlyMap<number, Cost>> {
+    return this.#pricing(async () => {
+      const ids = entries.map(({ sessionId }) => sessionId);
+      await this.#readCosts(ids.filter((id) => !this.#hasCost(id)));
+      return new Map(ids.map((id) => [id, this.#costs.get(id)?.cost ?? NO_COST]));
+    });
+  }
+
+  async #readChanges(): Promise<void> {
+    if (this.#isStale) {
+      this.#isStale = false;
+      this.#revision = 0;
+      this.#sessions.clear();
+      this.#costs.clear();
+    }
+    const latest = this.#history.revision();
+    while (this.#revision < latest) {
+      const changes = await this.#history.changes(this.#revision, PAGE_SESSIONS);
+      for (const summary of changes.sessions) this.#keep(summary);
+      for (const id of changes.deleted) {
+        this.#sessions.delete(id);
+        this.#costs.delete(id);
+      }
+      this.#revision = changes.revision;
+      if (changes.sessions.length < PAGE_SESSIONS) return;
+      await nextTick();
+    }
+  }
+
+  #keep(summary: SessionSummary): void {
+    const { sessionId, activity } = summary;
+    if (activity === undefined) return;
+    const kept = {
+      entry: toEntry(summary, activity),
+      live: activity,
+      tokens: activity.inputTokens + activity.outputTokens,
+      usages: activity.usages,
+    };
+    // Most sessions are over, and the first read would otherwise hold all their activities.
+    updateState(kept, Date.now());
+    this.#sessions.set(sessionId, kept);
+  }
+
+  #hasCost(sessionId: number): boolean {
+    const session = this.#sessions.get(sessionId);
+    if (session === undefined || session.usages === 0) return true;
+    const known = this.#costs.get(sessionId);
+    return known?.usages === session.usages && known.tokens === session.tokens;
+  }
+
+  async #readCosts(sessionIds: readonly number[]): Promise<void> {
+    if (sessionIds.length === 0) return;
+    const estimateCost = await this.#prices();
+    const totals = new Map(
+      sessionIds.map((id) => [
+        id,
+        { usages: this.#sessions.get(id)?.usages, adder: new UsageAdder() },
+      ]),
+    );
+    const always = { since: 0, until: Number.MAX_SAFE_INTEGER };
+    for await (const usage of this.#history.usage({ ...always, sessionIds })) {
+      totals.get(usage.sessionId)?.adder.add(usage, findCost(usage, estimateCost));
+    }
+    for (const [id, { usages = 0, adder }] of totals) {
+      // The tokens are those of the rows. If a rebuild had removed some, they're read again later.
+      const { cost, inputTokens, outputTokens } = adder.sums;
+      this.#costs.set(id, { cost, usages, tokens: inputTokens + outputTokens });
+    }
+  }
+}
+
+const NO_COST: Cost = sumCosts([]);
+
+function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
+  const { sessionId, sender, firstTime, marks } = summary;
+  const { session, agent, branch, startedAt, lastAt, turns } = activity;
+  return {
+    sessionId,
+    session,
+    sender,
+    agent,
+    title: findTitle(activity, marks.name),
+    project: shorten(activity.project),
+    worktree: shorten(activity.worktree),
+    folder: shorten(activity.firstFolder ?? activity.folder),
+    branch,
+    branches: [...new Set(activity.branches.map(({ name }) => name))],
+    pinned: marks.pinned,
+    startedAt,
+    lastAt,
+    firstTime,
+    turns,
+    changedLines: activity.linesAdded + activity.linesRemoved,
+    state: null,
+  };
+}
+
+/** At the capture level `full`, sessions have absolute paths. */
+function shorten(path: string | null): string | null {
+  return path === null ? null : withTilde(path);
+}
+
+function updateState(kept: Kept, now: number): Entry {
+  if (kept.live === undefined) return kept.entry;
+  const state = findListState(toOverview(kept.live, now));
+  if (state !== kept.entry.state) kept.entry = { ...kept.entry, state };
+  if (state !== 'working' && state !== 'needs-you') kept.live = undefined;
+  return kept.entry;
+}
+
+/** Returns the cost of some sessions together. */
+export function totalCost(entries: readonly Entry[], costs: ReadonlyMap<number, Cost>): Cost {
+  return sumCosts(entries.map(({ sessionId }) => costs.get(sessionId) ?? NO_COST));
+}

@@ -1,0 +1,89 @@
+import { type Facets, ROUTES } from '@aepkit/api';
+import { type AddRoute, mayReadContent } from '@aepkit/api/server';
+
+import { Calendar } from '../days.js';
+import type { People } from '../limited-history.js';
+import { type CatalogReader, type Entry, totalCost } from './catalog.js';
+import { passing, type Tests, toTests } from './filter.js';
+import { findProjectNames } from './rows.js';
+
+/** All time zones differ by a multiple of this, so it never spans two days. */
+const QUARTER_MS = 900_000;
+
+type Facet = Facets['agent'][number];
+type Group = readonly [value: string, entries: readonly Entry[]];
+type Values = (entry: Entry) => readonly string[] | string | null;
+
+/** Adds `GET /api/facets`. */
+export function facetRoute(api: AddRoute, history: CatalogReader, readPeople: () => People): void {
+  api(ROUTES['GET /api/facets'], async ({ zone, ...filter }, caller) => {
+    const tests = toTests(filter, caller);
+    const findDate = cacheDates(new Calendar(zone));
+    const people = readPeople();
+    const all = await history.catalog.entries();
+    const costs = await history.catalog.costs(all);
+
+    // A filter doesn't narrow its own values, or a person couldn't add a second one.
+    const group = (name: keyof Tests | 'day', values: Values): Group[] => {
+      const others = Object.entries(tests).filter(([each]) => each !== name);
+      return [...groupBy(passing(all, Object.fromEntries(others)), values)];
+    };
+    const toFacet = ([value, entries]: Group): Facet => ({
+      value,
+      sessions: entries.length,
+      pinned: entries.filter(({ pinned }) => pinned).length,
+      cost: totalCost(entries, costs),
+      lastAt: entries.reduce((latest, { lastAt }) => Math.max(latest, lastAt), 0),
+    });
+    const count = (name: keyof Tests, values: Values): Facet[] =>
+      group(name, values).map(toFacet).sort(byCount);
+
+    const names = findProjectNames(all);
+    const projects = group('project', ({ project }) => project).map(([path, entries]) => ({
+      ...toFacet([path, entries]),
+      name: names.get(path) ?? path,
+    }));
+    const days = group('day', ({ lastAt }) => findDate(lastAt)).map(toFacet);
+    const showsContent = mayReadContent(caller);
+    return {
+      project: showsContent ? projects.sort(byRecency) : [],
+      branch: showsContent ? count('branch', ({ branches }) => branches).sort(byRecency) : [],
+      agent: count('agent', ({ agent }) => agent),
+      outcome: count('outcome', ({ state }) => state),
+      person: count('person', ({ sender }) => people.get(sender) ?? sender),
+      day: days.sort(byRecency),
+    };
+  });
+}
+
+function groupBy(entries: readonly Entry[], findValues: Values): Map<string, Entry[]> {
+  const groups = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const values = findValues(entry) ?? [];
+    for (const value of typeof values === 'string' ? [values] : values) {
+      const group = groups.get(value);
+      if (group === undefined) groups.set(value, [entry]);
+      else group.push(entry);
+    }
+  }
+  return groups;
+}
+
+/** Formatting a date is slow. */
+function cacheDates(calendar: Calendar): (time: number) => string {
+  const dates = new Map<number, string>();
+  return (time) => {
+    const quarter = Math.floor(time / QUARTER_MS);
+    const date = dates.get(quarter) ?? calendar.formatDate(time);
+    dates.set(quarter, date);
+    return date;
+  };
+}
+
+function byCount(a: Facet, b: Facet): number {
+  return b.sessions - a.sessions || byRecency(a, b);
+}
+
+function byRecency(a: Facet, b: Facet): number {
+  return b.lastAt - a.lastAt;
+}

@@ -1,0 +1,114 @@
+import type { Principal } from '@aepkit/access';
+import { findGroup, UNSEEN_RESULT_MS } from '@aepkit/activity';
+import { type Cost, ROUTES, type SessionListQuery, type SessionSort } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+
+import { requireContentRight, viewSession } from '../views.js';
+import { type CatalogReader, type Entry, totalCost } from './catalog.js';
+import { selectSessions } from './filter.js';
+import { after, formatCursor, parseCursor, sortBy } from './order.js';
+import { parseWords, readRows } from './rows.js';
+
+/** Only this much of a title decides its place, which keeps cursors short. */
+const SORTED_CHARS = 40;
+
+/** The smallest value comes first. */
+const SORT_VALUES: Readonly<
+  Record<SessionSort, (entry: Entry, costs: ReadonlyMap<number, Cost>) => number | string>
+> = {
+  latest: ({ lastAt }) => -lastAt,
+  oldest: ({ lastAt }) => lastAt,
+  started: ({ startedAt }) => -startedAt,
+  cost: ({ sessionId }, costs) => -(costs.get(sessionId)?.usd ?? -1),
+  changes: ({ changedLines }) => -changedLines,
+  turns: ({ turns }) => -turns,
+  title: ({ title }) => title.slice(0, SORTED_CHARS).normalize('NFKD').toLowerCase(),
+};
+
+/** Adds `GET /api/sessions`. */
+export function listRoute(api: AddRoute, history: CatalogReader): void {
+  api(ROUTES['GET /api/sessions'], async (input, caller) => {
+    const { sort, pinnedFirst, perProject, skip = 0, limit } = input;
+    if (sort === 'title' || perProject !== undefined) requireContentRight(caller);
+    const [start = []] = parseCursor(sort, input.before);
+
+    // Read the revision before the sessions. A client continues `/api/changes` from it, and so also
+    // gets the changes made during this request.
+    const revision = history.revision();
+    const entries = await findEntries(history, input, caller);
+    const costs = await history.catalog.costs(entries);
+    const sorted = sortBy(entries, (entry) => [
+      pinnedFirst && entry.pinned ? 0 : 1,
+      SORT_VALUES[sort](entry, costs),
+      -entry.lastAt,
+      -entry.sessionId,
+    ]);
+
+    const isListed = limitPerProject(perProject ?? Infinity);
+    const listed = sorted.filter(({ item }) => isListed(item));
+    const rest = after(listed, start).slice(skip);
+    const page = rest.slice(0, limit).map(({ item }) => item);
+    const last = rest.length > limit ? rest[limit - 1] : undefined;
+    const projects = new Set(entries.flatMap(({ project }) => project ?? []));
+    return {
+      now: Date.now(),
+      revision,
+      sessions: await readRows(history, page, caller),
+      total: { sessions: entries.length, projects: projects.size, cost: totalCost(entries, costs) },
+      rebuilding: await countRebuilding(history),
+      next: last && formatCursor(sort, [last.key]),
+    };
+  });
+}
+
+async function findEntries(
+  history: CatalogReader,
+  query: SessionListQuery,
+  caller: Principal,
+): Promise<readonly Entry[]> {
+  const { sessionId: ids, prefix = '', title } = query;
+  if (title !== undefined) requireContentRight(caller);
+  const words = title === undefined ? undefined : parseWords(title);
+  const entries = (await selectSessions(history, query, caller)).filter(
+    (entry) =>
+      entry.session.startsWith(prefix) &&
+      ids?.includes(entry.sessionId) !== false &&
+      words?.areIn(entry.title) !== false,
+  );
+  return query.current === true ? await keepCurrent(history, entries, caller) : entries;
+}
+
+/** What a person has seen isn't in the catalog, because it changes for all sessions at once. */
+async function keepCurrent(
+  history: CatalogReader,
+  entries: readonly Entry[],
+  caller: Principal,
+): Promise<readonly Entry[]> {
+  const now = Date.now();
+  const sessionIds = entries
+    .filter(({ state, lastAt }) => state === 'needs-you' || now - lastAt < UNSEEN_RESULT_MS)
+    .map(({ sessionId }) => sessionId);
+  const current = new Set<number>();
+  for (const summary of await history.sessions({ sessionIds, limit: Infinity })) {
+    const session = viewSession(summary, now, caller);
+    if (session && findGroup(session, now) !== undefined) current.add(session.sessionId);
+  }
+  return entries.filter(({ sessionId }) => current.has(sessionId));
+}
+
+/** Returns a test that only the first few sessions of each project pass. */
+function limitPerProject(max: number): (entry: Entry) => boolean {
+  const counts = new Map<string | null, number>();
+  return ({ project }) => {
+    const count = (counts.get(project) ?? 0) + 1;
+    counts.set(project, count);
+    return count <= max;
+  };
+}
+
+/** Returns how many stored sessions the catalog lacks. Undefined if it has them all. */
+async function countRebuilding(history: CatalogReader): Promise<number | undefined> {
+  const stored = (await history.senders()).reduce((sum, { sessions }) => sum + sessions, 0);
+  const missing = stored - (await history.catalog.entries()).length;
+  return missing > 0 ? missing : undefined;
+}

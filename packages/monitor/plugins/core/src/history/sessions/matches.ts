@@ -1,0 +1,107 @@
+// Collects the hits of a search by session, and says which are the best.
+import type { SearchResult } from '@aepkit/api';
+import type { HistoryReader, SearchHit, SearchQuery } from '@aepkit/history';
+
+import type { Entry } from './catalog.js';
+
+/** The search of a session stops after this many hits. */
+export const MAX_SESSION_HITS = 100;
+const PAGE_HITS = 500;
+const SHOWN_HITS = 3;
+
+/** An agent's search of the history has the words in its call, and copies of hits in its output. */
+const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session|get_insights)$/;
+const OWN_COMMAND = /(?:^|[\s;&|(])aep (?:search|sessions|show|insights)\b/;
+
+type Match = Omit<SearchResult['hits'][number], 'matches'>;
+
+/** Hits by session id, the newest first. */
+export type Matches = ReadonlyMap<number, readonly Match[]>;
+
+/** What people and agents say tells more about a session than what its tools print. */
+const WEIGHTS: Readonly<Record<Match['place'], number>> = {
+  prompt: 6,
+  answer: 4,
+  command: 3,
+  path: 3,
+  error: 3,
+  question: 2,
+  thinking: 1,
+  output: 1,
+};
+
+/**
+ * Searches sessions, which come the latest first. After `maxHits`, it gives up those that are older
+ * than all with a hit, and finishes the others. Returns the sessions that it has searched.
+ */
+export async function scan(
+  history: HistoryReader,
+  sessions: readonly Entry[],
+  query: SearchQuery,
+  maxHits = Infinity,
+): Promise<{ readonly entries: readonly Entry[]; readonly matches: Matches }> {
+  const matches = new Map<number, Match[]>();
+  if (query.places?.length === 0) return { entries: sessions, matches };
+  const isOpen = ({ sessionId }: Entry): boolean =>
+    (matches.get(sessionId)?.length ?? 0) < MAX_SESSION_HITS;
+  let entries = sessions;
+  let hits = 0;
+  let before: number | undefined;
+  for (let open = entries; open.length > 0; open = entries.filter(isOpen)) {
+    const firstTime = open.reduce((first, entry) => Math.min(first, entry.firstTime), Infinity);
+    const page = await history.search({
+      ...query,
+      sessionIds: open.map(({ sessionId }) => sessionId),
+      since: Math.max(query.since ?? -Infinity, firstTime),
+      before,
+      limit: PAGE_HITS,
+    });
+    for (const hit of page.hits) hits += Number(addMatch(matches, hit));
+    before = page.next;
+    if (before === undefined) break;
+    if (hits < maxHits) continue;
+    entries = entries.slice(0, entries.findLastIndex((entry) => matches.has(entry.sessionId)) + 1);
+  }
+  return { entries, matches };
+}
+
+/** Returns whether the hit counts. */
+function addMatch(matches: Map<number, Match[]>, hit: SearchHit): boolean {
+  const { sessionId = 0, call } = hit;
+  if (OWN_TOOL.test(call?.tool ?? '') || OWN_COMMAND.test(call?.text ?? '')) return false;
+  const match = toMatch(hit);
+  const known = matches.get(sessionId) ?? [];
+  if (known.length >= MAX_SESSION_HITS) return false;
+  // An agent's last message is also the summary of its turn, and a request repeats its call.
+  if (known.some(({ turn, text }) => turn === match.turn && text === match.text)) return false;
+  known.push(match);
+  matches.set(sessionId, known);
+  return true;
+}
+
+function toMatch({ event: { event }, turn, call, found }: SearchHit): Match {
+  return {
+    event: event.id,
+    time: Date.parse(event.time),
+    turn: turn?.number ?? null,
+    tool: call?.tool ?? null,
+    place: found?.place ?? 'path',
+    text: found?.text ?? call?.text ?? '',
+  };
+}
+
+/** Returns how well a session matches. Each further hit in the same place adds less. */
+export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
+  const byPlace = Map.groupBy(matches.get(sessionId) ?? [], ({ place }) => place);
+  let score = 0;
+  for (const [place, hits] of byPlace) score += WEIGHTS[place] * (1 + Math.log10(hits.length));
+  return score;
+}
+
+/** Returns the hits to show: different texts, from as many places as possible, in their order. */
+export function pickHits(all: readonly Match[]): Match[] {
+  const distinct = [...new Map(all.map((hit) => [hit.text, hit])).values()];
+  const best = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
+  const firsts = best.filter((hit) => hit === best.find(({ place }) => place === hit.place));
+  return [...new Set([...firsts, ...best])].slice(0, SHOWN_HITS).sort((a, b) => a.time - b.time);
+}

@@ -1,0 +1,59 @@
+// Sessions as lists show them: with their cost, and the name of their project.
+import type { Principal } from '@aepkit/access';
+import { nameProjects } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import { invalidParameter } from '@aepkit/api/server';
+import { SearchWords, type SessionSummary } from '@aepkit/history';
+
+import { viewSession } from '../views.js';
+import type { CatalogReader, Entry } from './catalog.js';
+
+/** Returns the name of each project, by its path. Names don't depend on a filter. */
+export function findProjectNames(all: readonly Entry[]): ReadonlyMap<string, string> {
+  return nameProjects(new Set(all.flatMap(({ project }) => project ?? [])));
+}
+
+/** Returns the rows of sessions. Those that an upgrade has yet to rebuild are left out. */
+export async function viewRows(
+  { catalog }: CatalogReader,
+  summaries: readonly SessionSummary[],
+  caller: Principal,
+): Promise<Session[]> {
+  if (summaries.length === 0) return [];
+  const all = await catalog.entries();
+  const ids = new Set(summaries.map(({ sessionId }) => sessionId));
+  const entries = all.filter(({ sessionId }) => ids.has(sessionId));
+  const costs = await catalog.costs(entries);
+  const names = findProjectNames(all);
+  const projects = new Map(entries.map(({ sessionId, project }) => [sessionId, project]));
+
+  const now = Date.now();
+  return summaries.flatMap((summary) => {
+    const session = viewSession(summary, now, caller);
+    if (session === undefined) return [];
+    const projectName = names.get(projects.get(session.sessionId) ?? '') ?? null;
+    return { ...session, projectName, cost: costs.get(session.sessionId) };
+  });
+}
+
+/** Returns the rows of entries, in the same order. */
+export async function readRows(
+  history: CatalogReader,
+  entries: readonly Entry[],
+  caller: Principal,
+): Promise<Session[]> {
+  const sessionIds = entries.map(({ sessionId }) => sessionId);
+  const found = await history.sessions({ sessionIds, limit: Infinity });
+  const byId = new Map(found.map((summary) => [summary.sessionId, summary]));
+  const summaries = sessionIds.flatMap((id) => byId.get(id) ?? []);
+  return await viewRows(history, summaries, caller);
+}
+
+/** Parses the words of a search. Throws RouteError `invalid-parameter`. */
+export function parseWords(text: string): SearchWords {
+  try {
+    return new SearchWords(text);
+  } catch (error) {
+    throw error instanceof RangeError ? invalidParameter(error.message) : error;
+  }
+}

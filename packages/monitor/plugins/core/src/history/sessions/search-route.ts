@@ -1,0 +1,150 @@
+// Search, grouped by session. A common word has more hits than one request can read, so sessions
+// are searched in windows, from the latest to the oldest. Results are ranked within their window,
+// and a session belongs to exactly one. Nearly all searches fit into the first.
+import type { Principal } from '@aepkit/access';
+import { shortenPaths } from '@aepkit/activity';
+import { ROUTES, type SearchResult, type Session, type SessionSearch } from '@aepkit/api';
+import { type AddRoute, invalidParameter } from '@aepkit/api/server';
+import type { SearchQuery, SearchWords } from '@aepkit/history';
+
+import { toChangedPaths } from '../parameters.js';
+import { requireContentRight } from '../views.js';
+import type { CatalogReader, Entry } from './catalog.js';
+import { selectSessions } from './filter.js';
+import { type Matches, MAX_SESSION_HITS, pickHits, scan, scoreMatches } from './matches.js';
+import {
+  after,
+  compareKeys,
+  formatCursor,
+  parseCursor,
+  sortBy,
+  type Sorted,
+  type SortKey,
+} from './order.js';
+import { parseWords, readRows } from './rows.js';
+
+/** A window ends with the session in which the search has reached this many hits. */
+const WINDOW_HITS = 1000;
+
+/** Sessions that have been searched, and what they contain. */
+interface Window {
+  readonly entries: readonly Entry[];
+  readonly matches: Matches;
+  /** Key of its oldest session. Undefined if no window follows. */
+  readonly end: SortKey | undefined;
+}
+
+/** Adds `GET /api/search`. */
+export function searchRoute(api: AddRoute, history: CatalogReader): void {
+  api(ROUTES['GET /api/search'], async (input, caller) => {
+    const { text, sort, limit } = input;
+    requireContentRight(caller);
+    const words = text === undefined ? undefined : parseWords(text);
+    const query = toQuery(input);
+    const [start = [], end = [], last = []] = parseCursor(sort, input.before);
+
+    const entries = await findEntries(history, input, caller);
+    const titled = new Set(entries.filter(testTitles(input, words)));
+    const sessions = sortBy(entries, ({ lastAt, sessionId }) => [-lastAt, -sessionId]);
+    const window = await searchWindow(history, after(sessions, start), query, end);
+
+    // A matching title is the best match, however old. So those are all in the first window.
+    const inWindow = window.entries.filter((entry) =>
+      titled.has(entry) ? sort === 'latest' : window.matches.has(entry.sessionId),
+    );
+    const found = sort === 'best' && start.length === 0 ? [...titled, ...inWindow] : inWindow;
+    const rank = (entry: Entry): number =>
+      titled.has(entry) ? -Number.MAX_SAFE_INTEGER : -scoreMatches(window.matches, entry);
+    const ranked = sortBy(found, (entry) => [
+      sort === 'best' ? rank(entry) : 0,
+      -entry.lastAt,
+      -entry.sessionId,
+    ]);
+
+    const rest = after(ranked, last);
+    const page = rest.slice(0, limit).map(({ item }) => item);
+    const searched = new Set(window.entries);
+    const unsearched = page.filter((entry) => !searched.has(entry));
+    const matches = new Map([
+      ...window.matches,
+      ...(await scan(history, unsearched, query)).matches,
+    ]);
+    const rows = await readRows(history, page, caller);
+
+    const hits = found.reduce(
+      (sum, { sessionId }) => sum + (matches.get(sessionId)?.length ?? 0),
+      0,
+    );
+    const nextKeys =
+      rest.length > limit
+        ? [start, window.end ?? [], rest[limit - 1]?.key ?? []]
+        : window.end && [window.end];
+    return {
+      now: Date.now(),
+      results: rows.map((session) => viewResult(session, matches, words)),
+      total: { sessions: found.length, hits, hasOlder: window.end !== undefined },
+      next: nextKeys && formatCursor(sort, nextKeys),
+    };
+  });
+}
+
+function toQuery({ text, changed, place, tool, since, until }: SessionSearch): SearchQuery {
+  if ((text ?? changed) === undefined) throw invalidParameter('give text, changed, or both');
+  const places = place?.filter((each) => each !== 'title');
+  const query = { text, places, tool, since, until };
+  if (changed === undefined) return query;
+  return { ...query, changed: toChangedPaths(changed), outcomes: ['completed'] };
+}
+
+async function findEntries(
+  history: CatalogReader,
+  search: SessionSearch,
+  caller: Principal,
+): Promise<readonly Entry[]> {
+  const entries = await selectSessions(history, search, caller);
+  return entries.filter(({ sessionId }) => search.sessionId?.includes(sessionId) !== false);
+}
+
+/** A title can't meet conditions that only calls can. */
+function testTitles(
+  { place, tool, changed }: SessionSearch,
+  words: SearchWords | undefined,
+): (entry: Entry) => boolean {
+  const isSought = (tool ?? changed) === undefined && place?.includes('title') !== false;
+  return ({ title }) => isSought && words?.areIn(title) === true;
+}
+
+/** Searches the sessions up to `end`. If that is empty, it finds where the window ends. */
+async function searchWindow(
+  history: CatalogReader,
+  sessions: readonly Sorted<Entry>[],
+  query: SearchQuery,
+  end: SortKey,
+): Promise<Window> {
+  const isKnown = end.length > 0;
+  const candidates = sessions.filter(({ key }) => !isKnown || compareKeys(key, end) <= 0);
+  const all = candidates.map(({ item }) => item);
+  const { entries, matches } = await scan(history, all, query, isKnown ? Infinity : WINDOW_HITS);
+  if (entries.length === sessions.length) return { entries, matches, end: undefined };
+  return { entries, matches, end: isKnown ? end : sessions[entries.length - 1]?.key };
+}
+
+function viewResult(
+  session: Session,
+  matches: Matches,
+  words: SearchWords | undefined,
+): SearchResult {
+  const all = matches.get(session.sessionId) ?? [];
+  const hits = pickHits(all).map((hit) => {
+    const text = shortenPaths(hit.text, session.folder);
+    return { ...hit, text, matches: words?.locate(text) ?? [] };
+  });
+  const titleMatches = words?.areIn(session.name) === true ? words.locate(session.name) : [];
+  return {
+    session,
+    titleMatches,
+    hits,
+    count: all.length,
+    isCapped: all.length >= MAX_SESSION_HITS,
+  };
+}

@@ -1,0 +1,81 @@
+// Measures how long a collector takes to list and search a history of 5,000 sessions.
+import { join } from 'node:path';
+
+import { median, openBench, size } from './lib/bench.mjs';
+import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
+import { writeSessions } from './lib/sessions.mjs';
+
+const SESSIONS = size(5000, 30);
+const ROUNDS = size(9, 1);
+const LIST_MS = 100;
+
+const MONTH_AGO = Date.now() - 30 * 86_400_000;
+const FILTERS = [
+  'project=shop',
+  'branch=main',
+  'agent=codex',
+  'outcome=failed,limited',
+  `since=${MONTH_AGO}`,
+  'person=owner',
+  'folder=~/code/acme',
+  'title=webhook',
+  'current=true',
+  `project=shop&branch=main&agent=claude-code&outcome=done&since=${MONTH_AGO}`,
+];
+const SORTS = ['latest', 'oldest', 'started', 'cost', 'changes', 'turns', 'title'];
+
+const { say, row, done } = openBench('history');
+const HOME = createHome();
+const events = await writeSessions(join(HOME, '.local/share/aepkit/history.sqlite'), SESSIONS);
+say(`${SESSIONS} sessions with ${events} Events`);
+const collector = await startProgram('collector', { HOME });
+
+async function time(work) {
+  const start = performance.now();
+  await work();
+  return performance.now() - start;
+}
+
+/** Returns the median time of a request, in milliseconds. */
+async function measure(path) {
+  const times = [];
+  for (let round = 0; round < ROUNDS; round += 1) times.push(await time(() => collector.ask(path)));
+  return median(times);
+}
+
+/** Records the slowest of some requests. */
+async function slowest(title, paths, atMost) {
+  const results = [];
+  for (const path of paths) results.push({ path, ms: await measure(path) });
+  const { path, ms } = results.reduce((a, b) => (b.ms > a.ms ? b : a));
+  const typical = median(results.map((each) => each.ms)).toFixed(0);
+  const note = paths.length > 1 ? `${path}; typically ${typical} ms` : undefined;
+  row(title, ms, { unit: 'ms', atMost, note });
+}
+
+const firstMs = await time(() => collector.ask('api/sessions'));
+row('first list, right after the start', firstMs, { unit: 'ms' });
+
+const { total, next } = await collector.ask('api/sessions?limit=10');
+if (total.sessions !== SESSIONS) throw new Error(`the list has ${total.sessions} sessions`);
+
+const lists = ['', ...FILTERS].flatMap((filter) =>
+  SORTS.map((sort) => `api/sessions?sort=${sort}&${filter}`),
+);
+await slowest('list, the slowest filter and order', lists, LIST_MS);
+const pages = [`before=${next}`, `skip=${SESSIONS - 10}`, 'perProject=5', 'limit=500'];
+await slowest(
+  'list, other pages',
+  pages.map((query) => `api/sessions?${query}`),
+  LIST_MS,
+);
+await slowest('values of the filters', ['api/facets', 'api/facets?project=shop'], LIST_MS);
+await slowest('search, a rare phrase', ['api/search?text="ticket 17)"']);
+await slowest('search, in one session of eleven', ['api/search?text=webhook']);
+await slowest('search, in every session', ['api/search?text=test']);
+
+const list = () => runTimed([process.execPath, AEP, 'sessions'], collector.env);
+row('aep sessions', await time(list), { unit: 'ms' });
+await collector.stop();
+row('aep sessions, without a collector', await time(list), { unit: 'ms' });
+done();
