@@ -1471,6 +1471,9 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../config
+      '@aepkit/installation':
+        specifier: workspace:^
+        version: link:../installation
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils

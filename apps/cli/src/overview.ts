@@ -17,7 +17,7 @@ Coding agents
   sessions          List sessions
   search <text>     Search every conversation
   show <session>    Print a conversation
-  usage             Show cost and limits, --by project|model|day
+  usage             Show cost and limits, --by project|model|branch|day
   open              Open aepkit in your browser
   reply <session>   Send a follow-up
   stop <session>    Stop the current turn

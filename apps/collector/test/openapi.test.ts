@@ -251,9 +251,10 @@ it('each route answers as the description says', async () => {
     item: 'calls-1',
   });
   await get('facets');
+  expect((await get('projects')).projects).toHaveLength(1);
   expect((await get('search', 'text=rule')).results).toHaveLength(1);
   await get('find/counts', 'outcome=failed,completed');
-  for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) {
+  for (const by of ['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn']) {
     expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
   }
   for (const name of [

@@ -52,6 +52,7 @@ export { findMessageText } from './messages.js';
 export { resolvePath, shortenPaths } from './paths.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
+export { isInScope } from './scope.js';
 export { findQuestions } from './questions.js';
 export { findSubagentReport, findSubagentTask } from './subagents.js';
 export { applyTodoChange, findTodoChange } from './todos.js';

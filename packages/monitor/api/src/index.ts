@@ -79,5 +79,6 @@ export {
   WAITS,
   type Waits,
 } from './routes/trends.js';
+export type { Project } from './routes/projects.js';
 export type { OtlpExportState } from './routes/otlp.js';
 export { type UplinkState } from './routes/uplink.js';

@@ -40,10 +40,6 @@ const ORDERS = {
   descending: { sign: '<', sort: 'DESC', start: Number.MAX_SAFE_INTEGER },
 } as const;
 
-/** Condition for a row of `activities`: its agent works in one of some folders, or below it. */
-export const IN_FOLDER =
-  "EXISTS (SELECT FROM unnest(?::text[]) AS wanted WHERE starts_with(folder || '/', wanted || '/') OR starts_with(folder, wanted || '\\'))";
-
 const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, sender, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned, calls_pending AS "callsPending",
     greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt",
@@ -72,7 +68,6 @@ export async function sessions(
     'last_time < ?': wanted.until ?? Infinity,
     // A condition has one value, so the pair is an array.
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': start,
-    [IN_FOLDER]: wanted.folders,
   });
   const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, "sessionId" DESC LIMIT ${sqlLimit(limit)}`;
   const found = await query<SummaryRow>(sql, ...where.values);

@@ -12,7 +12,6 @@ import {
 } from '@aepkit/history/rules';
 
 import type { Query } from './database.js';
-import { IN_FOLDER } from './queries.js';
 import { OF_SENDERS } from './senders.js';
 import { conditions, jsonb, limitBytes } from './sql.js';
 
@@ -22,8 +21,6 @@ const PAGE_STEPS = 10;
 const PAGE_ENTRIES = 200_000;
 /** Maximum number of candidates that one step reads. */
 const STEP_EVENTS = 500;
-
-const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
 
 /** The key of an id is `digestName`: the beginning of a digest of its JSON text. */
 const EDITING = `(id_key, session) IN (
@@ -98,7 +95,6 @@ function readCandidates(
     [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
-    [OF_FOLDER]: wanted.folders,
     [EDITING]: parts,
     'recency < ?': before,
     'recency >= ?': end,

@@ -12,7 +12,7 @@ import type { Read } from './reader.js';
 import { readState } from './schema.js';
 import { type Excerpt, SearchWords } from './search-words.js';
 import { ofSenders } from './senders.js';
-import { IN_FOLDER, type StoredRow } from './session-queries.js';
+import type { StoredRow } from './session-queries.js';
 
 /** Conditions of {@link History.search}. An Event has to meet all of them. */
 export interface SearchQuery {
@@ -32,8 +32,6 @@ export interface SearchQuery {
   readonly tool?: string | undefined;
   /** Where the words have to be. */
   readonly places?: readonly TextPlace[] | undefined;
-  /** Folders. The agent works in one of them, or below it. */
-  readonly folders?: readonly string[] | undefined;
   /**
    * Paths of files or folders, or whole parts of paths, such as `src/cart.ts`. The Event has the
    * input of a call that edits one of them. The call may have failed: see `outcomes`.
@@ -217,14 +215,12 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
  */
 function selectCandidates(query: SearchQuery, match: string | undefined): Conditions {
   const changed = toPathParts(query);
-  const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({
     'session = ?': query.sessionId,
     [`session ${IN_LIST}`]: query.sessionIds,
     [ofSenders('events.session')]: query.senders,
     'time >= ?': query.since,
     'time < ?': query.until,
-    [inFolder]: query.folders,
     [`(id, session) IN (${EDITS})`]: match === undefined ? undefined : changed,
   });
   // In WHERE, conditions that few Events meet could make one statement read the whole log. With

@@ -80,8 +80,6 @@ export interface SessionQuery {
   readonly senders?: readonly string[] | undefined;
   /** Beginning of the name of the session. */
   readonly prefix?: string | undefined;
-  /** Folders. The agent works in one of them, or below it. */
-  readonly folders?: readonly string[] | undefined;
   /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
   readonly since?: number | undefined;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
@@ -98,14 +96,6 @@ export interface SessionQuery {
 
 /** Default of `limit` for sessions, changes and rows. */
 export const DEFAULT_LIMIT = 100;
-
-/**
- * Condition for a row of `activities`: its agent works in one of some folders, or below it. `?` is
- * their list. A folder has no separator at its end. `/` or, for Windows, `\` has to follow it, so
- * that `/app` does not match `/apple`.
- */
-export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
-  WHERE substr((activities.json ->> '$.folder') || '/', 1, length(value) + 1) IN (value || '/', value || '\\'))`;
 
 /**
  * In the tables, `session` is the id, and `name` is the `session` of the Events. Names are JSON,
@@ -167,7 +157,6 @@ export function sessions(
     'name >= ? AND name < ? || char(1114111)': wanted.prefix,
     'first_time >= ?': wanted.since,
     'last_time < ?': wanted.until,
-    [IN_FOLDER]: wanted.folders,
   });
   // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)

@@ -139,22 +139,6 @@ describe('search', () => {
     expect(await history.sessions({ sessionIds: [2] })).toMatchObject([{ session: 'b' }]);
   });
 
-  it('search and the list of sessions can be limited to several folders, with those below them', async () => {
-    await using store = await testStore();
-    const folders = { short: '~/shop/api', whole: '/home/me/shop', other: '~/shopping' };
-    await store.history.append(
-      Object.entries(folders).map(([id, cwd]) =>
-        at(0, { id, session: id, type: 'session.started', data: { cwd } }),
-      ),
-    );
-    const query = { folders: ['~/shop', '/home/me/shop'] };
-    expect(await found(store.history, query)).toEqual(['whole', 'short']);
-    expect((await store.history.sessions(query)).map(({ session }) => session)).toEqual([
-      'whole',
-      'short',
-    ]);
-  });
-
   it('search shows the place, the words in their surroundings, the turn and the call', async () => {
     await using store = await testStore();
     await store.history.append([

@@ -37,8 +37,7 @@ export function toFilter(
   selection: Selection,
 ): SessionFilter {
   return {
-    folder: selection.folders,
-    trusted: true,
+    ...selection.filter,
     project: toList(project),
     branch: toList(branch),
     agent: toList(agent),

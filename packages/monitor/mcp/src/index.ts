@@ -44,7 +44,7 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
 
   function handle<Input>(tool: (context: ToolContext, input: Input) => Promise<object>) {
     return async (input: Input) => {
-      const selection = (await readScope?.()) === 'all' ? ALL_PROJECTS : project;
+      const selection = (await readScope?.()) === 'all' ? ALL_PROJECTS : await project;
       const data = await tool({ client, selection }, input).catch(explainToModel);
       return toResult({ scope: selection.description, ...data });
     };

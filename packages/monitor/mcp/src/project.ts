@@ -1,16 +1,21 @@
-// Decides which sessions an agent may read.
-import { existsSync } from 'node:fs';
+// Selects the sessions that an agent may read.
 import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 
 import { isTrusted } from '@aepkit/access/principal';
-import type { Session } from '@aepkit/api';
-import { folderNames, isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
+import { isInScope } from '@aepkit/activity';
+import type { Session, SessionFilter } from '@aepkit/api';
+import { folderNames, isInFolder, toStoredPath, withTilde } from '@aepkit/config/folders';
+import { findProject, listWorktrees } from '@aepkit/installation/repository';
+import { realPath } from '@aepkit/utils/files';
+
+/** The most that one request can name. Sessions with a recorded project don't need them. */
+const MAX_WORKTREES = 40;
 
 /** The sessions that a tool may return. */
 export interface Selection {
-  /** For the parameter `folder` of the API. It narrows a query, but `includes` decides. */
-  readonly folders: readonly string[] | undefined;
+  /** Parameters of the API that select them, also for totals. */
+  readonly filter: Pick<SessionFilter, 'trusted' | 'scope' | 'scopeWorktree' | 'scopeAlone'>;
   /** For the model. */
   readonly description: string;
   readonly includes: (session: Session) => boolean;
@@ -18,43 +23,40 @@ export interface Selection {
 
 /** All projects. Anyone could be behind an untrusted sender, so its text never reaches a model. */
 export const ALL_PROJECTS: Selection = {
-  folders: undefined,
+  filter: { trusted: true },
   description: 'all projects',
   includes: ({ sender }) => isTrusted(sender),
 };
 
-/** Returns the project around a folder: its Git repository, or else the folder itself. */
-export function selectProject(folder: string): Selection {
-  const root = findProjectRoot(folder);
-  const folders = folderNames(root);
-  // An agent that starts in the home folder would otherwise get all projects.
-  const isInside = containsHome(root) ? isSamePath : isInFolder;
-  const isInProject = (path: string | null): boolean =>
-    folders.some((each) => isInside(path ?? '', each));
+/**
+ * Returns the project around a folder: its Git repository with all worktrees, or else the folder
+ * itself. Never rejects.
+ */
+export async function selectProject(folder: string): Promise<Selection> {
+  const { project } = await findProject(resolve(folder));
+  const filter = {
+    trusted: true,
+    scope: folderNames(project),
+    scopeWorktree: await confirmWorktrees(project),
+    // An agent that starts in the home folder would otherwise get all projects.
+    scopeAlone: project === dirname(project) || isInFolder(realPath(homedir()), project),
+  };
+  const contains = (path: string, outer: string): boolean =>
+    isInFolder(withTilde(path), withTilde(outer));
   return {
-    folders,
-    description: `only the project ${withTilde(root)}. Only the user can widen this`,
-    // An agent can pose as a hook, and report that any session now continues in its project.
-    includes: (session) =>
-      ALL_PROJECTS.includes(session) &&
-      isInProject(session.folder) &&
-      isInProject(session.firstFolder ?? session.folder),
+    filter,
+    description: `only the project ${toStoredPath(project)}. Only the user can widen this`,
+    includes: (session) => ALL_PROJECTS.includes(session) && isInScope(session, filter, contains),
   };
 }
 
-/** Returns the top folder of the project around a folder. */
-export function findProjectRoot(folder: string): string {
-  return findRepository(resolve(folder)) ?? resolve(folder);
-}
-
-/** The content of `.git` is not read: an agent could make it point to another project. */
-function findRepository(folder: string): string | undefined {
-  for (let path = folder; !containsHome(path); path = dirname(path)) {
-    if (existsSync(join(path, '.git'))) return path;
+/** An agent can list any folder as a worktree, but can't make that folder point back. */
+async function confirmWorktrees(project: string): Promise<string[] | undefined> {
+  const confirmed: string[] = [];
+  for (const path of await listWorktrees(project)) {
+    if (confirmed.length === MAX_WORKTREES) break;
+    const found = isInFolder(path, project) ? undefined : await findProject(path);
+    if (found?.project === project && found.worktree === path) confirmed.push(toStoredPath(path));
   }
-  return undefined;
-}
-
-function containsHome(path: string): boolean {
-  return path === dirname(path) || isInFolder(homedir(), path);
+  return confirmed.length === 0 ? undefined : confirmed;
 }

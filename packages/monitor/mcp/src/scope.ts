@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-export { ALL_PROJECTS, findProjectRoot, type Selection, selectProject } from './project.js';
+export { ALL_PROJECTS, type Selection, selectProject } from './project.js';
 
 /** `project`: only the sessions in the project of the agent. `all`: those of all projects. */
 export type Scope = 'project' | 'all';

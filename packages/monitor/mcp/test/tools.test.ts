@@ -23,13 +23,13 @@ const MINE = {
 };
 const FOREIGN = { ...MINE, sessionId: 2, session: 'foreign', folder: '/bank' };
 
-/** The collector ignores the folder filter here, so only the selection keeps `/bank` out. */
+/** The collector ignores the scope here, so only the selection keeps `/bank` out. */
 function withCollector(respond: (route: string) => object) {
   const call = vi.fn((route: string) => Promise.resolve(respond(route)));
   const context: ToolContext = {
     client: { call } as unknown as ToolContext['client'],
     selection: {
-      folders: ['/shop'],
+      filter: { scope: ['/shop'], trusted: true },
       description: 'the shop',
       includes: ({ folder }) => folder === '/shop',
     },
@@ -49,7 +49,7 @@ it('a search leaves out other projects, whatever its filter says', async () => {
   });
   expect(call).toHaveBeenCalledWith(
     'GET /api/search',
-    expect.objectContaining({ folder: ['/shop'], project: ['bank'], since: Date.UTC(2026, 0, 31) }),
+    expect.objectContaining({ scope: ['/shop'], project: ['bank'], since: Date.UTC(2026, 0, 31) }),
   );
   expect(() => SEARCH_INPUT.parse({ query: 'round', since: 'last week' })).toThrow('7d');
 });

@@ -29,7 +29,7 @@ export const RULE_ROUTES = routeTable(
     parameters: {
       since: integer('start of the period, by default that of the history'),
       agent: AGENT,
-      folder: folders('folder of the sessions'),
+      folder: folders('folder of the sessions, that of their project, or one above'),
     },
     response: Type.Object({ rows: Type.Array(OFTEN_ALLOWED) }),
   }),

@@ -132,7 +132,7 @@ const CONDITIONS = {
   person: PERSON,
   agent: string('name of an agent'),
   tool: string('name of a tool'),
-  folder: folders('folder of the session, or one above it; needs a token'),
+  folder: folders("folder in which the session began, its project's, or one above; needs a token"),
   changed: CHANGED,
   outcome: list('outcomes of the call, or of the turn', Type.String()),
   place: string('where the words are, such as `prompt`, `command` or `error`; needs a token'),

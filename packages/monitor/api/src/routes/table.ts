@@ -13,6 +13,7 @@ import { NOTIFICATION_ROUTES } from './notifications.js';
 import { OTLP_ROUTES } from './otlp.js';
 import { PHONE_ROUTES } from './phone.js';
 import { PREVIEW_ROUTES } from './previews.js';
+import { PROJECT_ROUTES } from './projects.js';
 import { REPLY_ROUTES } from './replies.js';
 import { REQUEST_ROUTES } from './requests.js';
 import { ROW_ROUTES } from './rows.js';
@@ -50,6 +51,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof REPLY_ROUTES &
   typeof RULE_ROUTES &
   typeof SEARCH_ROUTES &
+  typeof PROJECT_ROUTES &
   typeof TREND_ROUTES &
   typeof LIMIT_ROUTES &
   typeof TERMINAL_ROUTES &
@@ -82,6 +84,7 @@ export const ROUTES: Routes = {
   ...REPLY_ROUTES,
   ...RULE_ROUTES,
   ...SEARCH_ROUTES,
+  ...PROJECT_ROUTES,
   ...TREND_ROUTES,
   ...LIMIT_ROUTES,
   ...TERMINAL_ROUTES,

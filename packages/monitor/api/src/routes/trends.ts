@@ -31,7 +31,7 @@ export type UsageSums = Data<typeof USAGE_SUMS>;
 
 const USAGE_ROW = Type.Object({
   ...USAGE_SUMS.properties,
-  // This can be a folder, but only a caller with the right to content may group by folder.
+  // This can be a path or a branch, but only a caller with the right to content may group by them.
   key: prefiltered(Type.Union([Type.String(), NUMBER, Type.Null()])),
   models: Type.Array(Type.Object({ ...USAGE_SUMS.properties, key: nullable(METADATA) })),
   since: Type.Optional(NUMBER),
@@ -40,19 +40,24 @@ const USAGE_ROW = Type.Object({
   name: Type.Optional(SESSION_NAME),
   agent: Type.Optional(METADATA),
   folder: Type.Optional(CONTENT),
+  project: Type.Optional(CONTENT),
   turn: Type.Optional(NUMBER),
   startedAt: Type.Optional(NUMBER),
   prompt: Type.Optional(CONTENT),
 });
 /**
- * Usage of one group. `key` is the group key: a date, a model, an agent or a folder. In rows by
- * session or by turn, it is the session id. A day has `since` and `until`.
+ * Usage of one group. `key` is the group key: a date, a model, an agent, a path or a branch. In
+ * rows by session or by turn, it is the session id. A day has `since` and `until`. Rows by project
+ * or branch have the path of their `project`, and its `name`.
  */
 export type UsageRow = Data<typeof USAGE_ROW>;
 
-const USAGE_GROUP = Type.Enum(['day', 'model', 'agent', 'folder', 'session', 'turn'], {
-  description: 'group that has a row',
-});
+const USAGE_GROUP = Type.Enum(
+  ['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn'],
+  {
+    description: 'group that has a row',
+  },
+);
 
 const USAGE_REPORT = Type.Object({
   ...PERIOD,

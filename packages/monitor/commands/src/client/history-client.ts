@@ -69,7 +69,7 @@ export class HistoryClient {
     if (selection === undefined || (await this.#isPublic())) {
       return await this.unlimited.call(name, ...rest);
     }
-    if (selection.folders) this.#context.sayOnce(`Showing ${selection.description}.`);
+    if (selection.filter.scope) this.#context.sayOnce(`Showing ${selection.description}.`);
     return await limitClient(this.unlimited, selection).call(name, ...rest);
   };
 

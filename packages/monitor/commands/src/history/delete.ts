@@ -9,13 +9,13 @@ import {
   type FlagsOf,
   pastTime,
 } from '@aepkit/commands';
-import { folderNames } from '@aepkit/config/folders';
-import { formatCount } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
+import { toSessionFilter } from '../sessions/filter.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { sessionLines } from '../sessions/session-text.js';
 import { DELETING, printDeleted } from './deletion.js';
@@ -27,7 +27,8 @@ export function deleteCommand(context: MonitorContext) {
       'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
     )
     .argument('[session...]', SESSION_HELP)
-    .option('--folder <path>', 'All sessions in this folder and below it')
+    .option('--project <project>', 'All sessions of this project: its name, or a path in it')
+    .option('--folder <path>', 'All sessions in this folder, below it, or in its worktrees')
     .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
     .option(
       '--since <time>',
@@ -59,17 +60,19 @@ async function deleteSessions(
   ids: readonly string[],
   flags: DeleteFlags,
 ): Promise<void> {
-  const { folder, agent, since, before } = flags;
+  const { project, folder, agent, since, before } = flags;
   const hasIds = ids.length > 0;
-  const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
+  const hasFilter = (project ?? folder ?? agent ?? since ?? before) !== undefined;
   if (hasIds === hasFilter) {
     throw new CliError(
-      'name the sessions to delete, or use --folder, --agent, --since or --before, but not both',
+      'name the sessions to delete, or use --project, --folder, --agent, --since or --before, but not both',
       EXIT.usage,
     );
   }
   // An unset variable in a script would otherwise mean the current folder.
-  if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
+  if (project === '' || folder === '') {
+    throw new CliError(`--${folder === '' ? 'folder' : 'project'} must not be empty`, EXIT.usage);
+  }
 
   const endpoint = await findEndpoint(context, flags);
   // With a URL, the client needs a running collector, and never reads the data folder instead. That
@@ -90,14 +93,14 @@ async function selectSessions(
   ids: readonly string[],
   flags: DeleteFlags,
 ): Promise<Session[]> {
-  const { folder, agent, since, before } = flags;
+  const { project, folder, agent, since, before } = flags;
   const found: Session[] = [];
   // One after the other, since a person may have to pick.
   for (const id of ids) found.push(...(await history.find(id)));
   if (ids.length === 0) {
-    const folders = folder === undefined ? undefined : folderNames(folder);
+    const filter = await toSessionFilter(history, defined({ project, folder }));
     // The list has every session that was active in a period, also those that reach beyond it.
-    const active = await history.sessions({ since, until: before, folder: folders });
+    const active = await history.sessions({ ...filter, since, until: before });
     found.push(
       ...active.filter(
         ({ startedAt, lastAt }) =>

@@ -28,7 +28,11 @@ export function listCommand(name: string) {
     .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, words)
     .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, outcomes)
     .option('--person <name>', 'Only sessions of this person or token', text)
-    .option('--folder <path>', 'Only sessions that began in this folder or below it', text);
+    .option(
+      '--folder <path>',
+      'Only sessions that began in this folder, below it, or in its worktrees',
+      text,
+    );
 }
 
 /** The flags of {@link listCommand}, and a period. */
@@ -79,7 +83,6 @@ export async function toSessionFilter(
   if (since !== undefined && until !== undefined && since >= until) {
     throw new CliError('--since must be before --until', EXIT.usage);
   }
-  // Agents can't read the values that exist. Their names go to the collector unchecked.
   const facets =
     (project ?? agent ?? person) === undefined
       ? undefined

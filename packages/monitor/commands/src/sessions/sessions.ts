@@ -1,5 +1,5 @@
-import { formatCost } from '@aepkit/activity';
-import type { SessionList } from '@aepkit/api';
+import { formatCost, sumCosts } from '@aepkit/activity';
+import type { Session, SessionList } from '@aepkit/api';
 import { SESSION_SORTS } from '@aepkit/api/client';
 import {
   exactJson,
@@ -14,7 +14,6 @@ import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
-import { sumSessions } from '../client/scoped-client.js';
 import type { MonitorContext } from '../context.js';
 import { adviseOnFilter, hasFilter, listCommand, toSessionFilter } from './filter.js';
 import { sessionTable } from './session-text.js';
@@ -81,4 +80,12 @@ function describeTotal({ sessions, total }: SessionList, isOneProject: boolean):
   const place = total.projects === 0 ? '' : ` in ${projects}`;
   const count = `${share}${formatCount(total.sessions, 'session')}${place}`;
   return total.cost.usd === null ? [count] : [count, formatCost(total.cost)];
+}
+
+function sumSessions(sessions: readonly Session[]): SessionList['total'] {
+  return {
+    sessions: sessions.length,
+    projects: new Set(sessions.flatMap(({ project }) => project ?? [])).size,
+    cost: sumCosts(sessions.flatMap(({ cost }) => cost ?? [])),
+  };
 }

@@ -26,8 +26,8 @@ export function usageCommand(context: MonitorContext) {
       'Show how many tokens your agents used, what they cost, and how near the limits are.',
     )
     .addOption(
-      new Option('--by <group>', 'Print one line for each of these. A project is a folder')
-        .choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn'])
+      new Option('--by <group>', 'Print one line for each of these')
+        .choices(['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn'])
         .default('day'),
     )
     .option(
@@ -40,7 +40,7 @@ export function usageCommand(context: MonitorContext) {
     .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
     .addHelpText(
       'after',
-      '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5',
+      '\nExamples: aep usage --by model --since 30d\n          aep usage --project . --by branch\n          aep usage --by turn --limit 5',
     );
   command.action((flags) => usage(context, flags));
   return command;
@@ -54,7 +54,7 @@ async function usage(context: MonitorContext, flags: FlagsOf<typeof usageCommand
   const filter = await toSessionFilter(history, flags);
   const report = await history.call('GET /api/usage', {
     ...filter,
-    by: flags.by === 'project' ? 'folder' : flags.by,
+    by: flags.by,
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     since: flags.since ?? firstDay('7d'),
@@ -91,6 +91,7 @@ export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
   const line = (name: string, cells: readonly string[]): string =>
     `${column(name, width)}  ${alignCells(cells)}`.trimEnd();
 
+  const plural = by === 'branch' ? 'branches' : `${by}s`;
   const heading = by.replace(/^./, (letter) => letter.toUpperCase());
   const lines = [
     paint.dim(line(heading, ['tokens', 'cached', 'turns', 'calls', 'cost '])),
@@ -98,13 +99,15 @@ export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
   ];
   // `groups` is the number of rows without the limit.
   if (groups > usage.rows.length) {
-    lines.push(paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`));
+    lines.push(paint.dim(`${formatCount(groups - rows.length, 'more line')}: use --limit`));
   }
   lines.push(paint.bold(line('Total', formatCells(total))), '');
 
   const listedTurns = rows.reduce((sum, { turns }) => sum + turns, 0);
   if (listedTurns > total.turns) {
-    lines.push(`A turn with several ${by}s counts in each of their lines, and once in the total.`);
+    lines.push(
+      `A turn with several ${plural} counts in each of their lines, and once in the total.`,
+    );
   }
   return [...lines, ...writeNotes(usage)];
 }
@@ -135,7 +138,8 @@ function nameRow(
   }
   if (by === 'turn') return prompt ?? `${name ?? ''}, turn ${turn ?? ''}`;
   if (by === 'session') return `${shortId(session ?? '')} ${name ?? ''}`;
-  return String(key ?? 'unknown');
+  if (by === 'branch' && name !== undefined) return `${name} · ${key ?? 'no branch'}`;
+  return name ?? String(key ?? 'unknown');
 }
 
 function formatCells({

@@ -105,3 +105,26 @@ it("only the user's own data folder can widen the scope", async () => {
   await saveScope(home.file(DATA), 'project');
   expect(shown).toContain('theirs');
 });
+
+it("an agent's lists and totals have the recorded worktrees of its project, but no inferred ones", async () => {
+  for (const [session, recorded] of [
+    ['in-recorded', true],
+    ['in-inferred', false],
+  ] as const) {
+    const events = [
+      { type: 'session.started', data: { cwd: `~/${session}` } },
+      { type: 'x.a.session.project', data: { project: '~/shop', recorded } },
+      { type: 'run.started', run: 'r', data: { prompt: 'word' } },
+    ];
+    const common = { session, capture: 'redacted', time: new Date().toISOString() };
+    const lines = events.map((event, seq) => buildWire({ ...common, seq, ...event }).json);
+    await aep.run(['emit', '-'], { input: lines.join('\n') });
+  }
+  for (const line of ['sessions', 'search word', 'usage --by folder']) {
+    const inProject = `${line} --project . --json`;
+    expect(await read(inProject, {})).toContain('in-inferred');
+    const shown = await read(inProject);
+    expect(shown).toContain('in-recorded');
+    expect(shown).not.toContain('in-inferred');
+  }
+});

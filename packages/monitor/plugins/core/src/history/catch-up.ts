@@ -39,7 +39,7 @@ export function afterCatchingUp(
  */
 async function neededPart(history: HistoryReader, path: string, input: object): Promise<Derived> {
   if ('text' in input) return 'search';
-  if (/^\/api\/(?:sessions$|facets$|seen$|requests)/.test(path)) return 'recent';
+  if (/^\/api\/(?:sessions$|facets$|projects$|seen$|requests)/.test(path)) return 'recent';
   if (!('sessionId' in input) || typeof input.sessionId !== 'number') return 'rows';
   const [summary] = await history.sessions({ sessionId: input.sessionId });
   return summary !== undefined && summary.activity === undefined ? 'rows' : 'recent';

@@ -6,13 +6,15 @@ import { withTilde } from '@aepkit/config/folders';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
-import { expandFolders, readFilter, toChangedPaths } from './parameters.js';
+import { readFilter, toChangedPaths } from './parameters.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { selectSessionIds } from './sessions/filter.js';
 import { requireContentRight, viewEvent, viewSessions } from './views.js';
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
-export function findRoutes(api: AddRoute, history: HistoryReader): void {
+export function findRoutes(api: AddRoute, history: CatalogReader): void {
   api(ROUTES['GET /api/find'], async ({ limit, ...conditions }, caller) => {
-    const query = toSearchQuery(conditions, caller);
+    const query = await toSearchQuery(history, conditions, caller);
     const { hits, looked, next } = await search(history, { ...query, limit });
     const sessionIds = new Set(hits.flatMap(({ sessionId }) => sessionId ?? []));
     const sessions = await viewSessions(history, sessionIds, caller);
@@ -23,12 +25,20 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
     return { now: Date.now(), looked, hits: newestFirst, sessions, next };
   });
 
-  api(ROUTES['GET /api/find/counts'], ({ step, top, ...conditions }, caller) =>
-    countHits(history, toSearchQuery(conditions, caller), { stepMs: step, top, caller }),
+  api(ROUTES['GET /api/find/counts'], async ({ step, top, ...conditions }, caller) =>
+    countHits(history, await toSearchQuery(history, conditions, caller), {
+      stepMs: step,
+      top,
+      caller,
+    }),
   );
 }
 
-function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQuery {
+async function toSearchQuery(
+  history: CatalogReader,
+  conditions: SearchConditions,
+  caller: Principal,
+): Promise<SearchQuery> {
   const { sessionId, folder, changed, outcome, place, filter: filterText, ...query } = conditions;
   const filter = readFilter(filterText);
   if ((query.text ?? folder ?? changed ?? place) !== undefined) requireContentRight(caller);
@@ -36,13 +46,13 @@ function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQ
   const matches = (event: AepEvent): boolean =>
     filter?.matches(event) !== false &&
     (place === undefined || place === findSearchText(event)?.place);
-  const folders = expandFolders(folder);
-  if (changed === undefined) return { ...query, sessionId, folders, outcomes: outcome, matches };
+  const sessionIds = await selectSessionIds(history, { folder }, caller);
+  if (changed === undefined) return { ...query, sessionId, sessionIds, outcomes: outcome, matches };
 
   return {
     ...query,
     sessionId,
-    folders,
+    sessionIds,
     changed: toChangedPaths(changed),
     outcomes: outcome ?? ['completed'],
     matches,

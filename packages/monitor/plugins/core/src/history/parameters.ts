@@ -20,7 +20,7 @@ export function readFilter(text: string | undefined): Filter | undefined {
  * Adds the absolute path for each folder such as `~/x`, because a session can have either form. See
  * `withTilde` in `@aepkit/config/folders`.
  */
-export function expandFolders(paths: readonly string[] | undefined): readonly string[] | undefined {
+function expandFolders(paths: readonly string[] | undefined): readonly string[] | undefined {
   return paths?.flatMap((path) =>
     isInFolder(path, '~') ? [path, homedir() + path.slice(1)] : path,
   );
@@ -29,4 +29,9 @@ export function expandFolders(paths: readonly string[] | undefined): readonly st
 /** Returns the forms that a changed path can have in a session. */
 export function toChangedPaths(path: string): readonly string[] | undefined {
   return expandFolders([withTilde(path.replace(/^\.[\\/]/, ''))]);
+}
+
+/** Returns a path with `~`. At the capture level `full`, sessions have absolute paths. */
+export function shorten(path: string | null): string | null {
+  return path === null ? null : withTilde(path);
 }

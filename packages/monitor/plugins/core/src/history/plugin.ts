@@ -26,6 +26,8 @@ import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
 import { facetRoute } from './sessions/facet-route.js';
 import { keepWarm } from './sessions/keep-warm.js';
 import { listRoute } from './sessions/list-route.js';
+import { openColors } from './sessions/project-colors.js';
+import { projectRoute } from './sessions/project-route.js';
 import { searchRoute } from './sessions/search-route.js';
 import { trendRoutes } from './trend-routes.js';
 
@@ -56,7 +58,7 @@ export const historyApiPlugin = definePlugin({
   needs: { api: API, history: HISTORY },
   provides: [DECISIONS, PRICES, OPENED_OUTLINES],
   doctor: (_values, context) => checkClock(context),
-  setup(host, values, { api, history: store }) {
+  async setup(host, values, { api, history: store }) {
     const { hub } = host;
     const prices = createPrices(values.prices);
     const history = { ...store, catalog: new SessionCatalog(store, prices) };
@@ -71,9 +73,11 @@ export const historyApiPlugin = definePlugin({
     // collector may derive the rows, at its own pace.
     const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
     const readPeople = (): People => host.access.people();
+    const findColors = await openColors(host.state, history.catalog);
     addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
       readingRoutes(reportingOpened(add, limited, listeners), limited, { prices, readPeople });
       requestRoutes(add, limited, hub);
+      projectRoute(add, limited, findColors);
     });
     addLimitedRoutes(api, { history, readPeople }, (add, limited) => {
       markRoute(add, limited);

@@ -7,14 +7,15 @@ import {
   type Waits,
 } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
-import { withTilde } from '@aepkit/config/folders';
 import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
 import { defined } from '@aepkit/utils';
 
 import { Calendar, type Day } from './days.js';
+import { shorten } from './parameters.js';
 import type { Prices } from './prices.js';
 import type { CatalogReader } from './sessions/catalog.js';
 import { selectSessionIds } from './sessions/filter.js';
+import { findProjectNames } from './sessions/rows.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { findSummary, requireContentRight, viewSessions } from './views.js';
 import { lengthOfWait, totalWaitMs } from './waits.js';
@@ -34,11 +35,12 @@ export function trendRoutes(api: AddRoute, history: CatalogReader, prices: Price
 
 function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
-    if (by === 'folder') requireContentRight(caller);
+    const isByProject = by === 'project' || by === 'branch';
+    if (isByProject || by === 'folder') requireContentRight(caller);
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
     const days = by === 'day' ? calendar.listDays(period.since, period.until) : [];
 
-    const table = await usageTable(history.usage(period), {
+    const table = await usageTable(onBranches(history.usage(period), parameters.branch), {
       groupKey: (usage) => toGroupKey(usage, by, days),
       estimateCost: await prices(),
       withModels: by !== 'turn',
@@ -62,7 +64,13 @@ function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void
 
     // Usage without a turn gets no row in a report by turn, but it counts in the total.
     const groups = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
-    const rows = groups.slice(0, limit).map((group) => viewGroup(history, group, { by, caller }));
+    const shown = groups.slice(0, limit);
+    if (isByProject) {
+      const names = findProjectNames(await history.catalog.entries());
+      const rows = shown.map((group) => viewProjectGroup(group, by, names));
+      return { ...report, groups: groups.length, rows };
+    }
+    const rows = shown.map((group) => viewGroup(history, group, { by, caller }));
     return { ...report, groups: groups.length, rows: await Promise.all(rows) };
   });
 }
@@ -134,6 +142,16 @@ async function findStart(
   return calendar.startOfDay(firstTime);
 }
 
+/** A session can switch branches, so the filter of sessions isn't enough. */
+async function* onBranches(
+  usages: AsyncIterable<TurnUsage>,
+  branches: readonly string[] | undefined,
+): AsyncGenerator<TurnUsage> {
+  for await (const usage of usages) {
+    if (branches?.includes(usage.branch ?? '') !== false) yield usage;
+  }
+}
+
 /** Returns the key of the group in which a usage counts. */
 function toGroupKey(
   usage: TurnUsage,
@@ -142,7 +160,9 @@ function toGroupKey(
 ): UsageGroup['key'] {
   if (by === 'day') return days.find(({ until }) => usage.time < until)?.key ?? null;
   if (by === 'turn') return `${usage.sessionId} ${usage.turn}`;
-  if (by === 'folder') return usage.folder === null ? null : withTilde(usage.folder);
+  if (by === 'folder' || by === 'project') return shorten(usage[by]);
+  // Most projects have a branch called main.
+  if (by === 'branch') return JSON.stringify([shorten(usage.project), usage.branch]);
   return by === 'session' ? usage.sessionId : usage[by];
 }
 
@@ -151,6 +171,16 @@ function viewSums(group: UsageGroup | undefined): Omit<UsageRow, 'key'> {
   const { sums } = group?.all ?? new UsageAdder();
   const models = Array.from(group?.models ?? [], ([key, model]) => ({ key, ...model.sums }));
   return { ...sums, models: models.sort(byCost) };
+}
+
+function viewProjectGroup(
+  group: UsageGroup,
+  by: 'project' | 'branch',
+  names: ReadonlyMap<string, string>,
+): UsageRow {
+  const project = shorten(group.example.project);
+  const key = by === 'project' ? project : group.example.branch;
+  return { key, ...viewSums(group), project, name: names.get(project ?? '') };
 }
 
 /** Returns the row of a group. That of a session or a turn also has what tells it from others. */

@@ -10,6 +10,8 @@ import type { HistoryReader, SessionSummary, StoredEvent, StoredRow } from '@aep
 import { gate } from '@aepkit/taxonomy';
 import { RouteError } from '@aepkit/utils/http';
 
+import { shorten } from './parameters.js';
+
 /** Outcomes of questions that no longer wait. */
 export const SETTLED: readonly string[] = [
   'sent',
@@ -74,6 +76,8 @@ export function viewSession(
     seenAt,
     ...(marks.callsPending && { callsPending: true }),
     ...toOverview(named, now, seenAt),
+    project: shorten(activity.project),
+    worktree: shorten(activity.worktree),
   };
 }
 

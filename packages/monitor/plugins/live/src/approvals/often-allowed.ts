@@ -80,8 +80,10 @@ async function findAgents(
     const [summary] = await history.sessions({ sessionId });
     if (summary === undefined) continue;
     if (agent !== undefined && agent !== summary.agent) continue;
-    const own = withTilde(summary.activity?.folder ?? '');
-    const isSelected = folders?.some((folder) => isInFolder(own, withTilde(folder))) ?? true;
+    const places = [summary.activity?.folder, summary.activity?.project];
+    const contains = (folder: string): boolean =>
+      places.some((place) => isInFolder(withTilde(place ?? ''), withTilde(folder)));
+    const isSelected = folders?.some(contains) ?? true;
     if (isSelected) agents.set(sessionId, summary.agent);
   }
   return agents;

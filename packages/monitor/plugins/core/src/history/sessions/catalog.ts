@@ -12,10 +12,10 @@ import {
   toOverview,
 } from '@aepkit/activity';
 import type { Cost } from '@aepkit/api';
-import { withTilde } from '@aepkit/config/folders';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { serial } from '@aepkit/utils';
 
+import { shorten } from '../parameters.js';
 import type { Prices } from '../prices.js';
 import { findCost, UsageAdder } from '../usage-table.js';
 
@@ -32,6 +32,8 @@ export interface Entry extends Pick<
   readonly title: string;
   /** The folder in which it began. */
   readonly folder: string | null;
+  readonly lastFolder: string | null;
+  readonly isProjectRecorded: boolean;
   /** Every branch that it has worked on. */
   readonly branches: readonly string[];
   readonly pinned: boolean;
@@ -187,6 +189,8 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     project: shorten(activity.project),
     worktree: shorten(activity.worktree),
     folder: shorten(activity.firstFolder ?? activity.folder),
+    lastFolder: shorten(activity.folder),
+    isProjectRecorded: activity.isProjectRecorded,
     branch,
     branches: [...new Set(activity.branches.map(({ name }) => name))],
     pinned: marks.pinned,
@@ -197,11 +201,6 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     changedLines: activity.linesAdded + activity.linesRemoved,
     state: null,
   };
-}
-
-/** At the capture level `full`, sessions have absolute paths. */
-function shorten(path: string | null): string | null {
-  return path === null ? null : withTilde(path);
 }
 
 function updateState(kept: Kept, now: number): Entry {

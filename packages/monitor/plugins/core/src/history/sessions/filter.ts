@@ -1,7 +1,7 @@
 // The one filter that the session list, search, usage and insights share.
 import type { Principal } from '@aepkit/access';
 import { isTrusted } from '@aepkit/access/principal';
-import { isProjectNamed } from '@aepkit/activity';
+import { isInScope, isProjectNamed } from '@aepkit/activity';
 import type { SessionFilter } from '@aepkit/api';
 import { isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
 
@@ -45,9 +45,9 @@ export function passing(entries: readonly Entry[], tests: Tests): readonly Entry
 /** Throws RouteError `key-needed`: even the number of matches would reveal a path or a branch. */
 export function toTests(filter: SessionFilter, caller: Principal): Tests {
   const { project, folder, branch, agent, outcome, since, until } = filter;
-  if ((project ?? folder ?? branch) !== undefined) requireContentRight(caller);
+  if ((project ?? folder ?? branch ?? filter.scope) !== undefined) requireContentRight(caller);
 
-  const tests: Tests = {};
+  const tests: Tests = toScopeTests(filter);
   if (project !== undefined) {
     const isWanted = testPaths(
       project,
@@ -64,12 +64,27 @@ export function toTests(filter: SessionFilter, caller: Principal): Tests {
     tests.branch = ({ branches }) => branches.some((name) => branch.includes(name));
   }
   if (agent !== undefined) tests.agent = (entry) => agent.includes(entry.agent);
-  if (outcome !== undefined)
-    {tests.outcome = ({ state }) => state !== null && outcome.includes(state);}
+  if (outcome !== undefined) {
+    tests.outcome = ({ state }) => state !== null && outcome.includes(state);
+  }
   if (filter.trusted === true) tests.trusted = ({ sender }) => isTrusted(sender);
   if (since !== undefined) tests.since = ({ lastAt }) => lastAt >= since;
   if (until !== undefined) tests.until = ({ startedAt }) => startedAt < until;
   return tests;
+}
+
+function toScopeTests({ scope, scopeWorktree, scopeAlone }: SessionFilter): Tests {
+  if (scope === undefined) return {};
+  const shorten = (paths: readonly string[] = []): string[] => [...new Set(paths.map(withTilde))];
+  const project = { scope: shorten(scope), scopeWorktree: shorten(scopeWorktree), scopeAlone };
+  return {
+    scope: (entry) =>
+      isInScope(
+        { ...entry, firstFolder: entry.folder, folder: entry.lastFolder },
+        project,
+        isInFolder,
+      ),
+  };
 }
 
 /** A whole path means only that project, even if another one's path ends in the same way. */

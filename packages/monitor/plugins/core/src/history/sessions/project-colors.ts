@@ -1,0 +1,53 @@
+import { createHash } from 'node:crypto';
+
+import { standardSchema } from '@aepkit/api/server';
+import type { StateDefinition, StateStore } from '@aepkit/plugin';
+import * as Type from 'typebox';
+
+import type { Catalog } from './catalog.js';
+
+const COLORS = [0, 1, 2, 3, 4, 5, 6, 7];
+/** Above this number, projects that no longer have sessions are forgotten. */
+const MAX_REMEMBERED = 10_000;
+
+/** Paths are hashed, so that a deleted session doesn't leave its folder behind. */
+const PROJECT_COLORS: StateDefinition<Readonly<Record<string, number>>> = {
+  name: 'history-project-colors',
+  schema: standardSchema(Type.Record(Type.String(), Type.Integer({ minimum: 0, maximum: 7 }))),
+  ifLost: 'Projects get new colors.',
+};
+
+/** Returns the color of each project of a history, by its path. */
+export type FindColors = () => Promise<ReadonlyMap<string, number>>;
+
+/** Gives each new project the color that the fewest projects have, and remembers it. */
+export async function openColors(store: StateStore, catalog: Catalog): Promise<FindColors> {
+  const state = await store.open(PROJECT_COLORS);
+  return async () => {
+    const entries = (await catalog.entries()).toSorted((a, b) => a.sessionId - b.sessionId);
+    const paths = new Set(entries.flatMap(({ project }) => project ?? []));
+    const projects = Array.from(paths, (path) => ({ path, key: toKey(path) }));
+    const saved = state.value ?? {};
+    const counts = COLORS.map((color) => projects.filter(({ key }) => saved[key] === color).length);
+
+    const current: Record<string, number> = {};
+    const colors = new Map<string, number>();
+    for (const { path, key } of projects) {
+      const color = saved[key] ?? counts.indexOf(Math.min(...counts));
+      if (!(key in saved)) counts[color] = (counts[color] ?? 0) + 1;
+      current[key] = color;
+      colors.set(path, color);
+    }
+
+    if (projects.some(({ key }) => !(key in saved))) {
+      const kept = Object.keys(saved).length > MAX_REMEMBERED ? {} : saved;
+      // On a full disk, the colors still last until the collector stops.
+      await state.save({ ...kept, ...current }).catch(() => undefined);
+    }
+    return colors;
+  };
+}
+
+function toKey(path: string): string {
+  return createHash('sha256').update(path).digest('hex').slice(0, 16);
+}
