@@ -100,3 +100,8 @@ export function withQuery(path: string, changes: QueryChanges): string {
   }
   return path.replace(/\?.*/, '') + url.search;
 }
+
+/** Returns the last folder of a session's project. */
+export function projectName({ project }: { readonly project?: string | null }): string {
+  return visible(project?.split(/[\\/]/).at(-1) ?? '');
+}

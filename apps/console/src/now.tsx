@@ -1,4 +1,5 @@
 // The view "Now". Each recent session has a row from strip.tsx.
+import { isTrouble, OUTCOME_NAMES } from '@aepkit/activity';
 import type { Cost, Session } from '@aepkit/api';
 import { after, formatCount, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -14,6 +15,7 @@ import {
   formatTime,
   HOUR_MS,
   isSameDay,
+  projectName,
   STATE_NAMES,
   visible,
 } from './format.js';
@@ -35,7 +37,6 @@ import {
 import { useAction, useCosts, useLoad } from './load.js';
 import { AllRequests, describeApprover, describeDecision, questionKey } from './requests.js';
 import { seen, Strip, useHour } from './strip.js';
-import { toPlainLine } from './text.js';
 
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
 const TABS = [
@@ -229,18 +230,15 @@ function Earlier() {
 }
 
 function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefined }) {
-  const { lastAt, turns, calls } = session;
-  const title =
-    session.turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
+  const { lastAt, outcome } = session;
   return (
     <li>
       <a data-row class="cells" href={`s/${session.sessionId}`}>
         <span class="quiet">{formatTime(lastAt, minute.value)}</span>
-        <span class="cut desktop">{visible(session.name)}</span>
+        <span class="cut desktop">{projectName(session)}</span>
         <h3 class="cut">
-          {session.turn?.outcome === 'failed' && <span class="fail">Failed: </span>}
-          {session.turn?.outcome === 'crashed' && <span class="fail">Crashed: </span>}
-          {toPlainLine(title)}
+          {isTrouble(outcome) && <span class="fail">{OUTCOME_NAMES[outcome]}: </span>}
+          {visible(session.name)}
         </h3>
         <div class="line desktop">
           <span class="quiet cut">{agentName(session.agent)}</span>

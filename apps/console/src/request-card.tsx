@@ -16,7 +16,7 @@ import { findDisabledReason, Remarks } from './card/remarks.js';
 import { describeAction, toRealQuestion, usePreview } from './card/use-preview.js';
 import { CopyButton } from './controls.js';
 import { DecisionForm, readItems } from './decision-form.js';
-import { formatDuration, visible } from './format.js';
+import { formatDuration, projectName, visible } from './format.js';
 import {
   agents,
   connection,
@@ -202,6 +202,7 @@ function CardHeader({
   const wants = isNameShared(name) ? 'wants' : 'wants to use';
   const usage = tool === null ? 'asks for permission' : `${wants} ${visible(tool)}`;
   const action = describeAction(blocks) ?? usage;
+  const project = projectName(session ?? {});
   return (
     <>
       <header class="line">
@@ -210,7 +211,10 @@ function CardHeader({
             <SessionName name={name} id={sessionId} />
           </a>
         </h3>
-        <span class="quiet cut">{question.kind === 'permission' ? action : verb}</span>
+        <span class="quiet cut">
+          {question.kind === 'permission' ? action : verb}
+          {project !== '' && project !== name && ` in ${project}`}
+        </span>
         <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
       {session && (isNameShared(name) || team.value?.labelSender(session.sender)) && (

@@ -25,6 +25,7 @@ import {
   formatDuration,
   formatTime,
   MINUTE_MS,
+  projectName,
   visible,
 } from './format.js';
 import { LimitHint } from './limits/limit-hint.js';
@@ -84,6 +85,7 @@ export function Strip({ session }: { session: Session }) {
           </h3>
           <small class="cut">
             {sender && `${sender}, `}
+            {session.project !== null && `${projectName(session)}, `}
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>

@@ -131,14 +131,17 @@ export const scenarios = [
 
       await t.idle('mended');
       await t.agree('at the end', FINISHED);
-      const list = { kind: 'todos', todos: [{ text: 'Mend the price', status: 'in-progress' }] };
+      const list = todos.length === 0 ? [] : [{ text: 'Mend the price', status: 'in-progress' }];
+      await t.expect('the tasks', () => callSession(t, 'conversation'), { todos: list });
       const said = [
         ...start,
-        ...(todos.length === 0 ? [] : [list]),
         { kind: 'edits', fileCount: 2, linesAdded: 2, linesRemoved: 1 },
+        { kind: 'commit', title: 'Mend the price' },
         { kind: 'text', text: ANSWER },
+        { kind: 'end', outcome: 'done', changedFiles: 2, uncommittedFiles: 1 },
       ];
-      const withoutCalls = async () => (await readItems(t)).filter(({ kind }) => kind !== 'calls');
+      const withoutCalls = async () =>
+        (await readItems(t)).filter(({ kind }) => !kind.startsWith('call'));
       await t.expect('the conversation', withoutCalls, said);
       await checkChanges(t);
 

@@ -107,7 +107,7 @@ export const scenarios = [
       const next = run(t, 'touch released.txt', { hold: latch() });
       const hold = await steps.startThinking(t, 'Build the shop', run(t, 'sh build.sh'), next);
       await page.locator('.strip', { hasText: 'shop' }).hover();
-      await click(/^Stop: shop/);
+      await click(/^Stop: /);
       await t.shows('the box of the row', '.from-row p', [/It stops before its next call/]);
       await takePictures(page, 'stop-from-row');
       await page.keyboard.press('Escape');

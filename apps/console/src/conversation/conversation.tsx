@@ -2,7 +2,7 @@
 import type { ConversationItem, Session, Todo } from '@aepkit/api';
 import type { Signal } from '@preact/signals';
 import type { RefObject } from 'preact';
-import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import type { Span } from '../drawing.js';
 import { LoadError } from '../load.js';
@@ -14,6 +14,7 @@ import { useListener, useShortcuts } from '../shortcuts.js';
 import { PhaseLine } from '../steering/phase-line.js';
 import { ItemView } from './item.js';
 import { MAX_ITEMS } from './items.js';
+import { isAnswerBefore, MoreSteps } from './parts.js';
 import { hasEnd, type Place, useWindow, type Window } from './window.js';
 
 /** More items load when the end of the loaded ones is this near, in pixels. */
@@ -79,9 +80,7 @@ export function Conversation(props: ConversationProps) {
       </FlowHead>
       <LoadError error={error} reload={() => load('changes')} />
       <div class="talk" ref={list} aria-busy={!isCurrent}>
-        {loaded?.textState === 'shown' && (
-          <Items sessionId={sessionId} loaded={loaded} isWorking={isWorking} />
-        )}
+        {loaded?.textState === 'shown' && <Items sessionId={sessionId} loaded={loaded} />}
       </div>
       {isWhole && session.phase && <PhaseLine session={session} />}
       {loaded && <Empty loaded={loaded} hasTurns={session.turns > 0} />}
@@ -106,14 +105,27 @@ function Empty({ loaded, hasTurns }: { loaded: Window; hasTurns: boolean }) {
 interface ItemsProps {
   readonly sessionId: number;
   readonly loaded: Window;
-  readonly isWorking: boolean;
 }
 
-function Items({ sessionId, loaded, isWorking }: ItemsProps) {
+function Items({ sessionId, loaded }: ItemsProps) {
   const { items } = loaded;
+  const [opened, setOpened] = useState<readonly string[]>([]);
+  // A link can lead into a fold.
+  const target = items.find(({ id }) => id === loaded.start.id)?.fold?.id;
   return items.map((item, index) => {
-    const next = items[index + 1];
-    const isAnswer = next === undefined ? hasEnd(loaded) && !isWorking : next.turn !== item.turn;
+    const { id, fold } = item;
+    if (fold !== undefined && fold.id !== target && !opened.includes(fold.id)) {
+      return (
+        <div key={id} data-item={id}>
+          {items[index - 1]?.fold?.id !== fold.id && (
+            <button data-row class="fold cells" onClick={() => setOpened([...opened, fold.id])}>
+              <MoreSteps steps={fold.steps} />
+            </button>
+          )}
+        </div>
+      );
+    }
+    const isAnswer = isAnswerBefore(items[index + 1]);
     return <Slot key={item.id} sessionId={sessionId} item={item} isAnswer={isAnswer} />;
   });
 }

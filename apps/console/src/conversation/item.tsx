@@ -11,7 +11,7 @@ import { Markdown } from '../markdown/markdown.js';
 import { describeApprover } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
 import { More, sizeAfter, truncate } from '../text.js';
-import { CallLine, type FoldItem, FoldLine, isMessage, Message, TodoList } from './parts.js';
+import { CallLine, type FoldItem, FoldLine, isMessage, Message } from './parts.js';
 import { CONVERSATION, FIRST_CHARS } from './window.js';
 
 const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
@@ -69,6 +69,9 @@ function Fold({ sessionId, item }: ItemProps<FoldItem>) {
   const note = isRunning ? <small>{formatDuration(now.value - item.call.startedAt)}</small> : null;
   const line = <FoldLine item={item} isOpen={isOpen} approver={findApprover(item)} note={note} />;
 
+  if (item.kind === 'commit' || item.kind === 'pull-request') {
+    return <div class="fold cells">{line}</div>;
+  }
   if (item.kind === 'call' && item.count === 1) {
     const isChosen = item.call.number === chosenCall.value;
     return (
@@ -95,7 +98,6 @@ function Fold({ sessionId, item }: ItemProps<FoldItem>) {
               <LongText sessionId={sessionId} item={item} />
             </div>
           )}
-          {item.kind === 'todos' && <TodoList todos={item.todos} />}
           {'count' in item && <Calls sessionId={sessionId} item={item} />}
         </div>
       )}

@@ -1,6 +1,8 @@
 // The looks of the items of a conversation. An exported file has them too, so this file reads
 // neither the address nor live data.
+import { describeTests, findToolAction, isTrouble } from '@aepkit/activity';
 import type { Call, ConversationItem, Request, Todo } from '@aepkit/api';
+import { describeEnding, describeItem } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 
@@ -14,7 +16,7 @@ type Item<Kind extends ConversationItem['kind']> = Extract<ConversationItem, { k
 
 /** An item that takes one line until a person opens it. */
 export type FoldItem = Item<
-  'notice' | 'thinking' | 'calls' | 'edits' | 'call' | 'todos' | 'subagent'
+  'notice' | 'thinking' | 'calls' | 'edits' | 'call' | 'subagent' | 'commit' | 'pull-request'
 >;
 /** An item that is always open. */
 export type MessageItem = Exclude<ConversationItem, FoldItem>;
@@ -22,22 +24,16 @@ export type MessageItem = Exclude<ConversationItem, FoldItem>;
 const MESSAGE_KINDS = new Set(['prompt', 'text', 'plan', 'question', 'end']);
 /** A prompt of this length reads well in bold. */
 const SHORT_CHARS = 160;
-const NAMED_FILES = 2;
 
 /** Returns whether an item is always open. */
 export function isMessage(item: ConversationItem): item is MessageItem {
   return MESSAGE_KINDS.has(item.kind);
 }
 
-const ENDS: Readonly<Record<Item<'end'>['outcome'], string>> = {
-  failed: 'This turn failed.',
-  limited: 'Limit reached',
-  crashed: 'The agent crashed during this turn.',
-  cancelled: 'This turn was stopped.',
-  unfinished: 'The end of this turn was not reported.',
-};
-
-const isFailure = ({ outcome }: Item<'end'>) => outcome === 'failed' || outcome === 'crashed';
+/** Returns whether a text is the answer of its turn, given the item after it. */
+export function isAnswerBefore(next: ConversationItem | undefined): boolean {
+  return next?.kind === 'end' && next.outcome === 'done';
+}
 
 interface MessageProps {
   readonly item: MessageItem;
@@ -75,7 +71,7 @@ export function Message({ item, isAnswer, approver, children }: MessageProps) {
         )}
         {item.kind === 'end' && (
           <>
-            <p class={isFailure(item) ? 'fail' : 'quiet'}>{ENDS[item.outcome]}</p>
+            <p class={isTrouble(item.outcome) ? 'fail' : 'quiet'}>{describeEnding(item)}</p>
             {children}
           </>
         )}
@@ -86,7 +82,7 @@ export function Message({ item, isAnswer, approver, children }: MessageProps) {
 
 function MessageIcon({ item, isAnswer }: Pick<MessageProps, 'item' | 'isAnswer'>) {
   if (item.kind === 'prompt') return <Icon shape="prompt" label="You" />;
-  if (item.kind === 'end') return <Icon shape={isFailure(item) ? 'failed' : 'ended'} />;
+  if (item.kind === 'end') return <Icon shape={isTrouble(item.outcome) ? 'failed' : 'ended'} />;
   return isAnswer ? <Icon shape="answer" label="Answer" /> : <i />;
 }
 
@@ -190,10 +186,11 @@ export const CALL_ICONS: Readonly<Record<Call['outcome'], Shape | undefined>> = 
 
 function findStateIcon(item: FoldItem): Shape | undefined {
   if (item.kind === 'call' && item.request?.outcome === 'open') return 'asks-you';
+  if (item.kind === 'call' && item.call.tests === 'failed') return 'failed';
   return 'call' in item ? CALL_ICONS[item.call.outcome] : undefined;
 }
 
-function describeFold(item: Exclude<FoldItem, Item<'call'>>, isOpen: boolean): ComponentChildren {
+function describeFold(item: Exclude<FoldItem, Item<'call'>>, isOpen: boolean): string {
   switch (item.kind) {
     case 'thinking':
       return isOpen ? 'Thinking' : `Thinking: ${toPlainLine(item.text ?? '')}`;
@@ -201,27 +198,10 @@ function describeFold(item: Exclude<FoldItem, Item<'call'>>, isOpen: boolean): C
       return toPlainLine(item.text ?? 'A notice');
     case 'subagent':
       return item.title === null ? 'Subagent' : `Subagent: ${toPlainLine(item.title)}`;
-    case 'edits':
-      return <EditedFiles item={item} />;
     default:
-      return visible(item.summary);
+      // The lines of an edit have their own column.
+      return describeItem(item, { code: visible, plain: visible }).replace(/ \(\+\d+ −\d+\).*/, '');
   }
-}
-
-function EditedFiles({ item: { files, fileCount } }: { item: Item<'edits'> }) {
-  const names = files.slice(0, NAMED_FILES).flatMap(({ name }) => name ?? []);
-  const [first, second] = names.map((name) => <code>{visible(splitPath(name).base)}</code>);
-  if (first === undefined) return `Edited ${formatCount(fileCount, 'file')}`;
-
-  const others = fileCount - names.length;
-  return (
-    <>
-      Edited {first}
-      {second && (others > 0 ? ', ' : ' and ')}
-      {second}
-      {others > 0 && ` and ${others} more`}
-    </>
-  );
 }
 
 /** Returns the folders of a path with their last separator, and the name of its file. */
@@ -231,19 +211,26 @@ export function splitPath(path: string): { readonly folder: string; readonly bas
 }
 
 function CallWords({ item, hasDecision }: { item: Item<'call'>; hasDecision: boolean }) {
-  const { tool, text, outcome, error } = item.call;
+  const { tool, text, outcome, tests, errorLine } = item.call;
+  const error = outcome === 'denied' ? item.call.error : errorLine;
+  const result = describeTests(item.call) ?? (outcome === 'failed' ? outcome : undefined);
+  const isCommand = text !== null && findToolAction(tool) === 'command';
   const times = item.count > 1 ? ` ${item.count} times` : '';
   return (
     <>
       <span class="cut">
-        {visible(tool)} {text !== null && <code>{visible(text)}</code>}
+        {!isCommand && visible(tool)} {text !== null && <code>{visible(text)}</code>}
       </span>
       {outcome === 'running' && !hasDecision && <small class="runs">runs</small>}
-      {outcome === 'failed' && <small class="fail">failed{times}</small>}
-      {outcome === 'denied' && !hasDecision && <small>denied{times}</small>}
-      {(outcome === 'failed' || outcome === 'denied') && error !== null && (
-        <span class="grow cut desktop">{toPlainLine(error)}</span>
+      {result !== undefined && (
+        <small class={tests === 'passed' ? undefined : 'fail'}>
+          {result}
+          {tests !== null && times && ','}
+          {times}
+        </small>
       )}
+      {outcome === 'denied' && !hasDecision && <small>denied{times}</small>}
+      {error !== null && <span class="grow cut desktop">{visible(error)}</span>}
       {outcome === 'unfinished' && <small>no end reported</small>}
     </>
   );
@@ -271,6 +258,17 @@ const TODO_ICONS: Readonly<Record<Todo['status'], readonly [Shape, label: string
   completed: ['your-turn', 'Done'],
   cancelled: ['close', 'Cancelled'],
 };
+
+/** The line that stands for folded steps, for a parent with the classes `fold cells`. */
+export function MoreSteps({ steps }: { steps: number }) {
+  return (
+    <>
+      <i class="desktop" />
+      <Icon shape="fold" />
+      <span class="line">{formatCount(steps, 'more step')}</span>
+    </>
+  );
+}
 
 /** The steps of a to-do list. */
 export function TodoList({ todos }: { todos: readonly Todo[] }) {

@@ -1,4 +1,5 @@
 // A session as one HTML file, without script. The page and `aep show` both run this file.
+import { describeWork, OUTCOME_NAMES } from '@aepkit/activity';
 import type { Call, ChangedFile, ConversationItem, Edit } from '@aepkit/api';
 import type { Client } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -12,7 +13,15 @@ import {
   EDITS_NOTE,
   FileTitle,
 } from '../changes/parts.js';
-import { CallLine, FoldLine, isMessage, Message, TodoList } from '../conversation/parts.js';
+import {
+  CallLine,
+  FoldLine,
+  isAnswerBefore,
+  isMessage,
+  Message,
+  MoreSteps,
+  TodoList,
+} from '../conversation/parts.js';
 import { callCount, formatClock, visible } from '../format.js';
 import { HasScript, loadHighlighter } from '../markdown/code-block.js';
 import { Markdown } from '../markdown/markdown.js';
@@ -34,10 +43,11 @@ export async function renderDocument(
 }
 
 function Document(content: Content) {
-  const { session, agent, items, calls, changes } = content;
+  const { session, agent, items, todos, calls, changes } = content;
   const title = visible(session.name);
   const started = `${new Date(session.startedAt).toDateString()}, ${formatClock(session.startedAt)}`;
   const about = [session.folder, agent, session.model, session.branch && `on ${session.branch}`];
+  const result = [session.outcome && OUTCOME_NAMES[session.outcome], ...describeWork(session)];
   const hasText = changes.textState === 'shown';
   return (
     <html lang="en">
@@ -53,6 +63,7 @@ function Document(content: Content) {
           <header>
             <h1 class="large">{title}</h1>
             <p class="quiet">{visible([...about, started].filter(Boolean).join(', '))}</p>
+            <p>{result.filter(Boolean).join(' · ')}</p>
           </header>
           <nav class="wrap apart" aria-label="Parts">
             <a class="text-btn" href="#conversation">
@@ -66,11 +77,11 @@ function Document(content: Content) {
             </a>
           </nav>
           <section id="conversation" class="talk sheet" aria-label="Conversation">
-            <HasScript value={false}>
-              {hasText && items.map((item, index) => drawItem(item, items[index + 1]))}
-            </HasScript>
+            <HasScript value={false}>{hasText && drawItems(items)}</HasScript>
             {!hasText && <p class="nothing">Prompts, answers and edits are not available.</p>}
           </section>
+          {todos.length > 0 && <h2>Tasks</h2>}
+          {todos.length > 0 && <TodoList todos={todos} />}
           <h2 id="changes">Changes</h2>
           {hasText && <Changes {...content} />}
           <h2 id="calls">Calls</h2>
@@ -81,23 +92,39 @@ function Document(content: Content) {
   );
 }
 
-function drawItem(item: ConversationItem, next: ConversationItem | undefined) {
+function drawItems(items: readonly ConversationItem[]) {
+  const folds = Map.groupBy(items, ({ fold }) => fold?.id);
+  return items.map((item, index) => {
+    if (item.fold === undefined) return drawItem(item, items[index + 1]);
+    return (
+      item.fold.id === item.id && (
+        <details>
+          <summary class="fold cells">
+            <MoreSteps steps={item.fold.steps} />
+          </summary>
+          {folds.get(item.id)?.map((step) => drawItem(step))}
+        </details>
+      )
+    );
+  });
+}
+
+function drawItem(item: ConversationItem, next?: ConversationItem) {
   const text = 'text' in item && item.text !== null && <Markdown text={item.text} />;
   if (isMessage(item)) {
     return (
-      <Message item={item} isAnswer={next?.turn !== item.turn}>
+      <Message item={item} isAnswer={isAnswerBefore(next)}>
         {text}
       </Message>
     );
   }
 
   const line = <FoldLine item={item} isOpen={false} />;
-  const inside = item.kind === 'todos' ? <TodoList todos={item.todos} /> : text;
-  if (inside === false) return <div class="fold cells">{line}</div>;
+  if (text === false) return <div class="fold cells">{line}</div>;
   return (
     <details>
       <summary class="fold cells">{line}</summary>
-      <div class={item.kind === 'todos' ? 'inside' : 'inside markdown'}>{inside}</div>
+      <div class="inside markdown">{text}</div>
     </details>
   );
 }

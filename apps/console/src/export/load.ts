@@ -1,6 +1,6 @@
 // Reads all that an exported file shows.
 import { shortenPaths } from '@aepkit/activity';
-import type { Call, ChangedFiles, ConversationItem, Edit, Session } from '@aepkit/api';
+import type { Call, ChangedFiles, ConversationItem, Edit, Session, Todo } from '@aepkit/api';
 import { type Client, MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
 
 /** The largest values that the routes for files and edits accept. */
@@ -19,6 +19,8 @@ export interface Content {
   /** Name of the agent for people. */
   readonly agent: string;
   readonly items: readonly ConversationItem[];
+  /** The latest to-do list. Empty for a single turn. */
+  readonly todos: readonly Todo[];
   readonly calls: readonly Call[];
   readonly changes: ChangedFiles;
   readonly edits: readonly Edit[];
@@ -37,6 +39,10 @@ export async function loadContent(client: Reader, selection: Selection): Promise
   });
 
   const calls = await loadCalls(client, selection);
+  const { todos } = await client.call('GET /api/sessions/{sessionId}/conversation', {
+    sessionId,
+    count: 1,
+  });
 
   const items: ConversationItem[] = [];
   for await (const item of readConversation(client, selection)) items.push(item);
@@ -44,6 +50,7 @@ export async function loadContent(client: Reader, selection: Selection): Promise
     session,
     agent: agents.find(({ agent }) => agent === session.agent)?.title ?? session.agent,
     items,
+    todos: selection.turn === undefined ? todos : [],
     calls: calls.map((call) => ({
       ...call,
       text: call.text && shortenPaths(call.text, session.folder),

@@ -94,7 +94,7 @@ it('the conversation shows hostile and huge texts as text, in pages, and is acce
   expect(await page.locator('.talk ol[start="7"] code').innerText()).toBe('make');
   expect(await page.locator('.talk tbody tr').count()).toBe(58);
 
-  await button(page, /Read 1 file/).click();
+  await button(page, /Read src\/a\.ts/).click();
   await link(page, /Read src\/a\.ts/).waitFor();
   expect(await accessibilityIssues(page)).toEqual([]);
 

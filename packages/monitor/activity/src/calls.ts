@@ -114,7 +114,10 @@ function readResult(step: Step, call: Call): string | null {
   }
   // Most calls never need their output.
   let lines: readonly string[] | undefined;
-  const output = (): readonly string[] => (lines ??= readOutput(data));
+  const output = (): readonly string[] => {
+    lines ??= readOutput(data);
+    return lines;
+  };
   const isCommand = findToolAction(call.tool) === 'command';
   const mayFail =
     call.outcome === 'failed' || (isCommand && stringAt(data, 'status') === 'unknown');
@@ -129,6 +132,8 @@ function readResult(step: Step, call: Call): string | null {
   if (call.outcome === 'completed') addChanges(step, call, edits);
   addCommits(step, call, output);
   endCommand(step, call, output);
+  // Tests can fail in a call that succeeds, as behind a pipe.
+  if (call.tests === 'failed') call.errorLine ??= findErrorLine(output(), true);
   addDelegation(step, call, result);
   return errorLine;
 }

@@ -3,7 +3,7 @@ import type { GitAction } from './git-commands.js';
 import { resolvePath } from './paths.js';
 
 /**
- * When a call has ended. Some transcripts give many calls the same time, so their numbers come next.
+ * When a call has ended. Some transcripts give many calls the same time, so their numbers decide.
  * The order of Events won't do: an import adds a subagent's calls after all others.
  */
 export interface Moment {

@@ -18,7 +18,7 @@ export interface GitAction {
   /** False if it may not have run, or may cover fewer files. */
   readonly isCertain: boolean;
   /** Number of files in a commit, if Git has printed it. */
-  readonly files?: number | undefined;
+  readonly files?: number | null | undefined;
 }
 
 /** An action whose call hasn't ended yet. */
@@ -27,6 +27,8 @@ export interface GitPlan extends GitAction, Pick<ShellCommand, 'setsStatus'> {
   readonly alwaysRuns: boolean;
   /** Whether its output may be missing. */
   readonly isQuiet: boolean;
+  /** Whether nothing follows it that could make the line fail. */
+  readonly isLast: boolean;
 }
 
 /** What the output of a command line says about Git. */
@@ -104,7 +106,14 @@ export function planGit(commands: readonly ShellCommand[], start: string | null)
       const isQuiet =
         words.some((word) => /^-[a-ln-z]*q|^--quiet$/.test(word)) ||
         commands[index + 1]?.isPiped === true;
-      plans.push({ ...action, setsStatus, isQuiet, alwaysRuns: !isConditional || !canHaveFailed });
+      const isLast = setsStatus && commands.slice(index + 1).every(isIncidental);
+      plans.push({
+        ...action,
+        setsStatus,
+        isQuiet,
+        isLast,
+        alwaysRuns: !isConditional || !canHaveFailed,
+      });
     }
     canHaveFailed ||=
       !isIncidental(command) && action?.kind !== 'stage' && action?.kind !== 'status';
@@ -143,7 +152,7 @@ function readAction(words: readonly string[], current: string | null): GitAction
 }
 
 /** Git prints `[main 1a2b3c4] Subject`. */
-export const COMMIT_LINE: RegExp =
+export const COMMIT_LINE =
   /^\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/;
 const FILE_COUNT = /^ (\d{1,9}) files? changed/;
 /** Git can print the date and the author between a commit's subject and its numbers. */
@@ -170,20 +179,17 @@ export function judgeGit(plans: readonly GitPlan[], output: GitOutput, exit: Exi
   const hasCommittedAll = commits.length > 0 && output.commits.length >= commits.length;
 
   return plans.flatMap((plan): GitAction[] => {
-    const { setsStatus, alwaysRuns, isQuiet, ...action } = plan;
+    const { setsStatus, alwaysRuns, isQuiet, isLast, ...action } = plan;
     const hasSucceeded = exit === 'success' && setsStatus;
     if (action.kind === 'status') return output.isClean ? [action] : [];
     if (action.kind !== 'commit') {
       const hasRun = hasSucceeded || hasCommittedAll || (alwaysRuns && !output.hasError);
       return [{ ...action, isCertain: action.isCertain && hasRun }];
     }
-    if (hasCommittedAll)
-      return [{ ...action, files: output.commits[commits.indexOf(plan)] ?? undefined }];
+    if (hasCommittedAll) return [{ ...action, files: output.commits[commits.indexOf(plan)] }];
     if (hasSucceeded) return [action];
-    // Git announces each commit, so without that there was none.
-    const hasFailed = output.commits.length === 0 && (!isQuiet || output.isClean);
-    const isLastToFail =
-      exit === 'failure' && setsStatus && plan === plans.at(-1) && output.hasError;
-    return hasFailed || isLastToFail ? [] : [{ ...action, isCertain: false }];
+    // Git announces each commit, unless it's told not to.
+    const mayBeSilent = isQuiet && !(exit === 'failure' && isLast);
+    return mayBeSilent || output.commits.length > 0 ? [{ ...action, isCertain: false }] : [];
   });
 }

@@ -34,14 +34,21 @@ export {
 } from './format.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission, readRequestText } from './requests.js';
-export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
+export {
+  toOverview,
+  QUIET_AFTER_MS,
+  computeStatus,
+  pickWork,
+  viewCall,
+  viewTurn,
+} from './status.js';
 export {
   GUARDRAIL_SUBJECT,
   GUARDRAIL_OPTIONS,
   describeGuardrailReason,
   readGuardrailReason,
 } from './guardrails.js';
-export { endedInError, OUTCOME_NAMES, toOutcome } from './outcome.js';
+export { endedInError, isTrouble, OUTCOME_NAMES, toOutcome } from './outcome.js';
 export { OUTCOMES } from './rows.js';
 export { isUncommitted } from './work.js';
 export { findTitle } from './title.js';

@@ -29,6 +29,11 @@ export function toOutcome(outcome: Turn['outcome'] | undefined): Outcome | null 
   return outcome === undefined ? null : BY_TURN[outcome];
 }
 
+/** Whether an outcome is shown in red. */
+export function isTrouble(outcome: Outcome | null): outcome is 'failed' | 'crashed' | 'limited' {
+  return outcome === 'failed' || outcome === 'crashed' || outcome === 'limited';
+}
+
 /** Whether the agent has ended a turn with an error. A usage limit is one. */
 export function endedInError(turn: Pick<Turn, 'outcome'> | null | undefined): boolean {
   return turn?.outcome === 'failed' || turn?.outcome === 'limited';

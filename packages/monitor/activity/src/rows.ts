@@ -116,7 +116,7 @@ export interface Call extends TestResult {
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
   /** Why it failed, or the reason that was given for denying it. */
   error: string | null;
-  /** The line of a failure's output that has the error. */
+  /** The line of its output that has the error, if the call or its tests have failed. */
   errorLine: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;

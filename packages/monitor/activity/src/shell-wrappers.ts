@@ -39,8 +39,9 @@ export function unwrap(words: readonly string[]): readonly string[] {
 /** Returns the words without the flags at their beginning. */
 export function skipFlags(words: readonly string[], valueFlags?: RegExp): readonly string[] {
   let at = 0;
-  while (words[at]?.startsWith('-') === true)
+  while (words[at]?.startsWith('-') === true) {
     at += valueFlags?.test(words[at] ?? '') === true ? 2 : 1;
+  }
   return words.slice(at);
 }
 

@@ -190,7 +190,7 @@ class Parser {
   }
 }
 
-/** Returns the commands that follow an operator. After `||`, a success doesn't show that they ran. */
+/** Returns the commands after an operator. With `||`, a success doesn't show that they ran. */
 function join(
   commands: readonly ShellCommand[],
   operator: string,

@@ -66,7 +66,10 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
  * Returns a turn as people should see it. In a quiet session, an open turn is `unfinished`, and
  * ends with the last sign of the agent. The stored row stays open, since the agent may continue.
  */
-export function viewTurn<Row extends Readonly<Turn>>(turn: Row, status: SessionStatus): Row {
+export function viewTurn<Row extends Pick<Turn, 'outcome' | 'startedAt' | 'endedAt'>>(
+  turn: Row,
+  status: SessionStatus,
+): Row {
   if (status.state !== 'quiet' || turn.outcome !== 'working') return turn;
   return { ...turn, outcome: 'unfinished', endedAt: Math.max(turn.startedAt, status.since) };
 }
@@ -178,7 +181,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
 }
 
 /** Returns only the properties of {@link Work}. */
-function pickWork(work: Readonly<Work>): Work {
+export function pickWork(work: Readonly<Work>): Work {
   const { tests, testsPassed, testsFailed } = work;
   const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = work;
   return {

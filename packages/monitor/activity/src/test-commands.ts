@@ -58,8 +58,9 @@ export function runsTests(all: readonly string[]): RunsTests {
 }
 
 function isPossible(program: string, rest: readonly string[]): boolean {
-  if (!CONTAINERS.test(program))
+  if (!CONTAINERS.test(program)) {
     return TEST_FILE.test(program) || /^(?:tox|nox|test\w+)$/.test(program);
+  }
   // A container can also fail to start, so its status alone says nothing.
   const startsProgram = rest.includes('run') || rest.includes('exec');
   return startsProgram && rest.some((word) => RUNNERS.test(word) || /\b(?:py)?test\b/.test(word));

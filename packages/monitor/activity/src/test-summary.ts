@@ -8,7 +8,7 @@ export interface TestSummary {
   readonly hasFailures: boolean;
   /** Number of summaries. */
   readonly count: number;
-  /** Where the result is: in one line, in the last few, or after each suite. A filter may drop some. */
+  /** Where the result is, so what a filter can drop: one line, a few, or one for each suite. */
   readonly spread: 'line' | 'lines' | 'suites';
 }
 

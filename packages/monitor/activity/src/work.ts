@@ -38,8 +38,9 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
     if (ofTurn !== undefined && compareMoments(ofTurn, moment) > 0) continue;
 
     const file = toFile(edit, moment, known);
-    if (time < ledger.gitForgottenAt)
+    if (time < ledger.gitForgottenAt) {
       Object.assign(file, { state: 'committed?', settledIn: call.turn });
+    }
     for (const later of ledger.gitSteps) applyGitStep([file], later, root);
     ledger.files = [...ledger.files.filter((each) => each !== ofTurn), file];
     if (ledger.files.length > MAX_FILES) forgetFile(ledger.files);

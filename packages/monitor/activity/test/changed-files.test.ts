@@ -85,6 +85,7 @@ const CASES: [string, Action[], string][] = [
     [run('git add -A && git commit -m Fix && git push', `${made(3)}\nfatal: no remote`, 128)],
     'ccc',
   ],
+  ['a quiet commit that fails', [run('git add -A && git commit -qm Fix', 'lint failed', 1)], 'uuu'],
   ['a dry run', [run('git commit -a --dry-run')], 'uuu'],
   ['a mention', [run('echo "git commit -am Fix"', made(3))], 'uuu'],
   [

@@ -76,6 +76,7 @@ describe.each([
       run(`${command} || true`, failed),
       run(`${command} 2>&1 | tail -40`, passed),
     );
+    expect(calls[0]?.errorLine).toBe(errorLine);
     // Bats prints no summary.
     expect(calls.map(({ tests }) => tests)).toEqual([
       'failed',

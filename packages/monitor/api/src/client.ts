@@ -16,5 +16,5 @@ export {
 } from './client/client.js';
 export { readConversation } from './client/conversation.js';
 export { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from './page-size.js';
-export { describeItem, type LineStyle } from './client/item-text.js';
+export { describeEnding, describeFold, describeItem, type LineStyle } from './client/item-text.js';
 export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';

@@ -1,6 +1,6 @@
 // The history has text from web pages, files and other models. A model must take it as data.
 import { OWNER } from '@aepkit/access/principal';
-import { visibleText } from '@aepkit/activity';
+import { describeTests, describeWork, visibleText } from '@aepkit/activity';
 import type { ConversationItem, Session } from '@aepkit/api';
 import type { CallToolResult } from '@modelcontextprotocol/server';
 
@@ -37,22 +37,25 @@ export function viewItem(item: ConversationItem): object {
   const { kind, turn } = item;
   switch (item.kind) {
     case 'calls':
-      return { kind, turn, summary: item.summary };
+      return { kind, turn, action: item.action, count: item.count, names: item.names };
     case 'edits':
       return { kind, turn, files: item.files.map(({ path }) => path) };
     case 'call': {
-      const { tool, text, outcome, error } = item.call;
-      return { kind, turn, tool, text, outcome, error };
+      const { tool, text, outcome, error, errorLine } = item.call;
+      const tests = describeTests(item.call);
+      return { kind, turn, tool, text, outcome, tests, error: errorLine ?? error };
     }
-    case 'todos':
-      return { kind, turn, todos: item.todos };
+    case 'commit':
+      return { kind, turn, hash: item.hash, title: item.title };
+    case 'pull-request':
+      return { kind, turn, url: item.url, title: item.title };
     case 'question':
       return { kind, turn, questions: item.questions };
     default: {
       const { text, chars } = item;
-      const outcome = item.kind === 'end' ? item.outcome : undefined;
+      const end = item.kind === 'end' && { outcome: item.outcome, work: describeWork(item) };
       const isCut = text !== null && text.length < chars;
-      return { kind, turn, outcome, text, wholeLength: isCut ? chars : undefined };
+      return { kind, turn, ...end, text, wholeLength: isCut ? chars : undefined };
     }
   }
 }

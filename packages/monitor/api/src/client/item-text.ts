@@ -1,5 +1,11 @@
 // One line for an item of a conversation, so that the terminal and documents use the same words.
-import { formatDuration } from '@aepkit/activity';
+import {
+  describeTests,
+  describeWork,
+  findToolAction,
+  formatDuration,
+  OUTCOME_NAMES,
+} from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
 import type { ConversationItem } from '../routes/conversation.js';
@@ -16,16 +22,14 @@ type ItemOf<Kind> = Extract<ConversationItem, { readonly kind: Kind }>;
 
 /** Maximum length of a command or an error in a line. */
 const MAX_PART_CHARS = 200;
-/** Number of files that a line names. */
-const NAMED_FILES = 3;
+/** Number of files or searches that a line names. */
+const MAX_NAMES = 3;
+const MCP_TOOL = /^mcp__(.+?)__(.+)$/;
 
-const ENDS = {
-  failed: 'The turn failed',
-  limited: 'Limit reached',
-  crashed: 'The agent crashed',
-  cancelled: 'The turn was stopped',
-  unfinished: 'The turn has no reported end',
-};
+const EDIT_VERBS = [
+  ['added', 'Created'],
+  ['deleted', 'Deleted'],
+] as const;
 const DECISIONS = new Map([
   ['allow', 'you allowed'],
   ['always-allow', 'you allowed for good'],
@@ -33,15 +37,18 @@ const DECISIONS = new Map([
 ]);
 
 /**
- * Returns a line such as "Edited a.ts, b.ts (+3 −1)". For a plan, a subagent and a to-do list, it
- * is the heading of the item. For an item that is only a text, it is the beginning of that.
+ * Returns a line such as "Edited a.ts, b.ts (+3 −1)". For a plan and a subagent, it is the
+ * heading of the item. For an item that is only a text, it is the beginning of that.
  */
 export function describeItem(item: ConversationItem, style: LineStyle): string {
   const plain = (text: string | null): string => style.plain(shorten(text ?? ''));
   switch (item.kind) {
     case 'calls':
-    case 'todos':
-      return plain(item.summary);
+      return describeCalls(item, style);
+    case 'commit':
+      return `Committed ${item.hash === null ? '' : style.code(item.hash)} ${plain(item.title)}`.trim();
+    case 'pull-request':
+      return `Opened a pull request ${item.url === null ? '' : style.code(item.url)}`.trim();
     case 'edits':
       return describeEdits(item, style) + describeDecision(item.request);
     case 'call':
@@ -56,38 +63,101 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'question':
       return describeQuestions(item, style);
     case 'end':
-      return item.text === null ? ENDS[item.outcome] : `${ENDS[item.outcome]}: ${plain(item.text)}`;
+      return describeEnd(item, style);
     default:
       return plain(item.text);
   }
 }
 
-function describeEdits(item: ItemOf<'edits'>, { code }: LineStyle): string {
+/** Returns "12 more steps" for the first item of a fold, and nothing for the others. */
+export function describeFold({ id, fold }: ConversationItem): string | undefined {
+  return fold?.id === id ? formatCount(fold.steps, 'more step') : undefined;
+}
+
+/** Returns "a.ts, b.ts and 2 more". Undefined if no name is stored. */
+function listNames(
+  all: readonly (string | null)[],
+  total: number,
+  { code }: LineStyle,
+): string | undefined {
+  const names = all
+    .slice(0, MAX_NAMES)
+    .flatMap((name) => (name === null ? [] : code(shorten(name))));
+  if (names.length === 0) return undefined;
+  return names.join(', ') + (total > names.length ? ` and ${total - names.length} more` : '');
+}
+
+function describeCalls(
+  { action, names, nameCount, count }: ItemOf<'calls'>,
+  style: LineStyle,
+): string {
+  const named = listNames(names, nameCount, style);
+  if (action === 'read') return `Read ${named ?? formatCount(nameCount, 'file')}`;
+  return `Searched ${named ?? (count === 1 ? 'once' : `${count} times`)}`;
+}
+
+function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
   const { files, fileCount, linesAdded, linesRemoved } = item;
-  const names = files
-    .slice(0, NAMED_FILES)
-    .flatMap(({ name }) => (name === null ? [] : code(name)));
-  const more = fileCount > names.length ? ` and ${fileCount - names.length} more` : '';
-  const what = names.length === 0 ? formatCount(fileCount, 'file') : names.join(', ') + more;
-  return `Edited ${what} (+${linesAdded} −${linesRemoved})`;
+  const named = listNames(
+    files.map(({ name }) => name),
+    fileCount,
+    style,
+  );
+  const areAll = (kind: string): boolean =>
+    files.length === fileCount && files.every(({ change }) => change === kind);
+  const verb = EDIT_VERBS.find(([kind]) => areAll(kind))?.[1] ?? 'Edited';
+  return `${verb} ${named ?? formatCount(fileCount, 'file')} (+${linesAdded} −${linesRemoved})`;
 }
 
 function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle): string {
-  const tool = style.plain(call.tool);
-  const what = call.text === null ? tool : `${tool} ${style.code(shorten(call.text))}`;
+  const what = nameCall(call, style);
+  const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);
   const lines: Readonly<Record<Call['outcome'], string>> = {
     running: request?.outcome === 'open' ? `${what} asks you` : `Running ${what}`,
     completed: what,
-    failed: `${what} failed${count === 1 ? '' : ` ${count} times`}${error}`,
+    failed: `${what} failed${times}${error}`,
     denied: `${what} was denied${error}`,
     unfinished: `${what} did not finish`,
   };
-  return lines[call.outcome] + describeDecision(request);
+  const tests = describeTests(call);
+  const line =
+    tests === undefined ? lines[call.outcome] : `${what} · ${tests}${times && `,${times}`}${error}`;
+  return line + describeDecision(request);
+}
+
+/** A command speaks for itself. `mcp__aepkit__search_history` is "aepkit: search history". */
+function nameCall({ tool, text }: Call, { code, plain }: LineStyle): string {
+  const name = plain(
+    tool.replace(
+      MCP_TOOL,
+      (_all, server: string, own: string) => `${server}: ${own.replaceAll('_', ' ')}`,
+    ),
+  );
+  if (text === null) return name;
+  return findToolAction(tool) === 'command'
+    ? code(shorten(text))
+    : `${name} ${code(shorten(text))}`;
 }
 
 function describeError(call: Call | null, { plain }: LineStyle): string {
-  return typeof call?.error === 'string' ? `: ${plain(shorten(call.error))}` : '';
+  const text = call?.outcome === 'denied' ? call.error : call?.errorLine;
+  if (typeof text === 'string') return `: ${plain(shorten(text))}`;
+  return typeof call?.exitCode === 'number' ? `: exit code ${call.exitCode}` : '';
+}
+
+function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
+  const error = item.text === null ? '' : `: ${plain(shorten(item.text))}`;
+  return describeEnding(item) + error;
+}
+
+/** Returns a line such as "Done in 5 min · 42 tests passed · 4 files +19 −4 · committed". */
+export function describeEnding(item: ItemOf<'end'>): string {
+  const { outcome, ms } = item;
+  // Nobody knows when an interrupted turn has ended, and some transcripts have no times.
+  const isTimed = outcome !== 'interrupted' && ms >= 1000;
+  const length = isTimed ? ` ${outcome === 'done' ? 'in' : 'after'} ${formatDuration(ms)}` : '';
+  return [OUTCOME_NAMES[outcome] + length, ...describeWork(item)].join(' · ');
 }
 
 function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineStyle): string {

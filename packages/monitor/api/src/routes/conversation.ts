@@ -14,7 +14,7 @@ import {
 } from '../schema.js';
 import { CHANGED_FILE } from './edits.js';
 import { integer, SESSION_ID, string } from './parameters.js';
-import { CALL, REQUEST, TEXT_STATE } from './rows.js';
+import { CALL, OUTCOME, REQUEST, TEXT_STATE, WORK } from './rows.js';
 
 /** Schema of {@link Todo}. */
 export const TODO = Type.Object(
@@ -30,7 +30,8 @@ function item<Kind extends string, Properties extends Type.TProperties>(
   kind: Kind,
   properties: Properties,
 ) {
-  const common = { id: METADATA, time: NUMBER, turn: NUMBER_OR_NULL };
+  const fold = Type.Optional(Type.Object({ id: METADATA, steps: NUMBER }));
+  const common = { id: METADATA, time: NUMBER, turn: NUMBER_OR_NULL, fold };
   return Type.Object({ kind: Type.Literal(kind), ...common, ...properties });
 }
 
@@ -40,7 +41,13 @@ const CONVERSATION_ITEM = Type.Union(
     item('notice', { ...TEXT, startsTurn: Type.Boolean() }),
     item('text', TEXT),
     item('thinking', TEXT),
-    item('calls', { summary: METADATA, count: NUMBER, ms: NUMBER }),
+    item('calls', {
+      action: Type.Enum(['read', 'search']),
+      count: NUMBER,
+      names: Type.Array(CONTENT),
+      nameCount: NUMBER,
+      ms: NUMBER,
+    }),
     item('edits', {
       count: NUMBER,
       files: Type.Array(CHANGED_FILE),
@@ -50,24 +57,25 @@ const CONVERSATION_ITEM = Type.Union(
       request: nullable(REQUEST),
     }),
     item('call', { call: CALL, count: NUMBER, ms: NUMBER, request: nullable(REQUEST) }),
-    item('todos', { summary: METADATA, todos: Type.Array(TODO) }),
+    item('commit', { hash: CONTENT, branch: CONTENT, title: CONTENT }),
+    item('pull-request', { url: CONTENT, title: CONTENT }),
     item('plan', { ...TEXT, call: nullable(CALL), request: nullable(REQUEST) }),
     item('subagent', { ...TEXT, title: CONTENT, call: CALL, count: NUMBER, ms: NUMBER_OR_NULL }),
     item('question', {
       questions: Type.Array(Type.Object({ question: CONTENT, answer: CONTENT })),
       request: nullable(REQUEST),
     }),
-    item('end', {
-      ...TEXT,
-      outcome: Type.Enum(['failed', 'limited', 'crashed', 'cancelled', 'unfinished']),
-    }),
+    item('end', { ...TEXT, ...WORK, outcome: OUTCOME, ms: NUMBER }),
   ],
   { title: 'ConversationItem' },
 );
 /**
  * A part of a conversation. Its `id` stays while it grows. `text` is Markdown, cut to the parameter
  * `chars`. The property `chars` is the length of the whole text. `request` is the permission prompt
- * that a person got for the call. `summary` is a line for people.
+ * that a person got for the call.
+ *
+ * After eight steps in a row, further ones have a `fold`: show one line, "12 more steps", in place
+ * of the items that share it. Its `id` is that of the first. Tests, failures and commits never fold.
  *
  * | `kind`     | Meaning                                                                       |
  * | ---------- | ----------------------------------------------------------------------------- |
@@ -75,14 +83,14 @@ const CONVERSATION_ITEM = Type.Union(
  * | `notice`   | a line from the agent's program: a background task has ended, or a compaction |
  * | `text`     | what the agent said                                                           |
  * | `thinking` | what the agent thought                                                        |
- * | `calls`    | `count` calls that succeeded: "Read 12 files, searched 3 times"               |
+ * | `calls`    | `count` reads or searches of `nameCount` things. `names` has the first 3      |
  * | `edits`    | `count` calls that changed `fileCount` files. `files` has the first 20        |
- * | `call`     | a call that runs, did not succeed or needed a decision, `count` times in a row |
- * | `todos`    | the whole to-do list after a change                                           |
+ * | `call`     | a command or any other call. A failure can repeat `count` times in a row      |
+ * | `commit`   | a commit that the call before it has made. `pull-request` is the same         |
  * | `plan`     | a plan that the agent proposed                                                |
  * | `subagent` | a subagent that made `count` calls. `text` is its report                      |
  * | `question` | questions of the agent, with the answers of the person                        |
- * | `end`      | the end of a turn that did not finish. `text` is the error                    |
+ * | `end`      | the outcome of a turn, and what came of it. `text` is its error               |
  */
 export type ConversationItem = Data<typeof CONVERSATION_ITEM>;
 

@@ -1,7 +1,7 @@
 // A conversation as lines for a terminal.
-import { formatCallDuration, formatCost } from '@aepkit/activity';
+import { formatCallDuration, formatCost, isTrouble } from '@aepkit/activity';
 import type { Call, ChangedFiles, ConversationItem, Cost, Todo, Turn } from '@aepkit/api';
-import { describeItem, type LineStyle } from '@aepkit/api/client';
+import { describeFold, describeItem, type LineStyle } from '@aepkit/api/client';
 import { clip, column, escapeText, formatTime, oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
@@ -25,8 +25,9 @@ export function turnHeading(
   // Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
   const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost)}` : '';
-  const state = outcome === 'unfinished' ? 'no end reported' : outcome;
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
+  // The last line of a turn says how it has ended.
+  const state = outcome === 'working' ? '  working' : '';
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}${state}  ${formatCount(calls, 'call')}${failed}${price}`;
 }
 
 /** Returns the lines of an item. Without `showsThinking`, thinking has only its first words. */
@@ -42,22 +43,37 @@ export function itemLines(item: ConversationItem, showsThinking: boolean): strin
       return showsThinking
         ? [step('Thinking'), ...textLines(item.text, '    ').map(paint.dim)]
         : [step(`Thinking: ${clip(line, 80)}`)];
-    case 'todos':
-      return [step(line), ...item.todos.map(todoLine)];
     case 'plan':
     case 'subagent':
       return [step(line), ...textLines(item.text, '    | ')];
     case 'call':
-      return [item.call.outcome === 'failed' ? paint.red(`  × ${line}`) : step(line)];
+      if (item.call.tests === 'passed') return [paint.green(`  ✓ ${line}`)];
+      return [hasFailed(item.call) ? paint.red(`  × ${line}`) : step(line)];
     case 'end':
-      return [['failed', 'crashed'].includes(item.outcome) ? paint.red(`  × ${line}`) : step(line)];
+      return [isTrouble(item.outcome) ? paint.red(`  × ${line}`) : paint.bold(`  ${line}`)];
     default:
       return line === '' ? [] : [step(line)];
   }
 }
 
+function hasFailed({ outcome, tests }: Call): boolean {
+  return outcome === 'failed' || tests === 'failed';
+}
+
+/** Returns the line that stands for the steps of a fold. Nothing for all but its first item. */
+export function foldLines(item: ConversationItem): string[] {
+  const line = describeFold(item);
+  return line === undefined ? [] : [paint.dim(`  · ${line} (see --calls)`)];
+}
+
+/** Returns the agent's to-do list. Nothing if it has none. */
+export function taskLines(todos: readonly Todo[]): string[] {
+  return todos.length === 0 ? [] : ['', paint.bold('Tasks'), ...todos.map(todoLine)];
+}
+
 /** Returns a call with its time, outcome and duration, and below it why it failed. */
-export function callLines({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string[] {
+export function callLines(call: Call): string[] {
+  const { startedAt, tool, text, outcome, ms, error, errorLine, exitCode } = call;
   const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   // The Swedish format is 08:00:00.
@@ -65,7 +81,7 @@ export function callLines({ startedAt, tool, text, outcome, ms, error, exitCode 
   const cells = [time, mark, column(length, 10), oneLine(tool), clip(oneLine(text ?? ''), 80)];
   const line = `    ${cells.join('  ')}`.trimEnd();
 
-  const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
+  const reason = errorLine ?? error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
   if (reason === null) return [line];
   return [line, `              ${paint.red(clip(oneLine(reason), MAX_ERROR_COLUMNS))}`];
 }
@@ -90,7 +106,7 @@ export function escapeLines(text: string): string {
 }
 
 function todoLine({ text, status }: Todo): string {
-  return paint.dim(`    ${TODO_MARKS[status]} ${oneLine(text ?? '')}`);
+  return `  ${TODO_MARKS[status]} ${oneLine(text ?? '')}`;
 }
 
 function textLines(text: string | null, indent: string): string[] {

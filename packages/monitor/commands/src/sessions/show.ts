@@ -18,7 +18,9 @@ import {
   callLines,
   changeLines,
   escapeLines,
+  foldLines,
   itemLines,
+  taskLines,
   turnHeading,
 } from './conversation-text.js';
 import { findToRead } from './named-session.js';
@@ -31,7 +33,10 @@ export function showCommand(context: MonitorContext) {
     .description('Show the conversation of a session, and the files that it changed.')
     .argument('[session...]', `${SESSION_HELP} (default: this project's latest)`)
     .option('--turn <n>', 'Show only the turn with this number', positive)
-    .option('--calls', 'List each call. Without this, calls that follow each other share a line')
+    .option(
+      '--calls',
+      'List every call. Without this, reads and edits share lines, and long stretches fold',
+    )
     .option('--thinking', 'Show all thinking, not only its first words')
     .addOption(
       new Option(
@@ -83,11 +88,15 @@ async function show(
     limit: 1000,
   });
   const changes = await history.call('GET /api/sessions/{sessionId}/files', query);
+  const { todos } = await history.call('GET /api/sessions/{sessionId}/conversation', {
+    sessionId: session.sessionId,
+    count: 1,
+  });
   const items = readConversation(history, query);
   if (flags.json === true) {
     const all: ConversationItem[] = [];
     for await (const item of items) all.push(item);
-    await context.print(JSON.stringify({ session, turns, items: all, changes, usage }));
+    await context.print(JSON.stringify({ session, turns, items: all, todos, changes, usage }));
     return;
   }
 
@@ -98,9 +107,11 @@ async function show(
     const turn = 'startsTurn' in item && item.startsTurn ? findTurn(turns, item) : undefined;
     const cost = usage.find((row) => row.turn === item.turn)?.cost;
     if (turn !== undefined) await context.print(['', turnHeading(turn, cost)]);
-    await context.print(itemLines(item, flags.thinking === true));
+    const isFolded = item.fold !== undefined && !listsCalls && flags.thinking !== true;
+    await context.print(isFolded ? foldLines(item) : itemLines(item, flags.thinking === true));
     if (listsCalls && WITH_CALLS.has(item.kind)) await printCalls(context, history, session, item);
   }
+  if (flags.turn === undefined) await context.print(taskLines(todos));
   await context.print(changes.textState === 'not-stored' ? noTextLines() : changeLines(changes));
 }
 

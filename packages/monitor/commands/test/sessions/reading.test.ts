@@ -88,7 +88,7 @@ it('sessions lists the latest work first, also if the past arrived later', async
 
 it('show says why calls and turns failed, and names the sessions that an id could mean', async () => {
   expect((await aep('show', '01a2a8bc-a')).stdout).toMatch(
-    /> Fix the\n {2}> \\x1b[^]*Bash failed: migration 7 is missing\n.*The turn failed: the model is overloaded/,
+    /> Fix the\n {2}> \\x1b[^]*Bash failed: migration 7 is missing\n.*Failed[^:]*: the model is overloaded/,
   );
   expect(await aep('show', '01a2')).toMatchObject({
     code: 2,

@@ -1,13 +1,19 @@
 import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
 import {
   describeGuardrailReason,
+  describeWork,
+  findTitle,
   formatDuration,
   GUARDRAIL_OPTIONS,
+  nameProjects,
+  type Outcome,
+  pickWork,
   readGuardrailReason,
   readPermission,
   readRequestText,
-  toOverview,
+  toOutcome,
   visibleText,
+  type Work,
 } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { type AepEvent, createId } from '@aepkit/envelope';
@@ -35,6 +41,11 @@ export interface Message {
   readonly text: string;
   readonly agent?: string;
   readonly session?: string;
+  /** Name of the session's project. */
+  readonly project?: string | undefined;
+  /** At the end of a turn: how it has ended, and the session's tests and changes, as numbers. */
+  readonly outcome?: Outcome | null;
+  readonly work?: Work;
   /** Address of the session in the page, if there is a `public-url`. */
   readonly url?: string | undefined;
   /** To press a button, POST its `body` to its `url`. */
@@ -71,7 +82,13 @@ export async function composeMessage(
   // A notification passes through other people's servers, even if the history is stored at `full`.
   const from = { session: activity.session, sender: trigger.sender };
   const hide = (text: string): string => redaction.hideSecrets(text, from);
-  const session = shortenName(hide(name ?? toOverview(activity, Date.now()).name));
+  // A title that comes from a prompt is that prompt's text.
+  const firstPrompt = values['notify-text'] ? activity.firstPrompt : null;
+  const session = shortenName(hide(findTitle({ ...activity, firstPrompt }, name)));
+  const [project] = [
+    ...nameProjects(activity.project === null ? [] : [activity.project]).values(),
+  ].map((each) => shortenName(hide(each)));
+  const place = project === undefined || project === session ? '' : ` in ${project}`;
   const {
     titleEnd,
     action,
@@ -91,7 +108,7 @@ export async function composeMessage(
   const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
-  const summary = `${agent}${describeSender(trigger.sender)} ${action}.`;
+  const summary = `${agent}${place}${describeSender(trigger.sender)} ${action}.`;
   const text = [summary, warning, shown, isCut ? '… The page shows the rest.' : '']
     .filter((line) => line !== '')
     .join('\n')
@@ -102,6 +119,11 @@ export async function composeMessage(
       text,
       agent: activity.agent,
       session: activity.session,
+      project,
+      ...('turn' in trigger && {
+        outcome: toOutcome(trigger.turn.outcome),
+        work: pickWork(activity),
+      }),
     },
     // A part of a call can look harmless, so only a message with all of it gets an Allow button.
     options: isWhole ? options : options.filter((option) => option === 'deny'),
@@ -134,29 +156,22 @@ interface Details {
   readonly needsContent?: boolean;
 }
 
+/** For a turn that has gone wrong: the end of the title, and what the agent did. */
+const ENDS = new Map<Outcome | null, readonly [titleEnd: string, verb: string]>([
+  ['failed', [' failed', 'stopped with an error']],
+  ['crashed', [' crashed', 'exited unexpectedly']],
+  ['limited', [': limit reached', 'reached a usage limit']],
+]);
+
 function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
   const { startedAt, outcome, error, answer } = trigger.turn;
-  const length = formatDuration(trigger.since - startedAt);
-  if (outcome === 'crashed') {
-    return {
-      titleEnd: ' crashed',
-      action: `exited unexpectedly after ${length}`,
-      content: '',
-      options: [],
-    };
-  }
-  if (trigger.reason === 'failed') {
-    return {
-      titleEnd: ' failed',
-      action: `stopped with an error after ${length}`,
-      content: error ?? '',
-      options: [],
-    };
-  }
+  const [titleEnd, verb] = ENDS.get(toOutcome(outcome)) ?? [': your turn', 'finished'];
+  // These are only numbers, so they need no `notify-text`.
+  const work = describeWork(trigger.activity).join(', ');
   return {
-    titleEnd: ': your turn',
-    action: `finished after ${length}`,
-    content: answer ?? '',
+    titleEnd,
+    action: `${verb} after ${formatDuration(trigger.since - startedAt)}${work && `: ${work}`}`,
+    content: (outcome === 'finished' ? answer : error) ?? '',
     options: [],
   };
 }

@@ -96,7 +96,7 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'Whether a notification has the command, answer or error.',
+    help: 'Whether a notification has the command, answer or error, and a title from a prompt.',
   }),
   'notify-buttons': choice({
     values: ['off', 'ntfy', 'public-url'],

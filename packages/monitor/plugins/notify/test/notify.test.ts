@@ -259,6 +259,41 @@ it('a finished and a failed turn notify once, but old and cancelled ones do not'
   expect((await server.next()).json.title).toBe('script failed');
 });
 
+it('the end of a turn has its outcome and its numbers, and a title from a prompt only as text', async () => {
+  const work = async (session: string, end: string) => {
+    await tell(
+      session,
+      ['session.started', 'run.started', 'tool.requested', 'tool.completed', end],
+      {
+        cwd: '/code/shop',
+        prompt: 'Fix the secret plan',
+        tool: { name: 'Bash', call_id: 'c' },
+        args_redacted: { command: 'npm test' },
+        result_redacted: 'Tests: 42 passed, 42 total',
+        reason: 'usage_limit',
+      },
+    );
+    return server.next();
+  };
+  await useWebhook();
+  const quiet = await work('quiet', 'run.finished');
+  expect(quiet.json).toMatchObject({
+    title: 'shop: your turn',
+    text: 'Codex finished after 0 s: 42 tests passed.',
+    outcome: 'done',
+    work: { tests: 'passed' },
+  });
+  expect(quiet.body).not.toContain('secret plan');
+
+  await useWebhook({ 'notify-text': true });
+  expect((await work('limited', 'run.failed')).json).toMatchObject({
+    reason: 'failed',
+    title: 'Fix the secret plan: limit reached',
+    summary: 'Codex in shop reached a usage limit after 0 s: 42 tests passed.',
+    outcome: 'limited',
+  });
+});
+
 it('a crash notifies, unless the session was resumed since', async () => {
   await useWebhook({});
   const crash = ['run.started', 'run.failed', 'session.ended'];

@@ -1,7 +1,7 @@
-import { type Client, createClient, describeItem } from '@aepkit/api/client';
+import { type Client, createClient, describeFold, describeItem } from '@aepkit/api/client';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import { buildWire } from '@aepkit/testkit';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { ndjson, post, startHistory } from '../support.js';
 
@@ -85,7 +85,7 @@ async function readLines(sessionId: number, query = {}): Promise<string[]> {
 it('a conversation folds calls between texts, and puts a late message at its time', async () => {
   const { sessionId, add, read } = await startSession('story');
   await add(...use('Read', { file_path: '/shop/a' }), ask('Grep', { pattern: 'x' }));
-  expect((await read()).slice(1)).toEqual(['calls: Read 1 file', 'call: Running Grep x']);
+  expect((await read()).slice(1)).toEqual(['calls: Read a', 'call: Running Grep x']);
 
   await add(
     done('Grep'),
@@ -106,26 +106,92 @@ it('a conversation folds calls between texts, and puts a late message at its tim
     'prompt: Mend it',
     'thinking: Hm.',
     'text: I look.',
-    'calls: Read 1 file, searched once',
+    'calls: Read a',
+    'calls: Searched x',
     'edits: Edited a (+1 −1)',
-    'call: Bash make all failed 2 times: no rule',
-    'todos: Made a to-do list of 1 step',
+    'call: make all failed 2 times: no rule',
     'subagent: Subagent: Audit (1 call, 7 s)',
     'question: Asked: Red? You answered: No',
     'text: Done.',
+    'end: Done in 21 s · 1 file +1 −1 · uncommitted',
   ]);
 
   const fold = await api.call(`${CONVERSATION}/{item}/calls`, { sessionId, item: 'calls-1' });
-  expect(fold.calls).toMatchObject([{ text: 'a' }, { text: 'x' }]);
+  expect(fold.calls).toMatchObject([{ text: 'a' }]);
   const { hits } = await api.call('GET /api/find', { text: 'Hm', sessionId });
   expect(hits).toMatchObject([{ place: 'thinking', turn: { number: 1 } }]);
   expect(await read({ at: hits[0]?.event, count: 1 })).toEqual(['thinking: Hm.']);
 
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
   expect(markdown).toMatch(
-    /\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read 1[^]* {2}> Two faults\./,
+    /\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read `a`[^]* {2}> Two faults\.[^]*## Tasks\n\n- \[ \] Test\n$/,
   );
   expect(markdown).not.toContain('Hm.');
+});
+
+const runs = (command: string, output = '') => use('Bash', { command }, output);
+
+it('commands are named, with the results of tests, the error, the commit and the outcome', async () => {
+  const { sessionId, add, read } = await startSession('outcome');
+  const message =
+    'Exit code 1\n✔ adds lines\nAssertionError: 3 is not 4\nTests: 1 failed, 2 passed';
+  await add(
+    ask('Bash', { command: 'npm test' }),
+    ['tool.failed', { tool: { name: 'Bash', call_id: 'Bash' }, error: { message } }],
+    ...use('Write', { file_path: 'money.ts', content: 'a\n' }, { type: 'create' }),
+    ...use('mcp__aepkit__search_history', { query: 'cents' }),
+    ...runs('npm test', 'Tests: 3 passed, 3 total'),
+    ...runs('git add . && git commit -m Round', '[main f1995c8] Round'),
+    ['run.finished', {}],
+  );
+  expect((await read()).slice(1)).toEqual([
+    'call: npm test · 1 failed: AssertionError: 3 is not 4',
+    'edits: Created money.ts (+1 −0)',
+    'call: aepkit: search history cents',
+    'call: npm test · 3 passed',
+    'call: git add . && git commit -m Round',
+    'commit: Committed f1995c8 Round',
+    'end: Done in 11 s · 3 tests passed · 1 file +1 −0 · committed',
+  ]);
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  expect(markdown).toMatch(
+    /^# Mend it\n[^]*- Outcome: Done · 3 tests passed[^]*- `npm test` · 3 passed/,
+  );
+
+  const guest = await createClient({ url: collector.url }).call(CONVERSATION, { sessionId });
+  expect(JSON.stringify(guest)).not.toMatch(/npm|Assertion|money|f1995c8|Round/);
+});
+
+it('steps after the eighth fold, except for tests, failures and commits', async () => {
+  const { sessionId, add } = await startSession('folds');
+  const steps = (count: number) => Array.from({ length: count }, () => runs('ls')).flat();
+  await add(
+    ...steps(11),
+    ...runs('npm test'),
+    ...steps(2),
+    ask('Bash', { command: 'make' }),
+    fail('Bash'),
+    ...runs('git commit -a', '[main f1995c8] Round'),
+    say('Next.'),
+    ...steps(9),
+  );
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  const shown = items.flatMap((item) => (item.fold ? (describeFold(item) ?? []) : item.kind));
+  const calls = (count: number) => Array<string>(count).fill('call');
+  expect(shown).toEqual([
+    ...['prompt', ...calls(8), '3 more steps', 'call', '2 more steps', 'call', 'call', 'commit'],
+    ...['text', ...calls(9)],
+  ]);
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  expect(markdown).toContain('- `ls`\n- *3 more steps*\n- `npm test` · passed\n- *2 more steps*\n');
+});
+
+it('a turn that has fallen silent ends as interrupted', async () => {
+  const { add, read } = await startSession('silent');
+  await add(say('Working on it'));
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  expect((await read()).at(-1)).toBe('end: Interrupted');
 });
 
 it('a call that waits for permission stays above a prompt that was typed meanwhile', async () => {
@@ -139,7 +205,7 @@ it('a call that waits for permission stays above a prompt that was typed meanwhi
   );
   expect(await read()).toEqual([
     'prompt: Mend it',
-    'call: Bash make (you allowed)',
+    'call: make (you allowed)',
     'prompt: Then test it',
   ]);
 });
@@ -209,7 +275,7 @@ it('a caller without a key gets the shape of a conversation, and nothing of its 
   expect(await guest.call(CONVERSATION, { sessionId })).toMatchObject({
     textState: 'hidden',
     todos: [],
-    items: [{ text: null }, { text: null, chars: 0 }, { todos: [] }],
+    items: [{ text: null }, { text: null, chars: 0 }],
   });
   for (const refused of [
     () => guest.call('GET /api/sessions/{sessionId}/markdown', { sessionId }),

@@ -7,10 +7,10 @@ import { RouteError } from '@aepkit/utils/http';
 import { findTarget } from '../turn-rows.js';
 import { requireContentRight, unknownCall, unknownSession, viewSessions } from '../views.js';
 import { editRoutes } from './edit-routes.js';
-import { type Entry, listCalls } from './entries.js';
+import { changesTodos, type Entry, listCalls } from './entries.js';
 import { readItems, viewOwnCall, viewTodos } from './items.js';
 import { toMarkdown } from './markdown.js';
-import { createSessionOpener } from './sessions.js';
+import { createSessionOpener, type OpenSession } from './sessions.js';
 import { readTodos } from './todo-lists.js';
 
 /** A window ends with the item at which its texts reach this many characters. */
@@ -26,7 +26,7 @@ export function conversationRoutes(api: AddRoute, history: HistoryReader): void 
     const session = await open(sessionId, caller);
     const { entries, textState } = session;
     const wanted = at === undefined ? input : await findTarget(history, { sessionId, event: at });
-    const target = findEntry(entries, wanted);
+    const target = findEntry(session, wanted);
     const start =
       target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
     const from = Math.max(0, start);
@@ -38,7 +38,7 @@ export function conversationRoutes(api: AddRoute, history: HistoryReader): void 
       chars += 'text' in item ? (item.text?.length ?? 0) : 0;
       if (chars >= MAX_WINDOW_CHARS) break;
     }
-    const todos = viewTodos((await readTodos(session)).after);
+    const todos = viewTodos(await readTodos(session));
     return { total: entries.length, from, target, items, todos, textState };
   });
 
@@ -64,7 +64,8 @@ export function conversationRoutes(api: AddRoute, history: HistoryReader): void 
     const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);
     if (turn !== undefined && entries.length === 0) throw unknownTurn();
     const items = readItems(session, entries, WHOLE_TEXT_CHARS);
-    return { markdown: await toMarkdown(about, items, session.textState) };
+    const todos = turn === undefined ? viewTodos(await readTodos(session)) : [];
+    return { markdown: await toMarkdown(about, items, { textState: session.textState, todos }) };
   });
 }
 
@@ -83,9 +84,10 @@ interface Target {
  * `unknown-turn` or `unknown-call`.
  */
 function findEntry(
-  entries: readonly Entry[],
+  session: OpenSession,
   { item, turn, call, event, time }: Target,
 ): number | undefined {
+  const { entries, rows } = session;
   const find = (matches: (entry: Entry) => boolean, error: () => RouteError): number => {
     const index = entries.findIndex(matches);
     if (index < 0) throw error();
@@ -93,7 +95,12 @@ function findEntry(
   };
   if (item !== undefined) return find(({ id }) => id === item, unknownItem);
   if (turn !== undefined) return find((entry) => entry.turn === turn, unknownTurn);
-  if (call !== undefined) return find((entry) => hasCall(entry, call), unknownCall);
+  if (call !== undefined) {
+    const row = rows.calls.get(call);
+    // A change of the to-do list has no entry.
+    if (row !== undefined && changesTodos(row)) return findEntry(session, { time: row.startedAt });
+    return find((entry) => hasCall(entry, call), unknownCall);
+  }
   if (time === undefined) return undefined;
 
   const exact = entries.findIndex((entry) => event !== undefined && findEvent(entry) === event);
@@ -110,6 +117,7 @@ function hasCall(entry: Entry, call: number): boolean {
 /** Returns the id of the Event that has the text of an entry. */
 function findEvent(entry: Entry): string | null | undefined {
   if ('calls' in entry) return entry.work?.report?.event;
+  if (entry.kind === 'commit') return undefined;
   return 'event' in entry.row ? entry.row.event : entry.row.startEvent;
 }
 

@@ -7,16 +7,21 @@ import { findSubagents, type Subagents, type SubagentWork } from './subagents.js
 
 type MessageRow = StoredRow<'messages'>;
 type RequestRow = StoredRow<'requests'>;
+type CommitRow = StoredRow<'commits'>;
+
+/** Number of steps in a row that are always shown. */
+const MAX_OPEN_STEPS = 8;
 
 interface Place {
   readonly id: string;
   readonly time: number;
   readonly turn: number | null;
+  fold?: { readonly id: string; readonly steps: number };
 }
 
 /** An entry for one or more calls. */
 export interface CallsEntry extends Place {
-  readonly kind: 'calls' | 'edits' | 'call' | 'todos' | 'plan' | 'question' | 'subagent';
+  readonly kind: 'calls' | 'edits' | 'call' | 'plan' | 'question' | 'subagent';
   readonly calls: [CallRow, ...CallRow[]];
   /** The permission prompt or the form of its only call. */
   readonly request: RequestRow | undefined;
@@ -28,6 +33,7 @@ export type Entry =
   | CallsEntry
   | (Place & { readonly kind: 'start' | 'end'; readonly row: TurnRow })
   | (Place & { readonly kind: 'message'; readonly row: MessageRow })
+  | (Place & { readonly kind: 'commit'; readonly row: CommitRow })
   | (Place & { readonly kind: 'request'; readonly row: RequestRow });
 
 /** A row that has its own place in a turn. */
@@ -40,6 +46,7 @@ interface CallInfo {
   readonly subagents: Subagents;
   readonly requests: ReadonlyMap<number | null, RequestRow>;
   readonly editing: ReadonlySet<number>;
+  readonly commits: ReadonlyMap<number, readonly CommitRow[]>;
 }
 
 /** Returns the entries of a session, in the order in which people read them. */
@@ -49,6 +56,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
     subagents: findSubagents(rows),
     requests: new Map(asked.map((request) => [request.call, request])),
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
+    commits: Map.groupBy(rows.commits.values(), ({ call }) => call),
   };
   const byTurn = Map.groupBy(listMoments(rows, info), (moment) => findTurn(rows.turns, moment));
 
@@ -94,8 +102,6 @@ class TurnFolder {
   readonly #turn: TurnRow | undefined;
   readonly #info: CallInfo;
   readonly #entries: Entry[] = [];
-  /** Entries that take further calls, by kind. An agent often reads and edits by turns. */
-  readonly #open = new Map<CallsEntry['kind'], CallsEntry>();
   /** Fingerprint of the latest text, until the agent calls a tool or gets a prompt. */
   #lastText: string | null = null;
 
@@ -103,7 +109,11 @@ class TurnFolder {
     this.#turn = turn;
     this.#info = info;
     if (turn === undefined) return;
-    this.#push({ kind: 'start', row: turn, ...this.#place('turn', turn.number, turn.startedAt) });
+    this.#entries.push({
+      kind: 'start',
+      row: turn,
+      ...this.#place('turn', turn.number, turn.startedAt),
+    });
   }
 
   add(moment: Moment): void {
@@ -111,16 +121,14 @@ class TurnFolder {
     else if ('message' in moment) this.#addMessage(moment.message);
     else {
       const { request: row, time } = moment;
-      this.#push({ kind: 'request', row, ...this.#place('request', row.number, time) });
+      this.#entries.push({ kind: 'request', row, ...this.#place('request', row.number, time) });
     }
   }
 
   finish(): readonly Entry[] {
     const turn = this.#turn;
-    if (turn !== undefined && turn.outcome !== 'working' && turn.outcome !== 'finished') {
-      const place = this.#place('end', turn.number, turn.endedAt ?? turn.startedAt);
-      this.#push({ kind: 'end', row: turn, ...place });
-    }
+    if (turn !== undefined && turn.outcome !== 'working') this.#entries.push(toEnd(turn));
+    foldSteps(this.#entries);
     return this.#entries;
   }
 
@@ -129,51 +137,45 @@ class TurnFolder {
     if (row.kind === 'text' && row.fingerprint === this.#lastText) return;
     if (row.kind === 'text') this.#lastText = row.fingerprint;
     if (row.kind === 'prompt') this.#lastText = null;
-    this.#push({ kind: 'message', row, ...this.#place('message', row.number, row.time) });
+    this.#entries.push({ kind: 'message', row, ...this.#place('message', row.number, row.time) });
   }
 
   #addCall(call: CallRow): void {
     if (call.subagent === null) this.#lastText = null;
     const request = this.#info.requests.get(call.number);
-    const kind = this.#chooseKind(call, request);
-    const group = request === undefined ? this.#findGroup(kind, call) : undefined;
-    if (group !== undefined) {
-      group.calls.push(call);
-      return;
-    }
+    // The to-do list has its own place.
+    if (changesTodos(call) && request === undefined) return;
 
-    const work = this.#info.subagents.byCall.get(call.number);
-    const place = this.#place(kind, call.number, call.startedAt);
-    const entry: CallsEntry = { kind, calls: [call], request, work, ...place };
-    const takesMore = request === undefined && (kind === 'calls' || kind === 'edits');
-    if (takesMore) this.#open.set(kind, entry);
-    // A running call will probably join an open entry, so it must not close them.
-    if (takesMore || (kind === 'call' && call.outcome === 'running')) this.#entries.push(entry);
-    else this.#push(entry);
+    const kind = this.#chooseKind(call, request);
+    this.#addToEntry(kind, call, request);
+    if (kind === 'call' && this.#hasEdited(call)) this.#addToEntry('edits', call, undefined);
+    for (const row of this.#info.commits.get(call.number) ?? []) {
+      this.#entries.push({ kind: 'commit', row, ...this.#place('commit', row.number, row.time) });
+    }
   }
 
   #chooseKind(call: CallRow, request: RequestRow | undefined): CallsEntry['kind'] {
     if (this.#info.subagents.byCall.has(call.number)) return 'subagent';
     const action = findToolAction(call.tool);
     if (action === 'plan' || action === 'question') return action;
-    if (call.outcome !== 'completed') return 'call';
-    if (this.#info.editing.has(call.number)) return 'edits';
-    if (action === 'todo') return 'todos';
-    return request === undefined ? 'calls' : 'call';
+    if (call.outcome !== 'completed' || action === 'command') return 'call';
+    if (this.#hasEdited(call)) return 'edits';
+    return request === undefined && (action === 'read' || action === 'search') ? 'calls' : 'call';
   }
 
-  /** Returns the entry that a call joins, if there is one. */
-  #findGroup(kind: CallsEntry['kind'], call: CallRow): CallsEntry | undefined {
+  #hasEdited({ number, outcome }: CallRow): boolean {
+    return outcome === 'completed' && this.#info.editing.has(number);
+  }
+
+  #addToEntry(kind: CallsEntry['kind'], call: CallRow, request: RequestRow | undefined): void {
     const last = this.#entries.at(-1);
-    if (last?.kind !== kind || last.request !== undefined) return this.#open.get(kind);
-    if (kind === 'todos' || (kind === 'call' && isSameFailure(last.calls[0], call))) return last;
-    return this.#open.get(kind);
-  }
-
-  /** Adds an entry that no later call can pass. */
-  #push(entry: Entry): void {
-    this.#entries.push(entry);
-    this.#open.clear();
+    if (last?.kind === kind && (request ?? last.request) === undefined && canJoin(last, call)) {
+      last.calls.push(call);
+      return;
+    }
+    const work = this.#info.subagents.byCall.get(call.number);
+    const place = this.#place(kind, call.number, call.startedAt);
+    this.#entries.push({ kind, calls: [call], request, work, ...place });
   }
 
   #place(name: string, number: number, time: number): Place {
@@ -181,14 +183,59 @@ class TurnFolder {
   }
 }
 
-function isSameFailure(first: CallRow, call: CallRow): boolean {
+/** Whether a call has changed the to-do list. */
+export function changesTodos({ tool, outcome }: CallRow): boolean {
+  return outcome === 'completed' && findToolAction(tool) === 'todo';
+}
+
+/** Edits share a line, and so do reads, searches, and the same failure again. */
+function canJoin({ kind, calls: [first] }: CallsEntry, call: CallRow): boolean {
+  if (kind === 'edits') return true;
+  if (kind === 'calls') return findToolAction(first.tool) === findToolAction(call.tool);
   return (
+    kind === 'call' &&
     first.outcome === 'failed' &&
     call.outcome === 'failed' &&
     call.tool === first.tool &&
     call.inputDigest !== null &&
     call.inputDigest === first.inputDigest
   );
+}
+
+/** Returns the entry that ends a turn. */
+export function toEnd(row: TurnRow): Entry {
+  const { number, startedAt, endedAt } = row;
+  return { kind: 'end', row, id: `end-${number}`, time: endedAt ?? startedAt, turn: number };
+}
+
+/** Gives a `fold` to the steps of a long row, except for those that a reader must not miss. */
+function foldSteps(entries: readonly Entry[]): void {
+  let steps = 0;
+  let stretch: Entry[] = [];
+  const close = (): void => {
+    const [first] = stretch;
+    // A fold would take as much room as a single step.
+    if (first !== undefined && stretch.length > 1) {
+      for (const entry of stretch) entry.fold = { id: first.id, steps: stretch.length };
+    }
+    stretch = [];
+  };
+  for (const entry of entries) {
+    steps = isStep(entry) ? steps + 1 : 0;
+    if (steps > MAX_OPEN_STEPS && !standsOut(entry)) stretch.push(entry);
+    else close();
+  }
+  close();
+}
+
+function isStep(entry: Entry): boolean {
+  if (entry.kind === 'message') return entry.row.kind === 'thinking';
+  return ['calls', 'edits', 'call', 'subagent', 'commit'].includes(entry.kind);
+}
+
+function standsOut(entry: Entry): boolean {
+  if (!('calls' in entry)) return entry.kind === 'commit';
+  return entry.calls.some(({ outcome, tests }) => outcome !== 'completed' || tests !== null);
 }
 
 /** Returns the calls in an entry. For a subagent, these are its own. */

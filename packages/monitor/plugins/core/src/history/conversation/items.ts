@@ -4,9 +4,13 @@ import {
   findQuestions,
   findSubagentReport,
   findSubagentTask,
+  findToolAction,
+  pickWork,
   shortenPaths,
   type Todo,
+  toOutcome,
   viewCall,
+  viewTurn,
 } from '@aepkit/activity';
 import type { Call, ConversationItem } from '@aepkit/api';
 import type { StoredRow } from '@aepkit/history';
@@ -18,13 +22,13 @@ import { sumByFile, sumLines } from './changed-files.js';
 import type { CallsEntry, Entry } from './entries.js';
 import type { CallRow, TurnRow } from './session-rows.js';
 import type { OpenSession } from './sessions.js';
-import { summarizeCalls, summarizeTodos } from './summaries.js';
-import { readTodos } from './todo-lists.js';
 
 /** Number of entries whose Events are read at the same time. */
 const BATCH_ENTRIES = 25;
 /** Number of files that an item names. */
 const MAX_FILES = 20;
+/** Number of reads or searches that an item names. */
+const MAX_NAMES = 3;
 const COMPACTED = 'The agent has replaced the conversation so far by a summary';
 
 type WithoutPlace<Item> = Item extends unknown ? Omit<Item, 'id' | 'time' | 'turn'> : never;
@@ -67,8 +71,8 @@ class ItemReader {
   }
 
   async read(entry: Entry): Promise<ConversationItem> {
-    const { id, time, turn } = entry;
-    return { id, time, turn, ...(await this.#readBody(entry)) };
+    const { id, time, turn, fold } = entry;
+    return { id, time, turn, fold, ...(await this.#readBody(entry)) };
   }
 
   async #readBody(entry: Entry): Promise<ItemBody> {
@@ -84,21 +88,14 @@ class ItemReader {
         const request = viewRequest(entry.row);
         return { kind: 'question', questions: [{ question, answer }], request };
       }
-      case 'calls': {
-        const { calls } = entry;
-        return {
-          kind: 'calls',
-          summary: summarizeCalls(calls),
-          count: calls.length,
-          ms: sumMs(calls),
-        };
+      case 'commit': {
+        const { kind, ref, branch, title } = entry.row;
+        return kind === 'commit' ? { kind, hash: ref, branch, title } : { kind, url: ref, title };
       }
+      case 'calls':
+        return await this.#nameCalls(entry);
       case 'edits':
         return this.#sumEdits(entry);
-      case 'todos': {
-        const lists = await readTodos(this.#session, entry);
-        return { kind: 'todos', summary: summarizeTodos(lists), todos: viewTodos(lists.after) };
-      }
       default:
         return await this.#readCall(entry);
     }
@@ -110,12 +107,38 @@ class ItemReader {
     return { kind, ...this.#cut(ownString(data, 'prompt')), startsTurn: true };
   }
 
-  async #readEnd({ number, outcome }: TurnRow): Promise<ItemBody> {
-    const turn = (await this.#session.readRows('turns', [number])).get(number);
-    const data = await this.#session.readData(turn?.endEvent ?? null);
-    const error = ownString(own(data, 'error'), 'message');
-    const known = outcome === 'working' || outcome === 'finished' ? 'unfinished' : outcome;
-    return { kind: 'end', ...this.#cut(error), outcome: known };
+  async #readEnd({ number }: TurnRow): Promise<ItemBody> {
+    const row = (await this.#session.readRows('turns', [number])).get(number);
+    if (row === undefined) return { kind: 'notice', ...this.#cut(undefined), startsTurn: false };
+    const turn = viewTurn(row, this.#session.status);
+    const data = await this.#session.readData(turn.endEvent);
+    return {
+      kind: 'end',
+      ...this.#cut(ownString(own(data, 'error'), 'message')),
+      ...pickWork(turn),
+      outcome: toOutcome(turn.outcome) ?? 'interrupted',
+      ms: Math.max(0, (turn.endedAt ?? 0) - turn.startedAt),
+    };
+  }
+
+  async #nameCalls({ calls }: CallsEntry): Promise<ItemBody> {
+    // A file that is read twice is one file.
+    const distinct = new Map(
+      calls.map(({ inputDigest, number }) => [inputDigest ?? number, number]),
+    );
+    const numbers = [...distinct.values()].slice(0, MAX_NAMES);
+    const rows = await this.#session.readRows('calls', numbers);
+    const named = numbers.flatMap((number) => rows.get(number) ?? []);
+    const texts = named.map((row) => viewOwnCall(this.#session, row).text);
+    const names = [...new Set(texts)].filter((text) => text !== null);
+    return {
+      kind: 'calls',
+      action: findToolAction(calls[0].tool) === 'read' ? 'read' : 'search',
+      count: calls.length,
+      names,
+      nameCount: distinct.size - (names.length === 0 ? 0 : texts.length - names.length),
+      ms: sumMs(calls),
+    };
   }
 
   async #readMessage({ kind, event }: StoredRow<'messages'>): Promise<ItemBody> {

@@ -1,7 +1,8 @@
 // A conversation as a Markdown document, for people and for other agents. It leaves out thinking
 // and the output of calls.
+import { describeWork, OUTCOME_NAMES } from '@aepkit/activity';
 import type { Conversation, ConversationItem, Session, Todo } from '@aepkit/api';
-import { describeItem } from '@aepkit/api/client';
+import { describeFold, describeItem } from '@aepkit/api/client';
 
 /** A longer document ends with a note. */
 const MAX_CHARS = 32_000_000;
@@ -17,14 +18,15 @@ const LINE_BREAK = /\r\n|[\n\v\f\r\u0085\u2028\u2029]/;
 export async function toMarkdown(
   session: Session,
   items: AsyncIterable<ConversationItem>,
-  textState: Conversation['textState'],
+  { textState, todos }: Pick<Conversation, 'textState' | 'todos'>,
 ): Promise<string> {
   let document = toHeading(session);
   if (textState === 'not-stored') document += '\n\nThe text of this session was not stored.';
 
   let wasStep = false;
   for await (const item of items) {
-    if (item.kind === 'thinking') continue;
+    const isLeftOut = item.fold === undefined ? item.kind === 'thinking' : item.fold.id !== item.id;
+    if (isLeftOut) continue;
     if (document.length > MAX_CHARS) {
       return `${document}\n\nThe rest is too long. Export it turn by turn.\n`;
     }
@@ -34,18 +36,24 @@ export async function toMarkdown(
     document += (isStep && wasStep ? '\n' : '\n\n') + block;
     wasStep = isStep;
   }
+  if (todos.length > 0) document += `\n\n## Tasks\n\n${todos.map(toCheckbox).join('\n')}`;
   return `${document}\n`;
 }
 
-function toHeading({ name, agent, session, folder, branch, model, startedAt }: Session): string {
+function toHeading(about: Session): string {
+  const { name, agent, session, folder, branch, model, startedAt, outcome } = about;
   const facts = { Agent: agent, Model: model, Folder: folder, Branch: branch, Session: session };
   const lines = Object.entries(facts).flatMap(([label, value]) =>
     value === null ? [] : `- ${label}: ${toCode(value)}`,
   );
-  return [`# ${toPlain(name)}`, '', ...lines, `- Started: ${formatUtc(startedAt)}`].join('\n');
+  lines.push(`- Started: ${formatUtc(startedAt)}`);
+  const result = [...(outcome === null ? [] : [OUTCOME_NAMES[outcome]]), ...describeWork(about)];
+  if (result.length > 0) lines.push(`- Outcome: ${result.join(' · ')}`);
+  return [`# ${toPlain(name)}`, '', ...lines].join('\n');
 }
 
 function toBlock(item: ConversationItem): string {
+  if (item.fold !== undefined) return `- *${describeFold(item)}*`;
   const line = describeItem(item, { code: toCode, plain: toPlain });
   switch (item.kind) {
     case 'prompt':
@@ -58,8 +66,6 @@ function toBlock(item: ConversationItem): string {
       return `**Agent:**\n\n${quote(item.text ?? '')}`;
     case 'end':
       return `**${line}**`;
-    case 'todos':
-      return [`- ${line}`, ...item.todos.map(toCheckbox)].join('\n');
     case 'plan':
     case 'subagent':
       return item.text === null ? `- ${line}` : `- ${line}\n${quote(item.text, '  ')}`;
@@ -69,7 +75,7 @@ function toBlock(item: ConversationItem): string {
 }
 
 function toCheckbox({ text, status }: Todo): string {
-  return `  - [${status === 'completed' ? 'x' : ' '}] ${toPlain(text ?? '')}`;
+  return `- [${status === 'completed' ? 'x' : ' '}] ${toPlain(text ?? '')}`;
 }
 
 function quote(text: string, indent = ''): string {

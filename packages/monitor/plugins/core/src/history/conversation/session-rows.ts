@@ -15,6 +15,7 @@ const CALL_COLUMNS = [
   'startedAt',
   'ms',
   'inputDigest',
+  'tests',
 ] as const;
 const TURN_COLUMNS = ['number', 'startedAt', 'endedAt', 'outcome', 'startEvent'] as const;
 
@@ -33,6 +34,7 @@ export interface SessionRows {
   readonly calls: ReadonlyMap<number, CallRow>;
   readonly messages: ReadonlyMap<number, StoredRow<'messages'>>;
   readonly edits: ReadonlyMap<number, StoredRow<'edits'>>;
+  readonly commits: ReadonlyMap<number, StoredRow<'commits'>>;
 }
 
 type Session = Pick<SessionRows, 'sessionId' | 'activity'>;
@@ -51,7 +53,7 @@ export async function readSessionRows(
   const openCalls = before?.openCalls.map(({ number }) => number) ?? [];
   const openEdits = before?.openEdits.map(({ number }) => number) ?? [];
 
-  const [turns, requests, calls, messages, edits] = await Promise.all([
+  const [turns, requests, calls, messages, edits, commits] = await Promise.all([
     readAll(history, 'turns', { sessionId, columns: TURN_COLUMNS }),
     readAll(history, 'requests', { sessionId }),
     readOn(history, 'calls', {
@@ -72,12 +74,18 @@ export async function readSessionRows(
       open: openEdits,
       last: activity.edits,
     }),
+    readOn(history, 'commits', {
+      query: { sessionId },
+      known: earlier?.commits,
+      open: [],
+      last: activity.commits,
+    }),
   ]);
   turns.sort((a, b) => a.startedAt - b.startedAt);
-  return { sessionId, activity, turns, requests, calls, messages, edits };
+  return { sessionId, activity, turns, requests, calls, messages, edits, commits };
 }
 
-type GrowingTable = 'calls' | 'messages' | 'edits';
+type GrowingTable = 'calls' | 'messages' | 'edits' | 'commits';
 type Row<Table extends GrowingTable, Column extends keyof StoredRow<Table>> = Pick<
   StoredRow<Table>,
   Column | 'number'

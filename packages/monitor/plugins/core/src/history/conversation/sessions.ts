@@ -1,6 +1,12 @@
 // Opens a session for the routes of its conversation and its changes.
 import type { Principal } from '@aepkit/access';
-import { findInput, findResult, type SessionStatus, type TodoChange } from '@aepkit/activity';
+import {
+  findInput,
+  findResult,
+  type SessionStatus,
+  type TodoChange,
+  viewTurn,
+} from '@aepkit/activity';
 import type { Conversation } from '@aepkit/api';
 import { mayReadContent } from '@aepkit/api/server';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
@@ -9,7 +15,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import { readNumbered } from '../read-rows.js';
 import { findStatus, findSummary, unknownSession } from '../views.js';
-import { buildEntries, type Entry } from './entries.js';
+import { buildEntries, type Entry, toEnd } from './entries.js';
 import { readSessionRows, type SessionRows } from './session-rows.js';
 
 /** Sessions whose rows stay in memory. */
@@ -74,9 +80,15 @@ export function createSessionOpener(history: HistoryReader): SessionOpener {
       id === null || !mayRead ? undefined : (await history.event(source, id))?.event.data;
     const whenStored = mayRead ? 'shown' : 'hidden';
 
+    // An open turn ends by silence alone, which changes no row.
+    const status = findStatus(summary);
+    const last = cached.rows.turns.at(-1);
+    const isInterrupted = last?.outcome === 'working' && status.state === 'quiet';
+
     return {
       ...cached,
-      status: findStatus(summary),
+      entries: isInterrupted ? [...cached.entries, toEnd(viewTurn(last, status))] : cached.entries,
+      status,
       textState: activity.hasText ? whenStored : 'not-stored',
       readData,
       async readPayload({ startEvent, endEvent }) {
