@@ -110,7 +110,7 @@ export const scenarios = [
       await t.say(t.agent.quit);
       await t.terminal.waitForExit();
       await t.aep.run('history', 'import', '--from', 'kimi-code');
-      const past = { name: 'shop · billing-fix', model: 'mock-model', outputTokens: 200 };
+      const past = { name: 'billing-fix', model: 'mock-model', outputTokens: 200 };
       await t.agree('after the import', { ...past, calls: ['completed'], answer: 'Checked.' });
 
       const readSettings = () => readFileSync(t.path('../.kimi-code/config.toml'), 'utf8');

@@ -80,6 +80,7 @@ export const scenarios = [
 
       await t.say('Ship it', [{ limits: { fiveHours: 100 } }]);
       const reset = await readReset(t);
+      await t.expect('the outcome', () => t.aep.sessions(), [{ outcome: 'limited' }]);
       await t.notified('at 100 %', [
         nearly,
         { reason: 'limit', text: new RegExp(`100 %.*${reset}`) },

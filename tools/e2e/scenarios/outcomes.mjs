@@ -96,9 +96,9 @@ export const scenarios = [
       await expectConversation(t);
       if (!wantsPictures) return;
       const page = await t.openPage();
-      await page.locator('.strip').waitFor();
+      await page.locator('a.strip').waitFor();
       await takePictures(page, 'outcome-row');
-      await page.locator('.strip').click();
+      await page.locator('a.strip').click();
       await t.shows('the commit', '.fold:has-text("Committed")', [/Round totals/]);
       await takePictures(page, 'outcomes');
     },
@@ -112,7 +112,8 @@ export const scenarios = [
     prepare,
     async run(t) {
       await play(t, () => undefined);
-      await t.quit();
+      await t.say(t.agent.quit);
+      await t.terminal.waitForExit();
       const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
       t.expectNow('aep history import', code, 0);
       await expectSession(t, AT_THE_END);

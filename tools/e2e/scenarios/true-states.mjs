@@ -269,7 +269,7 @@ export const scenarios = [
       await t.say('/rename billing-fix');
       await t.terminal.waitFor(t.agent.screen.renamed);
       await t.aep.start();
-      await t.agree('after the start', { ...FINISHED, name: 'shop · billing-fix' });
+      await t.agree('after the start', { ...FINISHED, name: 'billing-fix' });
     },
   },
 ];

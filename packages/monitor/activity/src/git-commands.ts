@@ -152,7 +152,8 @@ function readAction(words: readonly string[], current: string | null): GitAction
 }
 
 /** Git prints `[main 1a2b3c4] Subject`. */
-export const COMMIT_LINE =
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
+export const COMMIT_LINE: RegExp =
   /^\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/;
 const FILE_COUNT = /^ (\d{1,9}) files? changed/;
 /** Git can print the date and the author between a commit's subject and its numbers. */

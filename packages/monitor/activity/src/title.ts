@@ -71,6 +71,8 @@ function toTitle(prompt: string): string | undefined {
   const lines = words
     .replace(PLACEHOLDER, '')
     .replace(/^```[^]*?(?:^```|$(?![^]))/gm, '')
+    // A sentence can go on in the next line.
+    .replace(/(?<=[\p{L},]) ?\r?\n(?=\p{Ll})/gu, ' ')
     .split('\n')
     .map(withoutMarkdown);
   const first = lines.findIndex(namesTask);

@@ -88,6 +88,7 @@ it.each<Given>([
 it.each([
   ['/src/cart.ts is broken', '/src/cart.ts is broken'],
   ['<Button> is too wide', '<Button> is too wide'],
+  ['Fix the totals of\nlarge carts.\nThey round wrong', 'Fix the totals of large carts.'],
   ['Continue the migration', 'Continue the migration'],
   ['Hi!\n\n## Fix **the** `cart`\nIt rounds wrong', 'Fix the cart'],
   ['Task:\n- fix the [cart](https://example.com)', 'Task: fix the cart'],

@@ -29,6 +29,8 @@ const MAX_OPEN = 1000;
 /** Start of the id of each call that a script makes. Hooks have the same id. */
 const INNER_CALL = 'exec-';
 
+const TESTS_OR_COMMITS = /\bgit\b.{0,200}\bcommit\b|[Tt]est|spec|e2e|unit|verify/;
+
 /** The thread that makes the calls. */
 export interface Caller {
   /** Id of the latest turn. */
@@ -99,7 +101,9 @@ export class ToolCalls {
       this.#reportStart(call, Math.max(0, startedAt)),
       ...this.#reportEnd(call, { status, ms, output: inner.output }, time),
       // No hook reports the end of a command that has outlasted its script, or Esc.
-      ...(status === 'success' && !isAwaited ? [this.#reportStatus(call, status, time)] : []),
+      ...(status === 'success' && !isAwaited && !hasOutcome(call.tool)
+        ? [this.#reportStatus(call, status, time)]
+        : []),
     ];
   }
 
@@ -159,7 +163,8 @@ export class ToolCalls {
     });
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own.
-    return status === 'error' ? [result, this.#reportStatus(call, status, time)] : [result];
+    const isNews = status === 'error' || (status === 'success' && hasOutcome(tool));
+    return isNews ? [result, this.#reportStatus(call, status, time)] : [result];
   }
 
   #reportStatus({ key, tool }: Call, status: string, time: number): TranscriptStep {
@@ -188,6 +193,11 @@ export class ToolCalls {
   #name(key: string): string {
     return `${String(this.#caller.run)} ${key}`;
   }
+}
+
+/** Whether a command may run tests or commit. Only then is its success worth an Event. */
+function hasOutcome({ call, input }: ToolCall): boolean {
+  return call !== undefined && TESTS_OR_COMMITS.test(ownString(input, 'command') ?? '');
 }
 
 function withId(id: string, { name, input }: ToolUse): Call {

@@ -24,7 +24,7 @@ const MAC_NOTIFICATION = [
  */
 export function desktopCommand(
   platform: NodeJS.Platform,
-  { title, summary }: Message,
+  { summaryTitle, summary }: Message,
 ): readonly string[] {
   if (platform === 'win32') {
     return ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', WINDOWS_TOAST];
@@ -37,5 +37,5 @@ export function desktopCommand(
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;');
-  return ['notify-send', '--app-name=aepkit', '--', title, body];
+  return ['notify-send', '--app-name=aepkit', '--', summaryTitle, body];
 }

@@ -35,6 +35,8 @@ export interface Message {
    */
   readonly reason: Trigger['reason'] | 'limit' | 'test' | 'too-late' | 'not-confirmed';
   readonly title: string;
+  /** The title to show with `summary`. It never comes from a prompt. */
+  readonly summaryTitle: string;
   /** One sentence without content, such as `Claude Code wants to use Bash.` */
   readonly summary: string;
   /** The summary. With `notify-text`, the command, answer or error follows it. */
@@ -65,7 +67,7 @@ const MAX_NAME_CHARS = 60;
 
 /** Returns a message that is not about a session. */
 export function createMessage(reason: Message['reason'], title: string, text: string): Message {
-  return { id: createId(), reason, title, summary: text, text, buttons: [] };
+  return { id: createId(), reason, title, summaryTitle: title, summary: text, text, buttons: [] };
 }
 
 /** Returns the message for a trigger, and the ids of the options that its buttons may choose. */
@@ -83,8 +85,10 @@ export async function composeMessage(
   const from = { session: activity.session, sender: trigger.sender };
   const hide = (text: string): string => redaction.hideSecrets(text, from);
   // A title that comes from a prompt is that prompt's text.
-  const firstPrompt = values['notify-text'] ? activity.firstPrompt : null;
-  const session = shortenName(hide(findTitle({ ...activity, firstPrompt }, name)));
+  const withoutPrompt = shortenName(hide(findTitle({ ...activity, firstPrompt: null }, name)));
+  const session = values['notify-text']
+    ? shortenName(hide(findTitle(activity, name)))
+    : withoutPrompt;
   const [project] = [
     ...nameProjects(activity.project === null ? [] : [activity.project]).values(),
   ].map((each) => shortenName(hide(each)));
@@ -116,6 +120,7 @@ export async function composeMessage(
   return {
     message: {
       ...createMessage(reason, `${session}${titleEnd}`, summary),
+      summaryTitle: withoutPrompt + titleEnd,
       text,
       agent: activity.agent,
       session: activity.session,

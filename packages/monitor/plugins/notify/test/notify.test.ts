@@ -289,6 +289,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
   expect((await work('limited', 'run.failed')).json).toMatchObject({
     reason: 'failed',
     title: 'Fix the secret plan: limit reached',
+    summaryTitle: 'shop: limit reached',
     summary: 'Codex in shop reached a usage limit after 0 s: 42 tests passed.',
     outcome: 'limited',
   });

@@ -6,12 +6,14 @@ import { expect, it } from 'vitest';
 import { toMarkdown } from '../../src/history/conversation/markdown.js';
 
 const FACTS = { agent: 'a1', session: 's1', folder: null, branch: null, model: null };
-const SESSION = { ...FACTS, name: 'Shop', startedAt: 0 } as Session;
+const WORK = { outcome: null, tests: null, changedFiles: 0 };
+const SESSION = { ...FACTS, ...WORK, name: 'Shop', startedAt: 0 } as Session;
 
 /** Returns the document for one item, without its heading. */
 async function render(kind: string, text: string): Promise<string> {
   const items = Readable.from([{ kind, id: 'item-1', time: 0, turn: 1, text, request: null }]);
-  return (await toMarkdown(SESSION, items, 'shown')).replace(/^[^]*? UTC\n\n/, '');
+  const markdown = await toMarkdown(SESSION, items, { textState: 'shown', todos: [] });
+  return markdown.replace(/^[^]*? UTC\n\n/, '');
 }
 
 it.each(['\n', '\r', '\u2028', '\u0085'])(
