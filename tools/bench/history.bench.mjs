@@ -1,5 +1,7 @@
-// Measures how long a collector takes to list and search a history of 5,000 sessions.
+// Measures how long a collector takes to list, search and analyze a history of 5,000 sessions.
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { median, openBench, size } from './lib/bench.mjs';
 import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
@@ -8,6 +10,7 @@ import { writeSessions } from './lib/sessions.mjs';
 const SESSIONS = size(5000, 30);
 const ROUNDS = size(9, 1);
 const LIST_MS = 100;
+const INSIGHTS_MS = 1000;
 
 const MONTH_AGO = Date.now() - 30 * 86_400_000;
 const FILTERS = [
@@ -73,6 +76,39 @@ await slowest('values of the filters', ['api/facets', 'api/facets?project=shop']
 await slowest('search, a rare phrase', ['api/search?text="ticket 17)"']);
 await slowest('search, in one session of eleven', ['api/search?text=webhook']);
 await slowest('search, in every session', ['api/search?text=test']);
+
+row('insights, the first request', await time(() => collector.ask('api/insights')), { unit: 'ms' });
+await slowest('insights, 30 days', ['api/insights', 'api/insights?project=shop'], INSIGHTS_MS);
+await slowest('insights, all 90 days', ['api/insights?since=0']);
+const { failures } = await collector.ask('api/insights');
+const finding = failures.rows[0]?.finding ?? 'f0000000';
+await slowest('sessions of a finding', [`api/sessions?finding=${finding}&since=${MONTH_AGO}`]);
+
+const idle = await timeHooks(() => sleep(size(1000, 1)));
+const busy = await timeHooks(() => measure('api/insights'));
+row('hook calls during insights, p95', busy.p95, {
+  unit: 'ms',
+  atMost: 60,
+  note: `${idle.p95.toFixed(0)} ms when idle; longest ${busy.longest.toFixed(0)} ms`,
+});
+
+/** Times the hook calls of a live session for as long as some work takes. */
+async function timeHooks(work) {
+  const ended = work().then(() => true);
+  const times = [];
+  do {
+    const body = JSON.stringify({
+      session_id: 'live',
+      hook_event_name: 'PostToolUse',
+      tool_name: 'Bash',
+      tool_use_id: randomUUID(),
+      tool_input: { command: 'npm test' },
+    });
+    times.push(await time(() => collector.ask('hooks/claude-code', { method: 'POST', body })));
+  } while (!(await Promise.race([sleep(20, false), ended])));
+  times.sort((a, b) => a - b);
+  return { p95: times[Math.floor(0.95 * times.length)], longest: times.at(-1) };
+}
 
 const list = () => runTimed([process.execPath, AEP, 'sessions'], collector.env);
 row('aep sessions', await time(list), { unit: 'ms' });

@@ -18,6 +18,7 @@ Coding agents
   search <text>     Search every conversation
   show <session>    Print a conversation
   usage             Show cost and limits, --by project|model|branch|day
+  insights          Show recurring failures and the slowest commands
   open              Open aepkit in your browser
   reply <session>   Send a follow-up
   stop <session>    Stop the current turn

@@ -37,6 +37,7 @@ export const COMMANDS: Program<MonitorContext>['commands'] = {
     search: monitor.search,
     show: monitor.show,
     usage: monitor.usage,
+    insights: monitor.insights,
     open: monitor.open,
     reply: monitor.reply,
     stop: monitor.stop,

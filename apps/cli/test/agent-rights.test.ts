@@ -79,7 +79,7 @@ it('without flags, an agent may run exactly these commands', async () => {
   for (const name of program.names) if (await program.mayRun(name)) open.push(name);
   expect(open.sort()).toEqual(
     [
-      ...['status', 'sessions', 'search', 'show', 'usage', 'demo', 'doctor', 'help'],
+      ...['status', 'sessions', 'search', 'show', 'usage', 'insights', 'demo', 'doctor', 'help'],
       ...['emit', 'tail', 'roster', 'validate', 'conformance', 'identity verify', 'relay'],
       ...['weida inspect', 'weida push', 'weida request', 'weida serve', 'weida sub'],
       ...['collector', 'collector run', 'collector status', 'collector autostart'],

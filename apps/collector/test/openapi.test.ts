@@ -260,6 +260,7 @@ it('each route answers as the description says', async () => {
   for (const name of [
     'waits',
     'tools',
+    'insights',
     'hour',
     'seen',
     'agents',

@@ -248,6 +248,7 @@ describe(
       expect(await ask(reader, '/api/usage?by=agent&since=1600000000000')).toMatchObject({
         total: { turns: 1 },
       });
+      expect(await ask(reader, '/api/insights?since=0')).toHaveProperty('failures.rows', []);
       expect(await ask(reader, '/api/agents')).toHaveProperty('agents.0.title');
       expect(await ask(reader, '/hooks/codex')).toMatchObject({ error: 'not-found' });
     });

@@ -34,7 +34,7 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
     // These read the history, within the scope of `aep mcp`.
     status: { flags: `${LIST} watch`, isHarmless: true },
-    sessions: { flags: `${LIST} sort limit all`, isHarmless: true },
+    sessions: { flags: `${LIST} finding sort limit all`, isHarmless: true },
     show: { flags: 'url json turn calls thinking format', args: ['text'], isHarmless: true },
     search: {
       flags: `${LIST} session changed tool place sort limit`,
@@ -42,6 +42,7 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
       isHarmless: true,
     },
     usage: { flags: `${LIST} by limit explain`, isHarmless: true },
+    insights: { flags: `${LIST} limit`, isHarmless: true },
     tail: {
       flags: `${FILTER} url json capture live from-start lines no-follow no-resume delivery count`,
       args: ['log'],

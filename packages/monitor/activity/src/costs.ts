@@ -9,11 +9,14 @@ interface Cost {
 /** Adds up costs. `usd` is null only if none of them is known. */
 export function sumCosts(costs: Iterable<Readonly<Cost>>): Cost {
   const sum: Cost = { usd: null, estimatedUsd: 0, guessedUsd: 0, unpricedTokens: 0 };
-  for (const { usd, estimatedUsd, guessedUsd, unpricedTokens } of costs) {
-    if (usd !== null) sum.usd = (sum.usd ?? 0) + usd;
-    sum.estimatedUsd += estimatedUsd;
-    sum.guessedUsd += guessedUsd;
-    sum.unpricedTokens += unpricedTokens;
-  }
+  for (const cost of costs) addCost(sum, cost);
   return sum;
+}
+
+/** Adds a cost to `sum`. */
+export function addCost(sum: Cost, cost: Readonly<Cost>): void {
+  if (cost.usd !== null) sum.usd = (sum.usd ?? 0) + cost.usd;
+  sum.estimatedUsd += cost.estimatedUsd;
+  sum.guessedUsd += cost.guessedUsd;
+  sum.unpricedTokens += cost.unpricedTokens;
 }

@@ -2,7 +2,7 @@ export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isNegativeAnswer } from './command-name.js';
-export { sumCosts } from './costs.js';
+export { addCost, sumCosts } from './costs.js';
 export {
   findGroup,
   findListState,

@@ -80,5 +80,6 @@ export {
   type Waits,
 } from './routes/trends.js';
 export type { Project } from './routes/projects.js';
+export type { CostFinding, FailureFinding, Insights } from './routes/insights.js';
 export type { OtlpExportState } from './routes/otlp.js';
 export { type UplinkState } from './routes/uplink.js';

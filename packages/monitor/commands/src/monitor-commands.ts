@@ -20,6 +20,7 @@ export const monitorCommands = {
   completion: async (context) => (await import('./help/completion.js')).completionCommand(context),
   help: async (context) => (await import('./help/help.js')).helpCommand(context),
   history: async (context) => (await import('./history/history.js')).historyCommand(context),
+  insights: async (context) => (await import('./sessions/insights.js')).insightsCommand(context),
   mcp: async (context) => (await import('./sessions/mcp.js')).mcpCommand(context),
   search: async (context) => (await import('./sessions/search.js')).searchCommand(context),
   sessions: async (context) => (await import('./sessions/sessions.js')).sessionsCommand(context),

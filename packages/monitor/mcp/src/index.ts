@@ -3,6 +3,7 @@ import { own } from '@aepkit/utils';
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 
+import { getInsights, INSIGHTS_INPUT } from './insights.js';
 import { ALL_PROJECTS, selectProject } from './project.js';
 import { toResult } from './results.js';
 import type { Scope } from './scope.js';
@@ -33,8 +34,8 @@ const INSTRUCTIONS =
 const annotations = { readOnlyHint: true, openWorldHint: false };
 
 /**
- * Creates an MCP server with the tools `search_history`, `list_sessions` and `read_session`. If the
- * client rejects, the tool returns its message as an error.
+ * Creates an MCP server with the tools `search_history`, `list_sessions`, `read_session` and
+ * `get_insights`. If the client rejects, the tool returns its message as an error.
  */
 export function createHistoryServer(options: HistoryServerOptions): McpServer {
   const { client, folder, readScope, version } = options;
@@ -82,6 +83,17 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
       annotations,
     },
     handle(readSession),
+  );
+  server.registerTool(
+    'get_insights',
+    {
+      title: 'Find what keeps going wrong',
+      description:
+        'Returns the errors and edits that fail again and again across sessions, the commands that take the most time, and the cost, by default for the last 30 days. Pass a `finding` to list_sessions, with the same filters, to see its sessions.',
+      inputSchema: INSIGHTS_INPUT,
+      annotations,
+    },
+    handle(getInsights),
   );
   return server;
 }

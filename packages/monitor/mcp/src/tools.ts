@@ -78,6 +78,7 @@ function viewResult({ session, hits, count: hitCount }: SearchResult): object {
 /** Input of {@link listRecentSessions}. */
 export const LIST_INPUT = z.strictObject({
   ...FILTER_INPUT,
+  finding: z.string().max(20).optional().describe('`finding` of a row of get_insights'),
   sort: z.enum(SESSION_SORTS).default('latest'),
   limit: count(50, 10),
   before: CURSOR,
@@ -86,9 +87,9 @@ export const LIST_INPUT = z.strictObject({
 /** Lists sessions, by default the latest first. */
 export async function listRecentSessions(
   { client, selection }: ToolContext,
-  { sort, limit, before, ...filter }: z.output<typeof LIST_INPUT>,
+  { finding, sort, limit, before, ...filter }: z.output<typeof LIST_INPUT>,
 ): Promise<object> {
-  const conditions = { ...toFilter(filter, selection), sort, pinnedFirst: false };
+  const conditions = { ...toFilter(filter, selection), finding, sort, pinnedFirst: false };
   const sessions: object[] = [];
   let next = before;
   for (let pages = 0; pages < MAX_PAGES; pages += 1) {

@@ -76,3 +76,11 @@ export const CURSOR = Type.String({
 export const ZONE = string(
   'time zone of the days, such as `Europe/Berlin`, by default that of the collector',
 );
+
+/** A row of the insights, whose sessions a list is about. */
+export const FINDING_ID = Type.String({
+  description:
+    'only the sessions that this `finding` of `/api/insights` counts, with the same filter',
+  pattern: '^[a-z][0-9a-f]{7}$',
+  [EXPECTED]: 'the id of a finding, such as f3a9c1b2',
+});

@@ -182,6 +182,8 @@ export const USAGE = Type.Object(
     branch: CONTENT,
     requests: NUMBER_OR_NULL,
     cacheWrite1hTokens: NUMBER,
+    expiredTokens: NUMBER,
+    idleMs: NUMBER,
     cost: NUMBER_OR_NULL,
     currency: nullable(METADATA),
   },

@@ -16,6 +16,7 @@ import {
 } from '../schema.js';
 import {
   CURSOR,
+  FINDING_ID,
   type Given,
   integer,
   limit,
@@ -148,6 +149,7 @@ export type StoredEvent = Data<typeof STORED_EVENT>;
 
 const LIST_CONDITIONS = {
   ...SESSION_FILTER,
+  finding: FINDING_ID,
   sessionId: list('only these sessions', SESSION_ID),
   prefix: string('beginning of `session`'),
   title: string('words in the title; needs a token'),
@@ -202,7 +204,7 @@ export const SESSION_ROUTES = routeTable(
       'the projects, branches, agents, outcomes, people and days that sessions have, with counts. ' +
       'Each list obeys all filters but its own',
     scope: 'observe',
-    parameters: { ...SESSION_FILTER, zone: ZONE },
+    parameters: { ...SESSION_FILTER, finding: FINDING_ID, zone: ZONE },
     response: FACETS,
   }),
 

@@ -6,6 +6,7 @@ import { COMMAND_ROUTES } from './commands.js';
 import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
 import { IGNORED_ROUTES } from './ignored.js';
+import { INSIGHT_ROUTES } from './insights.js';
 import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTICE_ROUTES } from './notices.js';
@@ -53,6 +54,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof SEARCH_ROUTES &
   typeof PROJECT_ROUTES &
   typeof TREND_ROUTES &
+  typeof INSIGHT_ROUTES &
   typeof LIMIT_ROUTES &
   typeof TERMINAL_ROUTES &
   typeof COMMAND_ROUTES &
@@ -86,6 +88,7 @@ export const ROUTES: Routes = {
   ...SEARCH_ROUTES,
   ...PROJECT_ROUTES,
   ...TREND_ROUTES,
+  ...INSIGHT_ROUTES,
   ...LIMIT_ROUTES,
   ...TERMINAL_ROUTES,
   ...COMMAND_ROUTES,

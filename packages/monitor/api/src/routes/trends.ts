@@ -119,7 +119,7 @@ export type Hour = Data<typeof HOUR>;
 /** Dates after the year 9999 do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
 
-const PERIOD_PARAMETERS = {
+export const PERIOD_PARAMETERS = {
   ...SESSION_FILTER,
   since: integer('start of the period, by default six days before the day of its end', 0, MAX_TIME),
   until: integer('end of the period, by default now', 0, MAX_TIME),

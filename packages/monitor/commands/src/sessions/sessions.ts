@@ -24,6 +24,7 @@ export function sessionsCommand(context: MonitorContext) {
     .description('List sessions: pinned ones first, then by their last activity.')
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
+    .option('--finding <id>', 'Only the sessions behind this row of aep insights')
     .addOption(
       new Option('--sort <order>', 'Order of the list. Numbers come the largest first')
         .choices(SESSION_SORTS)
@@ -46,14 +47,15 @@ async function listSessions(
   const history = new HistoryClient(context, flags);
   const filter = await toSessionFilter(history, flags);
   const limit = flags.all === true ? Infinity : flags.limit;
-  const list = await history.list({ ...filter, sort: flags.sort, limit });
+  const list = await history.list({ ...filter, finding: flags.finding, sort: flags.sort, limit });
   const { sessions, now, rebuilding, next } = list;
   const total = next === undefined ? sumSessions(sessions) : list.total;
 
   if (flags.json === true) {
     await context.print(sessions.map(exactJson));
-    if (next !== undefined)
-      {context.say(`These are the first ${sessions.length}. For all, add --all`);}
+    if (next !== undefined) {
+      context.say(`These are the first ${sessions.length}. For all, add --all`);
+    }
   } else if (sessions.length > 0) {
     const isOneProject = total.projects === 1 && sessions.every(({ project }) => project !== null);
     const { heading, lines } = await sessionTable(context, sessions, { now, isOneProject });
@@ -61,6 +63,10 @@ async function listSessions(
     if (lines.some((line) => /−\d+\*/.test(line))) footer.push('* uncommitted');
     if (next !== undefined) footer.push('--all lists the rest');
     await context.print([heading, ...lines, paint.dim(footer.join(' · '))]);
+  } else if (flags.finding !== undefined) {
+    context.say(
+      'No session has this finding. Use the same period and filters as for aep insights.',
+    );
   } else if (hasFilter(flags)) {
     context.say(`No sessions match. ${await adviseOnFilter(history, filter)}`);
   } else if (rebuilding === undefined) {

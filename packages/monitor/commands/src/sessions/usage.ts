@@ -68,7 +68,7 @@ async function usage(context: MonitorContext, flags: FlagsOf<typeof usageCommand
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
-function firstDay(text: string): number {
+export function firstDay(text: string): number {
   const [, count, unit] = /^(\d{1,4})([dw])$/.exec(text) ?? [];
   if (count === undefined) return pastTime(text);
   const day = new Date();

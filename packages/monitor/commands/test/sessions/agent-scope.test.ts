@@ -24,6 +24,11 @@ for (const [session, folder] of [
   const events = [
     { type: 'session.started', data: { cwd: folder && home.file(folder) } },
     { type: 'run.started', run: 'r', data: { prompt: `word prompt-of-${session}` } },
+    {
+      type: 'tool.completed',
+      run: 'r',
+      data: { tool: { name: 'Bash' }, args: { command: `make ${session}` }, duration_ms: 5 },
+    },
     { type: 'run.finished', run: 'r' },
   ];
   const common = { session, capture: 'full', time: new Date().toISOString() };
@@ -44,6 +49,8 @@ it.each([
   'search word --json',
   'search word --json --folder ~',
   'usage --by session --json',
+  'insights --json',
+  'insights --json --folder ~',
   'tail --no-follow --no-resume --json',
 ])('aep %s shows an agent only its own project', async (line) => {
   expect(await read(line, {})).toContain('theirs');

@@ -14,8 +14,11 @@ export interface Day {
  * the other side of the date line.
  */
 const LONGEST_DAY_S = 49 * 3600;
-const MAX_DAYS = 400;
-const DAY_MS = 86_400_000;
+/** Three years. */
+const MAX_DAYS = 1100;
+export const DAY_MS = 86_400_000;
+/** The longest period that {@link Calendar.listDays} accepts. */
+export const MAX_LISTED_MS: number = MAX_DAYS * DAY_MS;
 
 /** Days of a time zone. */
 export class Calendar {
@@ -47,6 +50,10 @@ export class Calendar {
   nextDay(time: number): number {
     const date = this.formatDate(time);
     const second = Math.floor(time / 1000);
+    // Most days last 24 hours, and most searches start at midnight.
+    const usual = (second + DAY_MS / 1000) * 1000;
+    if (this.formatDate(usual - 1000) === date && this.formatDate(usual) !== date) return usual;
+
     // A binary search for midnight, in seconds after `time`.
     let same = 0;
     let other = LONGEST_DAY_S;
@@ -74,7 +81,7 @@ export class Calendar {
    * RouteError if there are too many.
    */
   listDays(since: number, until: number): Day[] {
-    if (until - since > MAX_DAYS * DAY_MS) {
+    if (until - since > MAX_LISTED_MS) {
       throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
     }
     const days: Day[] = [];
@@ -85,4 +92,15 @@ export class Calendar {
     }
     return days;
   }
+}
+
+/** Returns the index of the day that has a time, or -1. */
+export function findDay(days: readonly Day[], time: number): number {
+  // Days differ so little in length that this guess is close.
+  const guess = Math.floor((time - (days[0]?.since ?? 0)) / DAY_MS);
+  for (let index = Math.max(0, guess - 1); index <= guess + 2; index += 1) {
+    const day = days[index];
+    if (day !== undefined && time >= day.since && time < day.until) return index;
+  }
+  return -1;
 }

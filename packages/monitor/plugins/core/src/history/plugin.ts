@@ -13,6 +13,7 @@ import { checkClock } from './doctor.js';
 import { exportRoute } from './export-route.js';
 import { findRoutes } from './find-routes.js';
 import { importRoutes } from './import-routes.js';
+import { insightsRoute } from './insights/index.js';
 import { addLimitedRoutes, type People } from './limited-history.js';
 import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
 import { reportingOpened } from './outlines.js';
@@ -106,14 +107,15 @@ export function readingRoutes(
   history: CatalogReader,
   { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
 ): void {
-  listRoute(api, history);
-  facetRoute(api, history, readPeople);
+  listRoute(api, history, prices);
+  facetRoute(api, history, { prices, readPeople });
   searchRoute(api, history);
   sessionRoutes(api, history);
   rowRoutes(api, history);
   conversationRoutes(api, history);
   findRoutes(api, history);
   trendRoutes(api, history, prices);
+  insightsRoute(api, history, prices);
   chartRoutes(api, history);
   seenRoute(api, history);
 }

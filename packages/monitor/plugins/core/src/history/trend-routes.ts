@@ -1,27 +1,17 @@
 import type { Principal } from '@aepkit/access';
-import {
-  type PeriodParameters,
-  ROUTES,
-  type UsageReport,
-  type UsageRow,
-  type Waits,
-} from '@aepkit/api';
-import { type AddRoute, invalidParameter } from '@aepkit/api/server';
-import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
-import { defined } from '@aepkit/utils';
+import { ROUTES, type UsageReport, type UsageRow } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import type { HistoryReader, TurnUsage } from '@aepkit/history';
 
-import { Calendar, type Day } from './days.js';
+import { type Day, findDay } from './days.js';
 import { shorten } from './parameters.js';
+import { onBranches, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
 import type { CatalogReader } from './sessions/catalog.js';
-import { selectSessionIds } from './sessions/filter.js';
 import { findProjectNames } from './sessions/rows.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
-import { findSummary, requireContentRight, viewSessions } from './views.js';
-import { lengthOfWait, totalWaitMs } from './waits.js';
-
-/** Today and the days before it, if the request names no period. */
-const DEFAULT_DAYS = 7;
+import { requireContentRight, viewSessions } from './views.js';
+import { readWaits } from './waits.js';
 
 /**
  * Adds the routes of the trends: what agents cost, how long they waited for people, and the time
@@ -79,16 +69,8 @@ function waitsRoute(api: AddRoute, history: CatalogReader): void {
   api(ROUTES['GET /api/waits'], async (parameters, caller) => {
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
     const { since, until } = period;
-    const days = calendar.listDays(since, until).map((day) => ({ day, waits: [] as Wait[] }));
-
-    const now = Date.now();
-    for await (const wait of history.waits(period)) {
-      days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
-    }
-
-    const allWaits = days.flatMap(({ waits }) => waits);
-    const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
-    return { since, until, zone: calendar.zone, total: sumWaits(allWaits, now), rows };
+    const { total, rows } = await readWaits(history, period, calendar.listDays(since, until));
+    return { since, until, zone: calendar.zone, total, rows };
   });
 }
 
@@ -111,54 +93,13 @@ function toolsRoute(api: AddRoute, history: CatalogReader): void {
   });
 }
 
-/** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
-async function resolvePeriod(
-  history: CatalogReader,
-  parameters: PeriodParameters,
-  caller: Principal,
-): Promise<{ readonly period: PeriodQuery; readonly calendar: Calendar }> {
-  const { sessionId } = parameters;
-  const calendar = new Calendar(parameters.zone);
-  const until = parameters.until ?? Date.now();
-  const since = parameters.since ?? (await findStart(history, calendar, { sessionId, until }));
-  if (since >= until) throw invalidParameter('since must be before until');
-
-  const sessionIds = await selectSessionIds(history, parameters, caller);
-  const selection = defined({ sessionId, sessionIds });
-  return { period: { ...selection, since, until }, calendar };
-}
-
-/** Returns the default start of a period: the first day of its session, or some days before. */
-async function findStart(
-  history: HistoryReader,
-  calendar: Calendar,
-  { sessionId, until }: { readonly sessionId: number | undefined; readonly until: number },
-): Promise<number> {
-  const summary = sessionId === undefined ? undefined : await findSummary(history, sessionId);
-  if (summary === undefined) return calendar.startOfDay(until, DEFAULT_DAYS - 1);
-
-  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
-  const firstTime = Math.max(0, Math.min(summary.firstTime, until - 1));
-  return calendar.startOfDay(firstTime);
-}
-
-/** A session can switch branches, so the filter of sessions isn't enough. */
-async function* onBranches(
-  usages: AsyncIterable<TurnUsage>,
-  branches: readonly string[] | undefined,
-): AsyncGenerator<TurnUsage> {
-  for await (const usage of usages) {
-    if (branches?.includes(usage.branch ?? '') !== false) yield usage;
-  }
-}
-
 /** Returns the key of the group in which a usage counts. */
 function toGroupKey(
   usage: TurnUsage,
   by: UsageReport['by'],
   days: readonly Day[],
 ): UsageGroup['key'] {
-  if (by === 'day') return days.find(({ until }) => usage.time < until)?.key ?? null;
+  if (by === 'day') return days[findDay(days, usage.time)]?.key ?? null;
   if (by === 'turn') return `${usage.sessionId} ${usage.turn}`;
   if (by === 'folder' || by === 'project') return shorten(usage[by]);
   // Most projects have a branch called main.
@@ -205,17 +146,4 @@ async function viewGroup(
 
   const [turn] = await history.rows('turns', { sessionId, after: number - 1, limit: 1 });
   return { ...row, turn: number, startedAt: turn?.startedAt, prompt: turn?.prompt ?? null };
-}
-
-function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
-  const answeredMs = waits
-    .filter(({ outcome }) => outcome === 'answered')
-    .map((wait) => lengthOfWait(wait, now))
-    .sort((a, b) => a - b);
-  return {
-    requests: waits.length,
-    waitedMs: totalWaitMs(waits, now),
-    answered: answeredMs.length,
-    medianMs: answeredMs[Math.floor((answeredMs.length - 1) / 2)] ?? null,
-  };
 }

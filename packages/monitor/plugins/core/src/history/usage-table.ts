@@ -1,5 +1,5 @@
-import type { Tokens } from '@aepkit/activity';
-import type { UsageSums } from '@aepkit/api';
+import { addCost, sumCosts, type Tokens } from '@aepkit/activity';
+import type { Cost as CostSums, UsageSums } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 
 import type { EstimateCost } from './prices.js';
@@ -110,7 +110,7 @@ export class UsageAdder {
     turns: 0,
     turnsWithoutTokens: 0,
     calls: 0,
-    cost: { usd: null, estimatedUsd: 0, guessedUsd: 0, unpricedTokens: 0 },
+    cost: noCost(),
   };
   #sessionId = 0;
   #turn: number | null = null;
@@ -132,12 +132,20 @@ export class UsageAdder {
     sums.outputTokens += usage.outputTokens;
     sums.cacheReadTokens += usage.cacheReadTokens;
     sums.cacheWriteTokens += usage.cacheWriteTokens;
-
-    if (cost === undefined) sums.cost.unpricedTokens += tokens;
-    else sums.cost.usd = (sums.cost.usd ?? 0) + cost.usd;
-    if (cost?.isEstimate === true) sums.cost.estimatedUsd += cost.usd;
-    if (cost?.pricedLike !== undefined) sums.cost.guessedUsd += cost.usd;
+    addCost(sums.cost, toCostSums(usage, cost));
   }
+}
+
+export function noCost(): CostSums {
+  return sumCosts([]);
+}
+
+/** Returns the result of {@link findCost} in the form that adds up. */
+export function toCostSums(usage: TurnUsage, cost: Cost | undefined): CostSums {
+  if (cost === undefined) return { ...noCost(), unpricedTokens: countTokens(usage) };
+  const { usd, isEstimate, pricedLike } = cost;
+  const guessedUsd = pricedLike === undefined ? 0 : usd;
+  return { usd, estimatedUsd: isEstimate ? usd : 0, guessedUsd, unpricedTokens: 0 };
 }
 
 /** `inputTokens` includes the tokens of the cache. */

@@ -1,5 +1,8 @@
 // Measures how long agents have waited for people. All times are in milliseconds.
-import type { Wait } from '@aepkit/history';
+import type { Waits } from '@aepkit/api';
+import type { HistoryReader, PeriodQuery, Wait } from '@aepkit/history';
+
+import { type Day, findDay } from './days.js';
 
 type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
 
@@ -23,4 +26,33 @@ export function totalWaitMs(waits: readonly Span[], now: number): number {
     countedUntil.set(wait.sessionId, until);
   }
   return total;
+}
+
+/** Returns the waits of a period: their total, a row for each of `days`, and their sessions. */
+export async function readWaits(
+  history: HistoryReader,
+  period: PeriodQuery,
+  days: readonly Day[],
+): Promise<Pick<Waits, 'total' | 'rows'> & { readonly sessionIds: ReadonlySet<number> }> {
+  const waits = await Array.fromAsync(history.waits(period));
+  const byDay = Map.groupBy(waits, ({ askedAt }) => findDay(days, askedAt));
+  const now = Date.now();
+  return {
+    total: sumWaits(waits, now),
+    rows: days.map((day, index) => ({ ...day, ...sumWaits(byDay.get(index) ?? [], now) })),
+    sessionIds: new Set(waits.map(({ sessionId }) => sessionId)),
+  };
+}
+
+function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
+  const answeredMs = waits
+    .filter(({ outcome }) => outcome === 'answered')
+    .map((wait) => lengthOfWait(wait, now))
+    .sort((a, b) => a - b);
+  return {
+    requests: waits.length,
+    waitedMs: totalWaitMs(waits, now),
+    answered: answeredMs.length,
+    medianMs: answeredMs[Math.floor((answeredMs.length - 1) / 2)] ?? null,
+  };
 }

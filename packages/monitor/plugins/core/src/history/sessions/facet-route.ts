@@ -2,7 +2,9 @@ import { type Facets, ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 
 import { Calendar } from '../days.js';
+import { testFinding } from '../insights/index.js';
 import type { People } from '../limited-history.js';
+import type { Prices } from '../prices.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { passing, type Tests, toTests } from './filter.js';
 import { findProjectNames } from './rows.js';
@@ -15,9 +17,16 @@ type Group = readonly [value: string, entries: readonly Entry[]];
 type Values = (entry: Entry) => readonly string[] | string | null;
 
 /** Adds `GET /api/facets`. */
-export function facetRoute(api: AddRoute, history: CatalogReader, readPeople: () => People): void {
+export function facetRoute(
+  api: AddRoute,
+  history: CatalogReader,
+  { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
+): void {
   api(ROUTES['GET /api/facets'], async ({ zone, ...filter }, caller) => {
-    const tests = toTests(filter, caller);
+    const tests = {
+      ...toTests(filter, caller),
+      finding: await testFinding(history, prices, filter, caller),
+    };
     const findDate = cacheDates(new Calendar(zone));
     const people = readPeople();
     const all = await history.catalog.entries();

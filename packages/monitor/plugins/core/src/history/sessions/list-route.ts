@@ -3,6 +3,8 @@ import { findGroup, UNSEEN_RESULT_MS } from '@aepkit/activity';
 import { type Cost, ROUTES, type SessionListQuery, type SessionSort } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 
+import { testFinding } from '../insights/index.js';
+import type { Prices } from '../prices.js';
 import { requireContentRight, viewSession } from '../views.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { selectSessions } from './filter.js';
@@ -26,7 +28,7 @@ const SORT_VALUES: Readonly<
 };
 
 /** Adds `GET /api/sessions`. */
-export function listRoute(api: AddRoute, history: CatalogReader): void {
+export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/sessions'], async (input, caller) => {
     const { sort, pinnedFirst, perProject, skip = 0, limit } = input;
     if (sort === 'title' || perProject !== undefined) requireContentRight(caller);
@@ -35,7 +37,7 @@ export function listRoute(api: AddRoute, history: CatalogReader): void {
     // Read the revision before the sessions. A client continues `/api/changes` from it, and so also
     // gets the changes made during this request.
     const revision = history.revision();
-    const entries = await findEntries(history, input, caller);
+    const entries = await findEntries(history, input, caller, prices);
     const costs = await history.catalog.costs(entries);
     const sorted = sortBy(entries, (entry) => [
       pinnedFirst && entry.pinned ? 0 : 1,
@@ -65,14 +67,17 @@ async function findEntries(
   history: CatalogReader,
   query: SessionListQuery,
   caller: Principal,
+  prices: Prices,
 ): Promise<readonly Entry[]> {
   const { sessionId: ids, prefix = '', title } = query;
   if (title !== undefined) requireContentRight(caller);
   const words = title === undefined ? undefined : parseWords(title);
+  const isCounted = await testFinding(history, prices, query, caller);
   const entries = (await selectSessions(history, query, caller)).filter(
     (entry) =>
       entry.session.startsWith(prefix) &&
       ids?.includes(entry.sessionId) !== false &&
+      isCounted(entry) &&
       words?.areIn(entry.title) !== false,
   );
   return query.current === true ? await keepCurrent(history, entries, caller) : entries;

@@ -1,0 +1,132 @@
+// What keeps failing, what takes the time, and where the money goes.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { CONTENT, type Data, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
+import { limit } from './parameters.js';
+import { COST } from './rows.js';
+import { PERIOD_PARAMETERS, WAITS } from './trends.js';
+
+const PERIOD = { since: NUMBER, until: NUMBER };
+/** Pass `finding` to `GET /api/sessions`, with the same filter, to list the `sessions`. */
+const FINDING = { finding: METADATA, sessions: NUMBER };
+const PROJECT = { project: CONTENT, projectName: CONTENT };
+
+const FAILURE_FINDING = Type.Object({
+  ...FINDING,
+  action: Type.Enum(['command', 'edit', 'read', 'tool']),
+  name: CONTENT,
+  otherNames: NUMBER,
+  error: CONTENT,
+  otherErrors: NUMBER,
+  ...PROJECT,
+  failures: NUMBER,
+  lastAt: NUMBER,
+});
+/**
+ * Failures with one cause: at least three, in at least two sessions. `name` is the command, the
+ * file (relative to its worktree) or the tool. It is the most frequent one, as are `error` and
+ * `project`. `otherErrors` doesn't count errors that differ only in paths, ids, numbers or times.
+ */
+export type FailureFinding = Data<typeof FAILURE_FINDING>;
+
+const COST_FINDING = Type.Object({
+  ...FINDING,
+  ...PROJECT,
+  branch: CONTENT,
+  model: nullable(METADATA),
+  cost: COST,
+  previous: nullable(COST),
+  dailyUsd: Type.Array(NUMBER),
+});
+/**
+ * The cost of a project, a model, or a branch of a project. `dailyUsd` has an amount for each of
+ * the `days`. `previous` is null if there is no period to compare with.
+ */
+export type CostFinding = Data<typeof COST_FINDING>;
+
+const COST_TABLE = Type.Object({
+  rows: Type.Array(COST_FINDING),
+  others: nullable(Type.Object({ groups: NUMBER, cost: COST, previous: nullable(COST) })),
+});
+
+const CACHE_MISSES = {
+  ...FINDING,
+  extraUsd: NUMBER,
+  replies: NUMBER,
+  unpricedReplies: NUMBER,
+  medianIdleMs: NUMBER_OR_NULL,
+};
+
+const INSIGHTS = Type.Object({
+  ...PERIOD,
+  zone: METADATA,
+  previous: nullable(Type.Object(PERIOD)),
+  failures: Type.Object({
+    failedCalls: NUMBER,
+    groups: NUMBER,
+    rows: Type.Array(FAILURE_FINDING),
+  }),
+  commands: Type.Object({
+    totalMs: NUMBER,
+    groups: NUMBER,
+    rows: Type.Array(
+      Type.Object({ ...FINDING, name: CONTENT, totalMs: NUMBER, medianMs: NUMBER, runs: NUMBER }),
+    ),
+  }),
+  cost: Type.Object({
+    ...FINDING,
+    total: COST,
+    previous: nullable(COST),
+    days: Type.Array(Type.Object({ ...PERIOD, key: METADATA, cost: COST })),
+    byProject: COST_TABLE,
+    byModel: COST_TABLE,
+    byBranch: COST_TABLE,
+  }),
+  cacheMisses: Type.Object({
+    ...CACHE_MISSES,
+    groups: NUMBER,
+    rows: Type.Array(Type.Object({ ...CACHE_MISSES, ...PROJECT })),
+  }),
+  waiting: Type.Object({
+    ...FINDING,
+    ...WAITS.properties.total.properties,
+    previousWaitedMs: NUMBER_OR_NULL,
+    days: WAITS.properties.rows,
+  }),
+  incomplete: nullable(
+    Type.Object({
+      reason: Type.Enum(['capture', 'key']),
+      sessions: NUMBER,
+      findings: Type.Array(Type.Enum(['failures', 'commands', 'projects'])),
+    }),
+  ),
+});
+/**
+ * The findings of a period, the largest first. `groups` counts a section's rows without `limit`.
+ *
+ * - `previous` is the period of the same length before it, if the history covers that.
+ * - `failedCalls` also counts ordinary failures, such as assertions.
+ * - A cost is a lower bound if it has `unpricedTokens`, and `extraUsd` if it has `unpricedReplies`.
+ * - `days` covers at most the last three years. Totals cover the whole period.
+ * - `incomplete` names the findings that leave out `sessions`, because their text wasn't stored
+ *   (`capture`) or the caller may not read it (`key`).
+ */
+export type Insights = Data<typeof INSIGHTS>;
+
+/** Routes of the insights. */
+export const INSIGHT_ROUTES = routeTable(
+  defineRoute('GET /api/insights', {
+    summary: 'recurring failures, slow commands, cost, cache misses and waits of a period',
+    scope: 'observe',
+    parameters: {
+      ...PERIOD_PARAMETERS,
+      since: {
+        ...PERIOD_PARAMETERS.since,
+        description: 'start of the period, by default 29 days before the day of its end. 0: all',
+      },
+      limit: limit({ max: 100, byDefault: 10 }),
+    },
+    response: INSIGHTS,
+  }),
+);

@@ -1,0 +1,300 @@
+// Each section is a heading, a sentence with the finding, and the evidence.
+import { formatCallDuration, formatCost, formatDuration, GUESS_NOTE } from '@aepkit/activity';
+import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
+import { escapeText, oneLine, paint } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
+
+import { type Column, layOut, type Squeeze } from './table.js';
+
+const INDENT = '  ';
+const BAR_COLUMNS = 16;
+const SPARKS = '▁▂▃▄▅▆▇█';
+const MAX_SPARKS = 60;
+const VERBS = { command: '', tool: '', edit: 'Edit ', read: 'Read ' };
+const MISSING = {
+  failures: 'recurring failures',
+  commands: 'the slowest commands',
+  projects: 'cost by project',
+};
+
+interface Options {
+  readonly width: number;
+  readonly isFiltered: boolean;
+  /** Flags for `aep sessions`. */
+  readonly filter: string;
+}
+
+/** Returns the insights for a terminal. Sections without data are left out. */
+export function insightLines(insights: Insights, { width, isFiltered, filter }: Options): string[] {
+  const sections = [failureLines, commandLines, costLines, cacheLines, waitingLines]
+    .map((section) => section(insights, width))
+    .filter((lines) => lines.length > 0);
+  const notes = describeIncomplete(insights);
+  if (sections.length === 0) {
+    const advice = isFiltered
+      ? 'Nothing to report for these sessions. Try a longer period or fewer filters.'
+      : 'Not enough history yet. Import earlier sessions with: aep history import --from all';
+    return notes.length > 0 ? notes : [advice];
+  }
+
+  const { failures, commands, cost } = insights;
+  const example = failures.rows[0] ?? commands.rows[0] ?? cost.byModel.rows[0];
+  const link = `To list a row's sessions: aep sessions --finding ${example?.finding} ${filter}`;
+  const footer = example === undefined ? notes : [...notes, paint.dim(escapeText(link))];
+  return [[paint.dim(formatPeriod(insights))], ...sections, footer]
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+}
+
+function failureLines({ failures: { rows, groups, failedCalls } }: Insights, width: number) {
+  if (rows.length === 0) return [];
+  const explained = count(rows.reduce((sum, { failures }) => sum + failures, 0));
+  const subject = rows.length === 1 ? 'One error accounts' : `${rows.length} errors account`;
+  const columns: Column<FailureFinding>[] = [
+    { heading: 'WHAT FAILED', text: nameFailure, maxWidth: 50 },
+    { heading: 'ERROR', text: nameError, paint: paint.red, maxWidth: 80 },
+    { heading: 'MOSTLY IN', text: ({ projectName }) => oneLine(projectName ?? ''), maxWidth: 20 },
+    figure('FAILURES', ({ failures }) => count(failures)),
+    figure('SESSIONS', ({ sessions }) => count(sessions)),
+    figure('LAST SEEN', ({ lastAt }) => formatDay(lastAt)),
+  ];
+  const squeezes: Squeeze[] = [
+    ['ERROR', 48],
+    ['LAST SEEN', 0],
+    ['WHAT FAILED', 28],
+    ['MOSTLY IN', 0],
+    ['SESSIONS', 0],
+    ['ERROR', 30],
+    ['WHAT FAILED', 14],
+    ['ERROR', 14],
+  ];
+  return [
+    paint.bold('Recurring failures'),
+    `${subject} for ${explained} of ${formatCount(failedCalls, 'failed tool call')}.`,
+    ...table(rows, columns, { width, squeezes }),
+    ...more(groups - rows.length),
+  ];
+}
+
+function nameFailure({ action, name, otherNames }: FailureFinding): string {
+  return `${VERBS[action]}${oneLine(name ?? '')}${otherNames > 0 ? ` +${otherNames}` : ''}`;
+}
+
+function nameError({ error, otherErrors }: FailureFinding): string {
+  return `${oneLine(error ?? 'no error message')}${otherErrors > 0 ? ` +${otherErrors}` : ''}`;
+}
+
+function commandLines({ commands: { rows, totalMs } }: Insights, width: number): string[] {
+  const [top] = rows;
+  if (top === undefined) return [];
+  const share = Math.round((100 * top.totalMs) / totalMs);
+  const columns: Column<typeof top>[] = [
+    { heading: 'COMMAND', text: ({ name }) => oneLine(name ?? ''), maxWidth: 50 },
+    bar((row) => row.totalMs / top.totalMs),
+    figure('TOTAL', (row) => formatTotal(row.totalMs)),
+    figure('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
+    figure('RUNS', ({ runs }) => count(runs)),
+  ];
+  return [
+    paint.bold('Slowest commands'),
+    `${oneLine(top.name ?? '')} took ${share}% of the ${formatTotal(totalMs)} spent in commands.`,
+    ...table(rows, columns, { width, squeezes: shrink('COMMAND') }),
+  ];
+}
+
+function costLines({ cost }: Insights, width: number): string[] {
+  const { total, previous, days } = cost;
+  if (total.usd === null && total.unpricedTokens === 0) return [];
+  const amount = spellCost(total).replace('at least', 'At least');
+  const basis =
+    total.estimatedUsd > 0 ? ' Estimated at API prices; subscriptions are billed differently.' : '';
+  const finding =
+    total.usd === null
+      ? 'No model has a known price. To add prices, see: aep usage --explain'
+      : `${amount}${compare(total, previous)}.${basis}`;
+  const tables = [
+    costTable('PROJECT', cost.byProject, ({ projectName }) => projectName ?? 'No project'),
+    costTable('MODEL', cost.byModel, ({ model }) => model ?? 'Unknown model'),
+    costTable('BRANCH', cost.byBranch, nameBranch),
+  ].map((print) => print(width));
+  return [
+    paint.bold('Cost'),
+    finding,
+    ...(total.guessedUsd > 0 ? [GUESS_NOTE] : []),
+    ...sparkline(days, width),
+    ...tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]),
+  ];
+}
+
+function nameBranch({ projectName, branch }: CostFinding): string {
+  return [projectName, branch ?? 'no branch'].filter((part) => part !== null).join(' · ');
+}
+
+function costTable(
+  heading: string,
+  { rows, others }: Insights['cost']['byModel'],
+  toName: (row: CostFinding) => string,
+): (width: number) => string[] {
+  const named = rows.map((row) => ({ ...row, name: oneLine(toName(row)) }));
+  const rest = others && { ...others, finding: '', name: formatCount(others.groups, 'other') };
+  const all = rest === null ? named : [...named, rest];
+  const most = Math.max(...all.map(({ cost }) => cost.usd ?? 0));
+  const columns: Column<(typeof all)[number]>[] = [
+    { heading, text: ({ name }) => name, maxWidth: 50 },
+    bar(({ cost }) => (cost.usd ?? 0) / most),
+    figure('COST', ({ cost }) => formatCell(cost)),
+    figure('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
+    figure('CHANGE', ({ cost, previous }) => formatChange(findChange(cost, previous))),
+  ];
+  return (width) => table(all, columns, { width, squeezes: shrink(heading) });
+}
+
+/** Returns the change in percent. Lower bounds can't be compared. */
+function findChange(cost: Cost, previous: Cost | null): number | undefined {
+  if (previous === null || cost.unpricedTokens + previous.unpricedTokens > 0) return undefined;
+  const before = previous.usd ?? 0;
+  return before === 0 ? undefined : Math.round((100 * ((cost.usd ?? 0) - before)) / before);
+}
+
+function formatChange(percent: number | undefined): string {
+  if (percent === undefined) return '';
+  return percent < 0 ? `−${count(-percent)}%` : `+${count(percent)}%`;
+}
+
+function compare(total: Cost, previous: Cost | null): string {
+  if (previous === null) return '';
+  const change = findChange(total, previous) ?? 0;
+  const before = spellCost(previous);
+  if (change === 0) return `, against ${before} in the period before`;
+  return `, ${change > 0 ? 'up' : 'down'} ${count(Math.abs(change))}% from ${before}`;
+}
+
+/** In a sentence, words replace the `+` that marks a lower bound in tables. */
+function spellCost({ usd, guessedUsd, unpricedTokens }: Cost): string {
+  return `${unpricedTokens > 0 ? 'at least ' : ''}${formatCost({ usd: usd ?? 0, guessedUsd })}`;
+}
+
+function formatCell(cost: Cost): string {
+  return cost.usd === null && cost.unpricedTokens > 0 ? 'no price' : formatCost(cost);
+}
+
+/** Shows the latest days that fit. */
+function sparkline(days: Insights['cost']['days'], width: number): string[] {
+  const shown = days.slice(-Math.max(2, Math.min(MAX_SPARKS, width - 46)));
+  const amounts = shown.map(({ cost }) => cost.usd ?? 0);
+  const most = Math.max(...amounts);
+  const [first] = shown;
+  const peak = shown[amounts.indexOf(most)];
+  if (first === undefined || peak === undefined || shown.length < 2 || most === 0) return [];
+  const sparks = amounts.map((usd) =>
+    usd === 0 ? '·' : SPARKS.charAt(Math.ceil((usd / most) * SPARKS.length) - 1),
+  );
+  const note = `most on ${formatDay(peak.since)}: ${formatCell(peak.cost)}`;
+  const from = paint.dim(formatDay(first.since));
+  return [`${INDENT}${from} ${paint.cyan(sparks.join(''))}  ${paint.dim(note)}`];
+}
+
+function cacheLines({ cacheMisses }: Insights, width: number): string[] {
+  const { replies, extraUsd, unpricedReplies, rows } = cacheMisses;
+  if (replies === 0) return [];
+  const subject = `${count(replies)} ${replies === 1 ? 'reply' : 'replies'}`;
+  const amount = `${unpricedReplies > 0 ? 'at least ' : ''}${formatCost(extraUsd)}`;
+  const most = rows[0]?.extraUsd ?? 0;
+  const columns: Column<(typeof rows)[number]>[] = [
+    { heading: 'PROJECT', text: ({ projectName }) => oneLine(projectName ?? 'No project') },
+    bar((row) => row.extraUsd / most),
+    figure(
+      'EXTRA COST',
+      (row) => `${formatCost(row.extraUsd)}${row.unpricedReplies > 0 ? '+' : ''}`,
+    ),
+    figure('REPLIES', (row) => count(row.replies)),
+    figure('TYPICAL GAP', ({ medianIdleMs }) => formatDuration(medianIdleMs ?? 0)),
+  ];
+  return [
+    paint.bold('Cache misses'),
+    unpricedReplies === replies
+      ? `You sent ${subject} after the prompt cache had expired.`
+      : `${subject} sent after the prompt cache had expired cost ${amount} extra.`,
+    ...table(rows, columns, { width, squeezes: shrink('PROJECT') }),
+  ];
+}
+
+function waitingLines({ waiting }: Insights): string[] {
+  const { requests, waitedMs, previousWaitedMs: before, medianMs } = waiting;
+  if (requests === 0) return [];
+  const direction = waitedMs > (before ?? 0) ? 'up' : 'down';
+  const hasChanged = before !== null && formatTotal(before) !== formatTotal(waitedMs);
+  const trend = hasChanged ? `, ${direction} from ${formatTotal(before)}` : '';
+  const usual = medianMs === null ? '' : ` You usually answer in ${formatDuration(medianMs)}.`;
+  return [
+    paint.bold('Time waiting on you'),
+    `Agents waited ${formatTotal(waitedMs)} for answers${trend}.${usual}`,
+  ];
+}
+
+function describeIncomplete({ incomplete }: Insights): string[] {
+  if (incomplete === null) return [];
+  const { reason, sessions, findings } = incomplete;
+  const missing = new Intl.ListFormat('en').format(findings.map((finding) => MISSING[finding]));
+  if (reason === 'key') return [`To see ${missing}, use a token that can read conversations.`];
+  return [
+    `${missing.replace(/^./, (letter) => letter.toUpperCase())} leave out ${formatCount(sessions, 'session')} stored without text.`,
+    'To save conversations, run: aep setup. For past ones: aep history import --from all --capture',
+  ];
+}
+
+/** Adds the id of each row's finding. */
+function table<Row extends { readonly finding: string }>(
+  rows: readonly Row[],
+  columns: readonly Column<Row>[],
+  { width, squeezes }: { readonly width: number; readonly squeezes: readonly Squeeze[] },
+): string[] {
+  if (rows.length === 0) return [];
+  const id: Column<Row> = { heading: 'FINDING', text: (row) => row.finding, paint: paint.dim };
+  const { heading, lines } = layOut(rows, [id, ...columns], {
+    width: width - INDENT.length,
+    squeezes,
+  });
+  return [heading, ...lines].map((line) => INDENT + line);
+}
+
+function figure<Row>(heading: string, text: (row: Row) => string): Column<Row> {
+  return { heading, text, alignRight: true };
+}
+
+function bar<Row>(toShare: (row: Row) => number): Column<Row> {
+  const text = (row: Row): string => '━'.repeat(Math.ceil(toShare(row) * BAR_COLUMNS) || 0);
+  return { heading: '', text, paint: paint.cyan };
+}
+
+/** A narrow terminal loses the bars, and then the end of the names. */
+function shrink(heading: string): Squeeze[] {
+  return [
+    ['', 0],
+    [heading, 12],
+  ];
+}
+
+function more(rows: number): string[] {
+  return rows > 0 ? [INDENT + paint.dim(`${count(rows)} more: use --limit`)] : [];
+}
+
+/** Sums stay in hours: "2 days" could be anything from 48 to 71. */
+function formatTotal(ms: number): string {
+  const hours = ms / 3_600_000;
+  return hours < 24 ? formatCallDuration(ms) : `${count(Math.round(hours))} h`;
+}
+
+function count(value: number): string {
+  return value.toLocaleString('en');
+}
+
+function formatPeriod({ since, until }: Insights): string {
+  return `Insights · ${[...new Set([since, until - 1].map(formatDay))].join(' – ')}`;
+}
+
+function formatDay(time: number): string {
+  const date = new Date(time);
+  const year = date.getFullYear() === new Date().getFullYear() ? undefined : 'numeric';
+  return date.toLocaleDateString('en', { month: 'short', day: 'numeric', year });
+}

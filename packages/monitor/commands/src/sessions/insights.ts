@@ -1,0 +1,63 @@
+import { type FlagsOf, formatTime, positive, UNTIL_FLAG } from '@aepkit/commands';
+import { quoteWord } from '@aepkit/utils';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { type FilterFlags, hasFilter, listCommand, toSessionFilter } from './filter.js';
+import { insightLines } from './insights-text.js';
+import { terminalWidth } from './table.js';
+import { firstDay } from './usage.js';
+
+const MAX_ROWS = 100;
+
+/** `aep insights`. */
+export function insightsCommand(context: MonitorContext) {
+  const command = listCommand('insights')
+    .description('Show recurring failures, the slowest commands, and where the money goes.')
+    .option(
+      '--since <time>',
+      'First day: a date, today, all, or 7d for today and the six days before (default: 30d)',
+      (text) => (text === 'all' ? 0 : firstDay(text)),
+    )
+    .option(...UNTIL_FLAG)
+    .option('--limit <n>', 'Maximum number of rows in each section', positive, 5)
+    .addHelpText(
+      'after',
+      '\nExamples: aep insights --project . --since 7d\n          aep insights --since all --limit 20',
+    );
+  command.action((flags) => insights(context, flags));
+  return command;
+}
+
+async function insights(
+  context: MonitorContext,
+  flags: FlagsOf<typeof insightsCommand>,
+): Promise<void> {
+  const history = new HistoryClient(context, flags);
+  const report = await history.call('GET /api/insights', {
+    ...(await toSessionFilter(history, flags)),
+    zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    limit: Math.min(flags.limit, MAX_ROWS),
+  });
+  if (flags.json === true) return context.print(JSON.stringify(report));
+  await context.print(
+    insightLines(report, {
+      width: terminalWidth(context),
+      isFiltered: hasFilter(flags),
+      filter: repeatFilter({ ...flags, since: report.since }),
+    }),
+  );
+}
+
+/** Returns the flags with which `aep sessions` looks at the same sessions and period. */
+function repeatFilter(flags: FilterFlags): string {
+  const { url, project, branch, agent, outcome, person, folder } = flags;
+  const [since, until] = [flags.since, flags.until].map((time) =>
+    time === undefined ? undefined : formatTime(time).replace(' 00:00:00', '').replace(' ', 'T'),
+  );
+  return Object.entries({ since, until, project, branch, agent, outcome, person, folder, url })
+    .flatMap(([name, value]) =>
+      value === undefined ? [] : `--${name} ${quoteWord(String(value))}`,
+    )
+    .join(' ');
+}

@@ -1,0 +1,68 @@
+import { tempDir } from '@aepkit/testkit';
+import { afterAll, expect, it } from 'vitest';
+
+import { aepIn, postEvents, startCollector } from '../support.js';
+
+const home = await tempDir();
+const aep = aepIn(home.path);
+const collector = await startCollector(aep, { prices: ['one input=1 output=1'] });
+afterAll(async () => {
+  await collector.close();
+  await home.remove();
+});
+
+const tool = { name: 'Bash' };
+const failure = {
+  tool,
+  args_redacted: { command: 'cd web && npm run e2e' },
+  duration_ms: 90_000,
+  error: { message: `Exit code 1\nError: \u202edatabase is down ${'again and '.repeat(20)}` },
+};
+
+async function addSession(session: string, daysAgo: number, call: object, model = 'one') {
+  const time = new Date(Date.now() - daysAgo * 86_400_000 - 1000).toISOString();
+  const events = [
+    { type: 'session.started', data: { cwd: `~/${session.replace(/\d$/, '')}` } },
+    { type: 'run.started', data: { prompt: `Task of ${session}` } },
+    { type: 'tool.failed', data: call },
+    { type: 'x.a.run.usage', data: { models: [{ model, input: 1e6 }] } },
+  ];
+  await postEvents(
+    collector,
+    events.map((event) => ({ ...event, session, time })),
+  );
+}
+for (const session of ['shop1', 'shop2', 'shop3']) await addSession(session, 0, failure);
+await addSession('shop4', 40, failure);
+await addSession('blog', 70, { tool }, 'unheard-of');
+
+const run = async (line: string, env = {}) => (await aep.run(line.split(' '), { env })).stdout;
+
+it('insights name each cause, and end with a command that lists its sessions', async () => {
+  const text = await run('insights --project shop');
+  expect(text).toContain('One error accounts for 3 of 3 failed tool calls.');
+  expect(text).toMatch(/npm run e2e +Error: \\u202edatabase is down .* shop +3 +3/);
+  expect(text).toMatch(/^npm run e2e took 100% of the .* spent in commands\.$/m);
+  expect(text).toContain('$3.00, up 200% from $1.00.');
+  expect(text).not.toMatch(/Cache misses|Time waiting/);
+
+  const listed = await run(/aep (sessions --finding .*--project shop)/.exec(text)?.[1] ?? '');
+  expect(listed.match(/shop\d/g)?.sort()).toEqual(['shop1', 'shop2', 'shop3']);
+});
+
+it('insights keep their tables within a narrow terminal', async () => {
+  const rows = (await run('insights', { COLUMNS: '60' })).match(/^ {2}.*/gm) ?? [];
+  expect(Math.max(...rows.map(({ length }) => length))).toBeLessThanOrEqual(60);
+  expect(rows.join('\n')).toMatch(/npm run e2e +Error/);
+});
+
+it('insights say what missing prices and missing text leave out', async () => {
+  const text = await run('insights --since all');
+  expect(text).toContain('At least $4.00. ');
+  expect(text).toMatch(/unheard-of +no price/);
+  expect(text).toContain('Recurring failures and the slowest commands leave out 1 session');
+});
+
+it('insights say so if no session fits', async () => {
+  expect(await run('insights --project blog --since 2d')).toMatch(/^Nothing to report/);
+});

@@ -1,0 +1,80 @@
+// The collector applies the agent's scope, so totals cover only its project.
+import type { Cost, CostFinding, Insights } from '@aepkit/api';
+import * as z from 'zod';
+
+import { FILTER_INPUT, toFilter } from './filter.js';
+import { formatTime } from './results.js';
+import type { ToolContext } from './tools.js';
+
+/** Input of {@link getInsights}. */
+export const INSIGHTS_INPUT = z.strictObject({
+  ...FILTER_INPUT,
+  limit: z.int().min(1).max(20).default(5).describe('Maximum number of rows in each section'),
+});
+
+/** Returns the findings of a period, without what only charts need. */
+export async function getInsights(
+  { client, selection }: ToolContext,
+  { limit, ...filter }: z.output<typeof INSIGHTS_INPUT>,
+): Promise<object> {
+  const insights = await client.call('GET /api/insights', {
+    ...toFilter(filter, selection),
+    limit,
+  });
+  const { failures, commands, cost, cacheMisses, waiting, incomplete } = insights;
+  return {
+    since: formatTime(insights.since),
+    until: formatTime(insights.until),
+    failedCalls: failures.failedCalls,
+    recurringFailures: failures.rows.map(({ projectName: _name, lastAt, ...row }) => {
+      return { ...row, lastSeen: formatTime(lastAt) };
+    }),
+    secondsInCommands: toSeconds(commands.totalMs),
+    slowestCommands: commands.rows.map(({ totalMs, medianMs, ...row }) => {
+      return { ...row, totalSeconds: toSeconds(totalMs), medianSeconds: toSeconds(medianMs) };
+    }),
+    cost: viewCost(cost),
+    cacheMisses: {
+      finding: cacheMisses.finding,
+      replies: cacheMisses.replies,
+      extraUsd: toCents(cacheMisses.extraUsd),
+      unpricedReplies: cacheMisses.unpricedReplies,
+    },
+    waitingOnUser: {
+      finding: waiting.finding,
+      requests: waiting.requests,
+      seconds: toSeconds(waiting.waitedMs),
+    },
+    sessionsStoredWithoutText: incomplete && {
+      sessions: incomplete.sessions,
+      missingFrom: incomplete.findings,
+    },
+  };
+}
+
+function viewCost({ total, previous, byProject, byModel, byBranch }: Insights['cost']): object {
+  const viewRow = ({ finding, project, branch, model, ...row }: CostFinding): object => {
+    return { finding, project, branch, model, ...viewAmounts(row.cost, row.previous) };
+  };
+  return {
+    ...viewAmounts(total, previous),
+    byProject: byProject.rows.map(viewRow),
+    byModel: byModel.rows.map(viewRow),
+    byBranch: byBranch.rows.map(viewRow),
+  };
+}
+
+function viewAmounts(cost: Cost, previous: Cost | null): object {
+  const view = (name: string, { usd, unpricedTokens }: Cost): object => ({
+    [unpricedTokens > 0 ? `${name}AtLeast` : name]: toCents(usd ?? 0),
+  });
+  return { ...view('usd', cost), ...(previous && view('previousUsd', previous)) };
+}
+
+function toSeconds(ms: number): number {
+  return Math.round(ms / 100) / 10;
+}
+
+function toCents(usd: number): number {
+  return Math.round(usd * 100) / 100;
+}

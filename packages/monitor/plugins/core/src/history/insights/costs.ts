@@ -1,0 +1,131 @@
+import { addCost } from '@aepkit/activity';
+import type { Cost, CostFinding, Insights } from '@aepkit/api';
+import type { TurnUsage } from '@aepkit/history';
+
+import { findDay } from '../days.js';
+import type { EstimateCost } from '../prices.js';
+import { findCost, noCost, toCostSums } from '../usage-table.js';
+import { entryOf } from './groups.js';
+import type { Report } from './report.js';
+
+type Subject = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
+
+interface Tally {
+  readonly subject: Subject;
+  readonly cost: Cost;
+  readonly previous: Cost;
+  readonly dailyUsd: number[];
+  readonly sessionIds: Set<number>;
+}
+
+const NOBODY: Subject = { project: null, branch: null, model: null };
+
+/** Adds up the cost of a period and the one before it by day, project, model and branch. */
+export class Costs {
+  readonly #report: Report;
+  readonly #estimateCost: EstimateCost;
+  readonly #total: Tally;
+  readonly #days: readonly Cost[];
+  readonly #projects = new Map<string, Tally>();
+  readonly #models = new Map<string, Tally>();
+  readonly #branches = new Map<string, Tally>();
+
+  constructor(report: Report, estimateCost: EstimateCost) {
+    this.#report = report;
+    this.#estimateCost = estimateCost;
+    this.#total = this.#createTally({});
+    this.#days = report.days.map(noCost);
+  }
+
+  add(usage: TurnUsage): void {
+    const cost = this.#price(usage);
+    if (cost === undefined) return;
+    const day = findDay(this.#report.days, usage.time);
+    const ofDay = this.#days[day];
+    if (ofDay !== undefined) addCost(ofDay, cost);
+    for (const { cost: sums, dailyUsd, sessionIds } of this.#findTallies(usage)) {
+      addCost(sums, cost);
+      sessionIds.add(usage.sessionId);
+      if (ofDay !== undefined) dailyUsd[day] = (dailyUsd[day] ?? 0) + (cost.usd ?? 0);
+    }
+  }
+
+  addPrevious(usage: TurnUsage): void {
+    const cost = this.#price(usage);
+    if (cost === undefined) return;
+    for (const { previous } of this.#findTallies(usage)) addCost(previous, cost);
+  }
+
+  view(): Insights['cost'] {
+    const report = this.#report;
+    const { cost, previous, sessionIds } = this.#total;
+    const isKnown = (tallies: Map<string, Tally>, name: keyof Subject): boolean =>
+      report.mayRead && [...tallies.values()].some(({ subject }) => subject[name] !== null);
+    return {
+      ...report.link('cost', ['all'], sessionIds),
+      total: cost,
+      previous: report.previous && previous,
+      days: report.days.map((day, index) => ({ ...day, cost: this.#days[index] ?? noCost() })),
+      byProject: this.#viewTable(isKnown(this.#projects, 'project') ? this.#projects : []),
+      byModel: this.#viewTable(this.#models),
+      byBranch: this.#viewTable(isKnown(this.#branches, 'branch') ? this.#branches : []),
+    };
+  }
+
+  /** Returns undefined for a turn without tokens. */
+  #price(usage: TurnUsage): Cost | undefined {
+    const cost = toCostSums(usage, findCost(usage, this.#estimateCost));
+    return cost.usd === null && cost.unpricedTokens === 0 ? undefined : cost;
+  }
+
+  #findTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
+    const project = this.#report.placeOf(sessionId).project;
+    return [
+      this.#total,
+      entryOf(this.#projects, `project ${project}`, () => this.#createTally({ project })),
+      entryOf(this.#models, `model ${model}`, () => this.#createTally({ model })),
+      // Git doesn't allow spaces in the name of a branch.
+      entryOf(this.#branches, `branch ${branch} ${project}`, () =>
+        this.#createTally({ project, branch }),
+      ),
+    ];
+  }
+
+  #createTally(subject: Partial<Subject>): Tally {
+    const sums = { cost: noCost(), previous: noCost(), dailyUsd: [] };
+    return { subject: { ...NOBODY, ...subject }, ...sums, sessionIds: new Set() };
+  }
+
+  #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
+    const { limit, previous } = this.#report;
+    const sorted = [...tallies].sort(([, a], [, b]) => compare(a, b));
+    const rows = sorted.slice(0, limit).map(([key, tally]) => this.#viewRow(key, tally));
+    const others = { groups: sorted.length - rows.length, cost: noCost(), previous: noCost() };
+    for (const [, tally] of sorted.slice(limit)) {
+      addCost(others.cost, tally.cost);
+      addCost(others.previous, tally.previous);
+    }
+    const rest = { ...others, previous: previous && others.previous };
+    return { rows, others: others.groups === 0 ? null : rest };
+  }
+
+  #viewRow(key: string, { subject, cost, previous, dailyUsd, sessionIds }: Tally): CostFinding {
+    const report = this.#report;
+    return {
+      ...report.link('cost', [key], sessionIds),
+      ...subject,
+      ...report.nameProject(subject.project),
+      cost,
+      previous: report.previous && previous,
+      dailyUsd: report.days.map((_day, index) => dailyUsd[index] ?? 0),
+    };
+  }
+}
+
+function compare(a: Tally, b: Tally): number {
+  return (
+    (b.cost.usd ?? 0) - (a.cost.usd ?? 0) ||
+    b.cost.unpricedTokens - a.cost.unpricedTokens ||
+    (b.previous.usd ?? 0) - (a.previous.usd ?? 0)
+  );
+}

@@ -1,0 +1,178 @@
+// Groups failed calls by their cause. Each step takes what it can explain, and leaves the rest to
+// the next: one file, then one error, then one command.
+import type { FailureFinding } from '@aepkit/api';
+
+import { VARIABLE } from './error-patterns.js';
+import { entryOf, median, type Pace } from './groups.js';
+
+/** A failed call that could be a habit. */
+export interface Failure {
+  readonly sessionId: number;
+  readonly time: number;
+  readonly project: string | null;
+  readonly action: FailureFinding['action'];
+  /** The command, the file, or else the tool. */
+  readonly name: string;
+  readonly line: string | null;
+  /** Empty without a line. */
+  readonly pattern: string;
+}
+
+/** Failures with one cause. */
+export interface FailureGroup {
+  /** One for each of the groups that were merged into it, the largest first. */
+  readonly keys: readonly string[];
+  readonly failures: readonly Failure[];
+}
+
+const MIN_FAILURES = 3;
+const MIN_SESSIONS = 2;
+/** Among this many files, one stands out if it fails three times as often as the typical one. */
+const MANY_FILES = 5;
+const STANDOUT_FACTOR = 3;
+/** A word is a name, such as that of a branch, once it has this many values in the same error. */
+const MIN_VARIANTS = 3;
+/** Shorter errors have too little in common once a word is left out. */
+const MIN_FIXED_WORDS = 2;
+/** A variant with a larger share is a cause of its own. */
+const OWN_CAUSE_SHARE = 1 / 3;
+/** An error counts as always the same from this share on. */
+const CONSTANT_SHARE = 0.8;
+
+/**
+ * Returns the recurring causes, the most frequent first.
+ *
+ * @param failsMostly whether a command fails in at least half of its runs
+ */
+export async function groupFailures(
+  failures: readonly Failure[],
+  failsMostly: (command: string) => boolean,
+  pace: Pace,
+): Promise<FailureGroup[]> {
+  const files = groupByFile(failures);
+  await pace();
+  const withError = without(failures, files).filter(({ pattern }) => pattern !== '');
+  const variants = await mergeVariants(groupBy(withError, errorKey), pace);
+  const errors = mergeAcrossNames(variants).filter(isRecurring);
+  await pace();
+  const unexplained = without(failures, [...files, ...errors]).filter(
+    ({ action, name }) => action === 'command' && failsMostly(name),
+  );
+  const commands = groupBy(unexplained, ({ name }) => `command ${name}`).filter(isRecurring);
+  return [...files, ...errors, ...commands].sort(bySize);
+}
+
+/** Returns the most frequent value and its share. Of equally frequent ones, the last wins. */
+export function mostCommon<Value>(values: readonly Value[]): { value?: Value; share: number } {
+  const counts = new Map<Value, number>();
+  let best: { value?: Value; count: number } = { count: 0 };
+  for (const value of values) {
+    const count = (counts.get(value) ?? 0) + 1;
+    counts.set(value, count);
+    if (count >= best.count) best = { value, count };
+  }
+  return { ...best, share: best.count / values.length };
+}
+
+function errorKey({ action, name, pattern }: Failure): string {
+  return JSON.stringify([action, name, pattern]);
+}
+
+/** If edits fail evenly across many files, the cause is the error, not the file. */
+function groupByFile(failures: readonly Failure[]): FailureGroup[] {
+  return (['edit', 'read'] as const).flatMap((wanted) => {
+    const files = groupBy(
+      failures.filter(({ action }) => action === wanted),
+      ({ project, name }) => JSON.stringify([wanted, project, name, 'file']),
+    );
+    const typical = files.length < MANY_FILES ? 0 : (median(files.map(sizeOf)) ?? 0);
+    return files.filter((file) => isRecurring(file) && sizeOf(file) >= typical * STANDOUT_FACTOR);
+  });
+}
+
+/** Merges the errors of one command that differ in a single word. */
+async function mergeVariants(groups: readonly FailureGroup[], pace: Pace): Promise<FailureGroup[]> {
+  const templates = new Map<string, FailureGroup[]>();
+  for (const group of groups) {
+    for (const template of listTemplates(group)) entryOf(templates, template, () => []).push(group);
+    await pace();
+  }
+
+  const unmerged = new Set(groups);
+  const merged: FailureGroup[] = [];
+  const candidates = [...templates.values()].filter(({ length }) => length >= MIN_VARIANTS);
+  for (const variants of candidates.sort((a, b) => b.length - a.length)) {
+    const limit = variants.reduce((sum, each) => sum + sizeOf(each), 0) * OWN_CAUSE_SHARE;
+    const minor = variants.filter(
+      (variant) => unmerged.has(variant) && !(isRecurring(variant) && sizeOf(variant) > limit),
+    );
+    if (minor.length < 2) continue;
+    for (const variant of minor) unmerged.delete(variant);
+    merged.push(merge(minor));
+  }
+  return [...unmerged, ...merged];
+}
+
+/** Returns the error of a group once for each of its words, with that word left out. */
+function listTemplates({ failures: [first] }: FailureGroup): string[] {
+  if (first === undefined) return [];
+  const words = first.pattern.split(' ');
+  const fixed = new Set(words.filter((word) => word !== VARIABLE));
+  if (fixed.size <= MIN_FIXED_WORDS) return [];
+  // A name with a digit or a slash is a variable already, so the error itself is a template too.
+  return [VARIABLE, ...fixed].map((omitted) => {
+    const template = words.map((word) => (word === omitted ? VARIABLE : word));
+    return `${first.action} ${first.name}\n${template.join(' ')}`;
+  });
+}
+
+/**
+ * Merges the same error of different commands. Errors that never vary stay apart if they differ:
+ * one command may always miss port 5432, and another 6379.
+ */
+function mergeAcrossNames(groups: readonly FailureGroup[]): FailureGroup[] {
+  const described = groups.map((group) => {
+    return { group, ...mostCommon(group.failures.map(({ line }) => line)) };
+  });
+  const constant = new Set(
+    described
+      .filter(({ group, share }) => isRecurring(group) && share >= CONSTANT_SHARE)
+      .map(({ value }) => value),
+  );
+  const alike = Map.groupBy(described, ({ group: { failures }, value: line }) =>
+    JSON.stringify([failures[0]?.action, failures[0]?.pattern, constant.has(line) && line]),
+  );
+  return Array.from(alike.values(), (members) => merge(members.map(({ group }) => group)));
+}
+
+function groupBy(failures: readonly Failure[], toKey: (each: Failure) => string): FailureGroup[] {
+  return Array.from(Map.groupBy(failures, toKey), ([key, members]) => {
+    return { keys: [key], failures: members };
+  });
+}
+
+function merge(groups: readonly FailureGroup[]): FailureGroup {
+  const sorted = groups.toSorted(bySize);
+  return {
+    keys: sorted.flatMap(({ keys }) => keys),
+    failures: sorted.flatMap(({ failures }) => failures),
+  };
+}
+
+function without(failures: readonly Failure[], groups: readonly FailureGroup[]): Failure[] {
+  const taken = new Set(groups.flatMap((group) => group.failures));
+  return failures.filter((failure) => !taken.has(failure));
+}
+
+function isRecurring({ failures }: FailureGroup): boolean {
+  if (failures.length < MIN_FAILURES) return false;
+  return new Set(failures.map(({ sessionId }) => sessionId)).size >= MIN_SESSIONS;
+}
+
+function sizeOf({ failures }: FailureGroup): number {
+  return failures.length;
+}
+
+function bySize(a: FailureGroup, b: FailureGroup): number {
+  return sizeOf(b) - sizeOf(a);
+}

@@ -1,0 +1,208 @@
+// Insights name causes without calling a model. Each row of the period is read once: calls, tokens
+// and requests have one scan each, which feeds all of their sections.
+import { hash } from 'node:crypto';
+
+import type { Principal } from '@aepkit/access';
+import { findToolAction } from '@aepkit/activity';
+import { type Insights, type PeriodParameters, ROUTES, type SessionFilter } from '@aepkit/api';
+import { type AddRoute, mayReadContent } from '@aepkit/api/server';
+import type { NotableCall, PeriodQuery } from '@aepkit/history';
+
+import { DAY_MS, MAX_LISTED_MS } from '../days.js';
+import { onBranches, resolvePeriod } from '../period.js';
+import type { Prices } from '../prices.js';
+import type { CatalogReader, Entry } from '../sessions/catalog.js';
+import { findProjectNames } from '../sessions/rows.js';
+import { readWaits } from '../waits.js';
+import { CacheMisses } from './cache-misses.js';
+import { Costs } from './costs.js';
+import { RecurringFailures } from './failures.js';
+import { createPace } from './groups.js';
+import { type Place, type Report, SECTION_LETTERS } from './report.js';
+import { SlowCommands } from './slow-commands.js';
+
+const DEFAULT_DAYS = 30;
+const ID_DIGITS = 7;
+const NOWHERE: Place = { project: null, worktree: null };
+
+/** A request for insights. */
+interface Scan {
+  readonly history: CatalogReader;
+  readonly prices: Prices;
+  readonly period: PeriodQuery;
+  readonly branches: readonly string[] | undefined;
+  readonly report: Report;
+}
+
+/** Adds `GET /api/insights`. */
+export function insightsRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
+  api(ROUTES['GET /api/insights'], async ({ limit, ...parameters }, caller) => {
+    const { period, zone, basics } = await prepare(history, parameters, caller);
+    const report: Report = {
+      ...basics,
+      limit,
+      link: (section, [key = ''], { size }) => ({ finding: toId(section, key), sessions: size }),
+    };
+    const scan = { history, prices, period, report, branches: parameters.branch };
+    const { since, until } = period;
+    return {
+      since,
+      until,
+      zone,
+      previous: report.previous,
+      ...(await scanCalls(scan)),
+      ...(await scanTokens(scan)),
+      waiting: await scanRequests(scan),
+    };
+  });
+}
+
+/**
+ * Returns a test for the sessions that `finding` counts. None passes if the period has no such
+ * finding, and all pass if there is no `finding`. Rejects with RouteError.
+ */
+export async function testFinding(
+  history: CatalogReader,
+  prices: Prices,
+  { finding, ...filter }: SessionFilter & { readonly finding?: string | undefined },
+  caller: Principal,
+): Promise<(entry: Entry) => boolean> {
+  if (finding === undefined) return () => true;
+  // A list's `sessionId` narrows the list, and not the period of the finding.
+  const parameters = { ...filter, since: filter.since ?? 0, sessionId: undefined };
+  const { period, basics } = await prepare(history, parameters, caller);
+  let found: ReadonlySet<number> = new Set();
+  const report: Report = {
+    ...basics,
+    limit: Infinity,
+    days: [],
+    previous: null,
+    link(section, keys, sessionIds) {
+      const isSought = keys.some((key) => toId(section, key) === finding);
+      if (isSought && sessionIds.size > found.size) found = sessionIds;
+      return { finding, sessions: sessionIds.size };
+    },
+  };
+  await SCANS.get(finding.charAt(0))?.({
+    history,
+    prices,
+    period,
+    report,
+    branches: filter.branch,
+  });
+  return ({ sessionId }) => found.has(sessionId);
+}
+
+const SCANS = new Map<string, (scan: Scan) => Promise<unknown>>([
+  [SECTION_LETTERS.failure, scanCalls],
+  [SECTION_LETTERS.command, scanCalls],
+  [SECTION_LETTERS.cost, scanTokens],
+  [SECTION_LETTERS.cache, scanTokens],
+  [SECTION_LETTERS.wait, scanRequests],
+]);
+
+function toId(section: keyof typeof SECTION_LETTERS, key: string): string {
+  return SECTION_LETTERS[section] + hash('sha256', key).slice(0, ID_DIGITS);
+}
+
+async function prepare(history: CatalogReader, parameters: PeriodParameters, caller: Principal) {
+  const resolved = await resolvePeriod(history, parameters, caller, DEFAULT_DAYS);
+  const { calendar } = resolved;
+  const { until } = resolved.period;
+  const entries = await history.catalog.entries();
+  const firstAt = entries.reduce((first, { firstTime }) => Math.min(first, firstTime), until - 1);
+  const isAllTime = resolved.period.since === 0;
+  const since = isAllTime ? calendar.startOfDay(Math.max(0, firstAt)) : resolved.period.since;
+
+  const places = new Map<number, Entry>(entries.map((entry) => [entry.sessionId, entry]));
+  const names = findProjectNames(entries);
+  const basics: Omit<Report, 'limit' | 'link'> = {
+    mayRead: mayReadContent(caller),
+    days: calendar.listDays(Math.max(since, until - MAX_LISTED_MS), until),
+    previous: findPrevious(since, until, firstAt),
+    pace: createPace(),
+    placeOf: (sessionId) => places.get(sessionId) ?? NOWHERE,
+    nameProject: (project) => ({ project, projectName: names.get(project ?? '') ?? null }),
+  };
+  return { period: { ...resolved.period, since }, zone: calendar.zone, basics };
+}
+
+/** Nobody starts at midnight, so a history may begin a little after the period that it covers. */
+function findPrevious(since: number, until: number, firstAt: number): Report['previous'] {
+  const length = until - since;
+  const start = since - length;
+  return firstAt <= start + Math.min(DAY_MS, length / 10) ? { since: start, until: since } : null;
+}
+
+async function scanCalls({
+  history,
+  period,
+  report,
+}: Scan): Promise<Pick<Insights, 'failures' | 'commands' | 'incomplete'>> {
+  const failures = new RecurringFailures(report);
+  const commands = new SlowCommands();
+  const withoutText = new Set<number>();
+  for await (const stored of history.notableCalls(period)) {
+    const call = report.mayRead ? stored : { ...stored, ...NO_TEXT };
+    failures.add(call);
+    commands.add(call);
+    if (lacksText(call)) withoutText.add(call.sessionId);
+  }
+  return {
+    failures: await failures.view(),
+    commands: commands.view(report),
+    incomplete: describeIncomplete(withoutText, report),
+  };
+}
+
+const NO_TEXT = { command: null, text: null, errorLine: null, hasInput: 0 } as const;
+
+/** Other tools can be called without any input. */
+function lacksText({ hasInput, errorLine, outcome, tool }: NotableCall): boolean {
+  if (hasInput === 1 || errorLine !== null) return false;
+  return outcome === 'failed' || findToolAction(tool) === 'command';
+}
+
+function describeIncomplete(
+  sessionIds: ReadonlySet<number>,
+  report: Report,
+): Insights['incomplete'] {
+  if (report.mayRead && sessionIds.size === 0) return null;
+  const hasProjects =
+    report.mayRead && [...sessionIds].every((id) => report.placeOf(id).project !== null);
+  return {
+    reason: report.mayRead ? 'capture' : 'key',
+    sessions: sessionIds.size,
+    findings: hasProjects ? ['failures', 'commands'] : ['failures', 'commands', 'projects'],
+  };
+}
+
+async function scanTokens(scan: Scan): Promise<Pick<Insights, 'cost' | 'cacheMisses'>> {
+  const { history, period, report, branches } = scan;
+  const read = (query: PeriodQuery) => onBranches(history.usage(query), branches);
+  const estimateCost = await scan.prices();
+  const costs = new Costs(report, estimateCost);
+  const misses = new CacheMisses(estimateCost);
+  for await (const usage of read(period)) {
+    costs.add(usage);
+    misses.add(usage);
+  }
+  if (report.previous !== null) {
+    for await (const usage of read({ ...period, ...report.previous })) {
+      costs.addPrevious(usage);
+    }
+  }
+  return { cost: costs.view(), cacheMisses: misses.view(report) };
+}
+
+async function scanRequests({ history, period, report }: Scan): Promise<Insights['waiting']> {
+  const { total, rows, sessionIds } = await readWaits(history, period, report.days);
+  const { previous } = report;
+  const earlier = previous && (await readWaits(history, { ...period, ...previous }, []));
+  return {
+    ...report.link('wait', ['all'], sessionIds),
+    ...total,
+    previousWaitedMs: earlier?.total.waitedMs ?? null,
+    days: rows,
+  };
+}

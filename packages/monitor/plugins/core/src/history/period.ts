@@ -1,0 +1,56 @@
+import type { Principal } from '@aepkit/access';
+import type { PeriodParameters } from '@aepkit/api';
+import { invalidParameter } from '@aepkit/api/server';
+import type { HistoryReader, PeriodQuery, TurnUsage } from '@aepkit/history';
+import { defined } from '@aepkit/utils';
+
+import { Calendar } from './days.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { selectSessionIds } from './sessions/filter.js';
+import { findSummary } from './views.js';
+
+/** Today and the days before it, if the request names no period. */
+const DEFAULT_DAYS = 7;
+
+/** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
+export async function resolvePeriod(
+  history: CatalogReader,
+  parameters: PeriodParameters,
+  caller: Principal,
+  days = DEFAULT_DAYS,
+): Promise<{ readonly period: PeriodQuery; readonly calendar: Calendar }> {
+  const { sessionId } = parameters;
+  const calendar = new Calendar(parameters.zone);
+  const until = parameters.until ?? Date.now();
+  const since =
+    parameters.since ?? (await findStart(history, calendar, { sessionId, until, days }));
+  if (since >= until) throw invalidParameter('since must be before until');
+
+  const sessionIds = await selectSessionIds(history, parameters, caller);
+  const selection = defined({ sessionId, sessionIds });
+  return { period: { ...selection, since, until }, calendar };
+}
+
+/** Returns the default start of a period: the first day of its session, or some days before. */
+async function findStart(
+  history: HistoryReader,
+  calendar: Calendar,
+  { sessionId, until, days }: { sessionId: number | undefined; until: number; days: number },
+): Promise<number> {
+  const summary = sessionId === undefined ? undefined : await findSummary(history, sessionId);
+  if (summary === undefined) return calendar.startOfDay(until, days - 1);
+
+  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
+  const firstTime = Math.max(0, Math.min(summary.firstTime, until - 1));
+  return calendar.startOfDay(firstTime);
+}
+
+/** A session can switch branches, so the filter of sessions isn't enough. */
+export async function* onBranches(
+  usages: AsyncIterable<TurnUsage>,
+  branches: readonly string[] | undefined,
+): AsyncGenerator<TurnUsage> {
+  for await (const usage of usages) {
+    if (branches?.includes(usage.branch ?? '') !== false) yield usage;
+  }
+}
