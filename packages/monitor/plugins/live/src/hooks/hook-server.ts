@@ -55,7 +55,7 @@ import { HookSpools, spoolFolders } from './spools.js';
  * But inside `JSON.parse` the limit would end the process, so `transcriptLines` bounds each text.
  * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
  */
-const READER_MEMORY = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 512 };
+const READER_MEMORY = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 512 };
 /** The start waits this long for sessions to recover, in milliseconds. They continue afterwards. */
 const RECOVERY_MS = 5000;
 
