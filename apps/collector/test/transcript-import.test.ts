@@ -35,7 +35,12 @@ function createSession(turns: number, startedAt: number): string {
     }),
     {
       type: 'assistant',
-      message: { id: `${turn}`, content: [{ type: 'text', text: 'Done.' }], stop_reason: 'end_turn', usage },
+      message: {
+        id: `${turn}`,
+        content: [{ type: 'text', text: 'Done.' }],
+        stop_reason: 'end_turn',
+        usage,
+      },
     },
   ]);
   return lines
@@ -91,6 +96,25 @@ it.for([
     await collector.close();
   },
 );
+
+it('opening an outline gets it its calls, even after the import was stopped', async () => {
+  await using dir = await tempDir();
+  writePast(dir, createSession(100, Date.UTC(2025, 0)), 2);
+  const collector = await startCollector({ port: 0, data: dir.file('data') });
+  const api = await connect(dir.file('data'));
+  await api.call('POST /api/import', { body: ALL });
+  await expect
+    .poll(() => api.call('GET /api/import'), PATIENT)
+    .toMatchObject({
+      import: { stage: 'calls' },
+    });
+  await api.call('DELETE /api/import');
+
+  const open = () => api.call('GET /api/sessions/{sessionId}/conversation', { sessionId: 1 });
+  await expect.poll(open, { ...PATIENT, interval: 50 }).not.toHaveProperty('callsPending');
+  expect(await api.call('GET /api/sessions')).toMatchObject({ sessions: [{ calls: 200 }] });
+  await collector.close();
+});
 
 /** Starts a collector with an uplink and an OTLP export, and what receives both. */
 async function startLaptop() {

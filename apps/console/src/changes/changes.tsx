@@ -98,7 +98,7 @@ export function Changes({ sessionId, turn, changes, tabs }: ChangesProps) {
       </FlowHead>
       <LoadError {...changes} />
       {data && <NoText state={data.textState} />}
-      {isShown && file === undefined && (
+      {isShown && file === undefined && data.callsPending !== true && (
         <p class="nothing">This {turn === undefined ? 'session' : 'turn'} has edited no file.</p>
       )}
       {isShown && file !== undefined && (

@@ -1,6 +1,7 @@
 // The view "Find". Its headings call a hit a "result". The condition `place` is the part of an
 // Event that has the words, such as its prompt.
 import type { HitCounts } from '@aepkit/api';
+import { describePending } from '@aepkit/api/import-text';
 import { after, formatCount, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -52,6 +53,9 @@ function Results({ found, onLoadOlder }: { found: Found; onLoadOlder: () => void
   const isEmpty = found.hits.length === 0 && !hasMore && found.error === undefined;
   return (
     <>
+      {found.pendingSessions !== undefined && (
+        <p class="note">{describePending(found.pendingSessions)}</p>
+      )}
       <HitList found={found} />
       {hasMore && (
         <button class="btn" onClick={onLoadOlder}>

@@ -14,7 +14,7 @@ import { toApiQuery } from './conditions.js';
 export type Tally = Readonly<Record<string, number>>;
 
 /** Results of a search, as far as they are loaded. `next` is the cursor for older hits. */
-export interface Found extends Pick<Hits, 'hits' | 'sessions' | 'next'> {
+export interface Found extends Pick<Hits, 'hits' | 'sessions' | 'next' | 'pendingSessions'> {
   /** Query that these results belong to. While a new search loads, it is still the previous one. */
   readonly search: string;
   readonly counts?: HitCounts;
@@ -63,6 +63,7 @@ export function useSearch(search: string, revision: unknown) {
       hits: [...known.hits, ...page.hits],
       sessions: [...page.sessions, ...known.sessions],
       next: page.next,
+      ...(page.pendingSessions !== undefined && { pendingSessions: page.pendingSessions }),
       error: undefined,
     });
   }

@@ -1,5 +1,6 @@
 // The view of one session, at `/s/{sessionId}`.
 import type { Session, SessionDetails, Todo, Turn } from '@aepkit/api';
+import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
 import { useSignal } from '@preact/signals';
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
@@ -115,7 +116,11 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
 
   // An empty Changes has no number, since the reason can be that no text is stored.
   const files = changes.data?.total === 0 ? undefined : changes.data?.total;
-  const counts = { conversation: undefined, calls: turn?.calls, changes: files };
+  const counts = {
+    conversation: undefined,
+    calls: session.callsPending === true ? undefined : turn?.calls,
+    changes: files,
+  };
   const tabs = (
     <Tabs
       label="Tabs"
@@ -139,6 +144,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   return (
     <main class="session-view stack">
       <Title session={session} cost={costs.total} onChange={reload} />
+      {session.callsPending === true && <p class="note">{CALLS_PENDING_NOTE}</p>}
       <Overview
         session={session}
         turns={turns}

@@ -63,7 +63,7 @@ function TurnFiles({ session, turn }: { session: Session; turn: number }) {
           </li>
         ))}
       </ul>
-      {data.total === 0 && <p class="note">No files.</p>}
+      {data.total === 0 && data.callsPending !== true && <p class="note">No files.</p>}
       {data.total > data.files.length && (
         <p class="note">
           <a href={toAddress(null)}>{formatCount(data.total - data.files.length, 'more file')}</a>

@@ -98,7 +98,7 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
       <Prompt turn={turn} />
       <LoadError error={rows.error} reload={rows.reload} />
       {askedAt === undefined && <MissingCalls turn={turn} />}
-      {rows.total === 0 && filter === undefined && !isWorking && (
+      {rows.total === 0 && filter === undefined && !isWorking && session.callsPending !== true && (
         <p class="nothing">This turn has no calls.</p>
       )}
       {rows.total === 0 && filter !== undefined && (

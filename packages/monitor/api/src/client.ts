@@ -17,4 +17,4 @@ export {
 export { readConversation } from './client/conversation.js';
 export { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from './page-size.js';
 export { describeEnding, describeFold, describeItem, type LineStyle } from './client/item-text.js';
-export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';
+export { findSessions, listSessions, type SessionQuery, waitForCalls } from './client/sessions.js';

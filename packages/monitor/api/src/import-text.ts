@@ -20,6 +20,14 @@ const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: stri
   ],
 };
 
+/** Says that a session with `callsPending` is incomplete. */
+export const CALLS_PENDING_NOTE = "This session's calls, changes and tests are still being read.";
+
+/** Says how much a search or a report lacks, given its `pendingSessions`. */
+export function describePending(sessions: number): string {
+  return `The calls of ${formatCount(sessions, 'session')} are still being read, so these results are incomplete.`;
+}
+
 /** Returns a size such as `27 KB`, `4.2 MB` or `1.9 GB`. */
 export function formatBytes(bytes: number): string {
   if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} KB`;

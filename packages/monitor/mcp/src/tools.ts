@@ -1,7 +1,8 @@
 // The three tools. Each gets the sessions that it may return, and makes only GET requests.
 import { describeWork, findListState } from '@aepkit/activity';
 import type { SearchResult, Session } from '@aepkit/api';
-import { type Client, findSessions, PLACES, SESSION_SORTS } from '@aepkit/api/client';
+import { type Client, findSessions, PLACES, SESSION_SORTS, waitForCalls } from '@aepkit/api/client';
+import { describePending } from '@aepkit/api/import-text';
 import * as z from 'zod';
 
 import { FILTER_INPUT, toFilter } from './filter.js';
@@ -53,16 +54,18 @@ export async function searchHistory(
   if ((query ?? changed) === undefined) throw new Error('give query, changed, or both');
   const conditions = { ...toFilter(filter, selection), text: query, changed, sort };
   const results: object[] = [];
+  let incomplete: string | undefined;
   let next = before;
   for (let pages = 0; pages < MAX_PAGES; pages += 1) {
     const rest = { place: place && [place], before: next, limit: limit - results.length };
     const page = await client.call('GET /api/search', { ...conditions, ...rest });
     const allowed = page.results.filter(({ session }) => selection.includes(session));
     results.push(...allowed.map(viewResult));
+    if (page.pendingSessions !== undefined) incomplete = describePending(page.pendingSessions);
     next = page.next;
     if (next === undefined || results.length >= limit) break;
   }
-  return { results, next };
+  return { incomplete, results, next };
 }
 
 function viewResult({ session, hits, count: hitCount }: SearchResult): object {
@@ -170,7 +173,8 @@ async function findSession({ client, selection }: ToolContext, name: string): Pr
   const [latest] = sessions;
   // A session of another project gets the same error as one that does not exist.
   if (latest === undefined) throw new Error(`found no such session in ${selection.description}`);
-  if (sessions.every(({ session }) => session === latest.session)) return latest;
+  if (sessions.every(({ session }) => session === latest.session))
+    return await waitForCalls(client, latest);
   // Errors lack the warning about untrusted text, so they quote no title.
   const numbers = sessions.slice(0, MAX_SUGGESTIONS).map(({ sessionId }) => sessionId);
   throw new Error(`several sessions match. Use one of their numbers: ${numbers.join(', ')}`);

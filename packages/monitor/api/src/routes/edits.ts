@@ -5,7 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { MAX_PAGE_ROWS } from '../page-size.js';
 import { CONTENT, type Data, nullable, NUMBER, NUMBER_OR_NULL, withDefault } from '../schema.js';
 import { integer, SESSION_ID, string } from './parameters.js';
-import { TEXT_STATE } from './rows.js';
+import { CALLS_PENDING, TEXT_STATE } from './rows.js';
 
 const FILE = {
   path: CONTENT,
@@ -25,6 +25,7 @@ export const CHANGED_FILE = Type.Object({ ...FILE, edits: NUMBER }, { title: 'Ch
 export type ChangedFile = Data<typeof CHANGED_FILE>;
 
 const CHANGED_FILES = Type.Object({
+  ...CALLS_PENDING,
   total: NUMBER,
   linesAdded: NUMBER,
   linesRemoved: NUMBER,
@@ -98,6 +99,6 @@ export const EDIT_ROUTES = routeTable(
       count: withDefault(integer('maximum number of edits in the response', 1, MAX_PAGE_ROWS), 50),
       lines: withDefault(integer('maximum number of lines of each diff', 1, 100_000), 200),
     },
-    response: Type.Object({ total: NUMBER, edits: Type.Array(EDIT) }),
+    response: Type.Object({ ...CALLS_PENDING, total: NUMBER, edits: Type.Array(EDIT) }),
   }),
 );

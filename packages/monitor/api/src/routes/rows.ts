@@ -55,6 +55,15 @@ export const OUTCOME = Type.Enum([
 
 const TEST_COUNTS = { testsPassed: NUMBER_OR_NULL, testsFailed: NUMBER_OR_NULL };
 
+/**
+ * `callsPending` is true while an import has stored only the outline of a session. Its calls,
+ * requests, changes, tests and the messages between calls are then still being read.
+ */
+export const CALLS_PENDING = { callsPending: Type.Optional(Type.Boolean()) };
+
+/** `pendingSessions` is the number of searched sessions with `callsPending`, if there are any. */
+export const PENDING_SESSIONS = { pendingSessions: Type.Optional(NUMBER) };
+
 /** Properties that say what came of a turn or a session. */
 export const WORK = {
   tests: nullable(Type.Enum(['passed', 'failed', 'stale'])),
@@ -225,21 +234,21 @@ export const ROW_ROUTES = routeTable(
     summary: 'turns of a session',
     scope: 'observe',
     parameters: { ...PAGE, outcome: OUTCOMES },
-    response: Type.Object({ rows: Type.Array(TURN) }),
+    response: Type.Object({ ...CALLS_PENDING, rows: Type.Array(TURN) }),
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/calls', {
     summary: 'calls of tools in a session',
     scope: 'observe',
     parameters: { ...PAGE, outcome: OUTCOMES, input: string('`inputDigest` of the calls') },
-    response: Type.Object({ rows: Type.Array(CALL) }),
+    response: Type.Object({ ...CALLS_PENDING, rows: Type.Array(CALL) }),
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/requests', {
     summary: 'questions of a session',
     scope: 'observe',
     parameters: { ...PAGE, outcome: OUTCOMES },
-    response: Type.Object({ rows: Type.Array(REQUEST) }),
+    response: Type.Object({ ...CALLS_PENDING, rows: Type.Array(REQUEST) }),
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/usages', {

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { findToolAction } from '@aepkit/activity';
 import type { SearchResult, SessionSearch } from '@aepkit/api';
 import { PLACES } from '@aepkit/api/client';
+import { describePending } from '@aepkit/api/import-text';
 import {
   CliError,
   clip,
@@ -98,6 +99,7 @@ async function search(
   };
   const found = await loadResults(history, query, flags);
 
+  if (found.pendingSessions !== undefined) context.say(describePending(found.pendingSessions));
   if (flags.json === true) return await context.print(found.results.map(exactJson));
   if (found.results.length === 0) {
     const advice = hasFilter(flags) ? adviseOnFilter(history, filter) : adviseOnNoResults(history);
@@ -118,13 +120,13 @@ async function loadResults(
     return history.call('GET /api/search', { ...query, sort, before, limit: pageLimit });
   };
   let page = await load();
-  const { now, total } = page;
+  const { now, total, pendingSessions } = page;
   results.push(...page.results);
   while (page.next !== undefined && results.length < limit) {
     page = await load(page.next);
     results.push(...page.results);
   }
-  return { now, total, results, hasMore: page.next !== undefined };
+  return { now, total, pendingSessions, results, hasMore: page.next !== undefined };
 }
 
 type Found = Awaited<ReturnType<typeof loadResults>>;

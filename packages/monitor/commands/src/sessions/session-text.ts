@@ -26,6 +26,8 @@ const COLOURS: Readonly<Record<ListState, keyof typeof paint>> = {
 };
 
 const MAX_NAME_COLUMNS = 22;
+/** Stands in for what an import has yet to read. */
+const READING = 'reading…';
 
 const SQUEEZES: readonly Squeeze[] = [
   ['TITLE', 40],
@@ -66,7 +68,7 @@ export async function sessionTable(
     { heading: 'STATUS', text: formatStatus, paint: paintStatus },
     {
       heading: 'TESTS',
-      text: (session) => describeTests(session) ?? '',
+      text: (session) => (session.callsPending === true ? READING : (describeTests(session) ?? '')),
       paint: (text, { tests }) => (tests === 'failed' ? paint.red(text) : text),
     },
     { heading: 'CHANGES', text: (session) => formatChanges(session) + markUncommitted(session) },
@@ -142,7 +144,9 @@ export function paintStatus(text: string, session: Session): string {
 }
 
 /** Returns `+48 −6`, or nothing if the session has changed no file. */
-export function formatChanges({ changedFiles, linesAdded, linesRemoved }: Session): string {
+export function formatChanges(session: Session): string {
+  const { callsPending, changedFiles, linesAdded, linesRemoved } = session;
+  if (callsPending === true) return READING;
   return changedFiles === 0 ? '' : `+${linesAdded} −${linesRemoved}`;
 }
 

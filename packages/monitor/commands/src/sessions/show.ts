@@ -1,5 +1,6 @@
 import type { ConversationItem, Session, Turn } from '@aepkit/api';
-import { MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
+import { MAX_PAGE_ROWS, readConversation, waitForCalls } from '@aepkit/api/client';
+import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
 import {
   clientCommand,
   CliError,
@@ -66,7 +67,9 @@ async function show(
   flags: Flags,
 ): Promise<void> {
   const history = new HistoryClient(context, flags);
-  const session = await findToRead(history, words);
+  const found = await findToRead(history, words);
+  const session = history.isOffline ? found : await waitForCalls(history, found);
+  if (session.callsPending === true) context.say(CALLS_PENDING_NOTE);
   const query = { sessionId: session.sessionId, turn: flags.turn };
   const turns = await loadTurns(history, query);
 

@@ -1,21 +1,37 @@
 // An import stores the outlines of all sessions first, and their calls later.
 import type { AddRoute } from '@aepkit/api/server';
 import type { HistoryReader } from '@aepkit/history';
+import { own } from '@aepkit/utils';
 
-/** Returns a function that adds routes which report each outline that they are asked about. */
-export function reportingOpened(
+import type { Entry } from './sessions/catalog.js';
+
+/**
+ * Returns a function that adds routes which know about outlines. If a request is about one, its
+ * response gets `callsPending` where the contract has that.
+ *
+ * @param onOpened gets the name of that session
+ */
+export function withOutlines(
   api: AddRoute,
   history: HistoryReader,
-  listeners: readonly ((session: string) => void)[],
+  onOpened?: (session: string) => void,
 ): AddRoute {
   return (contract, handler, options) => {
-    const reported: typeof handler = async (input, caller, c) => {
+    const hasFlag = own(own(contract.response, 'properties'), 'callsPending') !== undefined;
+    const flagged: typeof handler = async (input, caller, c) => {
       const { sessionId } = input as { readonly sessionId?: number };
-      for (const { session } of await history.sessions({ sessionId, callsPending: true })) {
-        for (const listener of listeners) listener(session);
-      }
-      return await handler(input, caller, c);
+      // The mark is read first. Otherwise it could be gone although the response lacks calls.
+      const [outline] = await history.sessions({ sessionId, callsPending: true });
+      if (outline !== undefined) onOpened?.(outline.session);
+      const result = await handler(input, caller, c);
+      return hasFlag && outline !== undefined ? { ...result, callsPending: true } : result;
     };
-    api(contract, contract.path.includes('{sessionId}') ? reported : handler, options);
+    api(contract, contract.path.includes('{sessionId}') ? flagged : handler, options);
   };
+}
+
+/** Returns `pendingSessions` for a search or a report over some sessions. */
+export function countPending(entries: readonly Entry[]): { readonly pendingSessions?: number } {
+  const pendingSessions = entries.filter(({ callsPending }) => callsPending).length;
+  return pendingSessions === 0 ? {} : { pendingSessions };
 }

@@ -16,7 +16,7 @@ import { importRoutes } from './import-routes.js';
 import { insightsRoute } from './insights/index.js';
 import { addLimitedRoutes, type People } from './limited-history.js';
 import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
-import { reportingOpened } from './outlines.js';
+import { withOutlines } from './outlines.js';
 import { PRICE_SETTINGS } from './own-prices.js';
 import { createPrices, type Prices } from './prices.js';
 import { requestRoutes } from './request-routes.js';
@@ -69,6 +69,7 @@ export const historyApiPlugin = definePlugin({
 
     const listeners: ((session: string) => void)[] = [];
     host.provide(OPENED_OUTLINES, (listener) => void listeners.push(listener));
+    const onOpened = (session: string): void => listeners.forEach((listener) => listener(session));
 
     // Only a database that several collectors share has `sync`. Requests do not wait there: another
     // collector may derive the rows, at its own pace.
@@ -76,7 +77,7 @@ export const historyApiPlugin = definePlugin({
     const readPeople = (): People => host.access.people();
     const findColors = await openColors(host.state, history.catalog);
     addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
-      readingRoutes(reportingOpened(add, limited, listeners), limited, { prices, readPeople });
+      readingRoutes(add, limited, { prices, readPeople, onOpened });
       requestRoutes(add, limited, hub);
       projectRoute(add, limited, findColors);
     });
@@ -101,12 +102,20 @@ export const historyApiPlugin = definePlugin({
   },
 });
 
+interface ReadingOptions {
+  readonly prices: Prices;
+  readonly readPeople: () => People;
+  /** See {@link OPENED_OUTLINES}. */
+  readonly onOpened?: (session: string) => void;
+}
+
 /** Adds the routes that also work on a data folder without a collector. */
 export function readingRoutes(
-  api: AddRoute,
+  add: AddRoute,
   history: CatalogReader,
-  { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
+  { prices, readPeople, onOpened }: ReadingOptions,
 ): void {
+  const api = withOutlines(add, history, onOpened);
   listRoute(api, history, prices);
   facetRoute(api, history, { prices, readPeople });
   searchRoute(api, history);

@@ -74,7 +74,6 @@ export const hooksPlugin = definePlugin({
         hookIngest: { add: () => Promise.resolve([]) },
         markArmed: () => undefined,
       });
-      onOpened?.((session) => void server.imports.prioritize(session));
       agentsRoute(api);
       previewRoute(api, []);
       host.provide(TRACE_STEPS, undefined);
@@ -98,6 +97,7 @@ export const hooksPlugin = definePlugin({
     setupRoutes({ api, data, program });
     commandRoutes(api, program?.installation);
     importRoutes(api, server.imports, settings);
+    onOpened?.((session) => void server.imports.prioritize(session));
     agentsRoute(api, server);
     const programs = takeProgramPreviews(host, history);
     previewRoute(api, [server.approvals, programs]);

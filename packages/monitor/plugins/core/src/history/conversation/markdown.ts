@@ -3,6 +3,7 @@
 import { describeWork, OUTCOME_NAMES } from '@aepkit/activity';
 import type { Conversation, ConversationItem, Session, Todo } from '@aepkit/api';
 import { describeFold, describeItem } from '@aepkit/api/client';
+import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
 
 /** A longer document ends with a note. */
 const MAX_CHARS = 32_000_000;
@@ -22,6 +23,7 @@ export async function toMarkdown(
 ): Promise<string> {
   let document = toHeading(session);
   if (textState === 'not-stored') document += '\n\nThe text of this session was not stored.';
+  if (session.callsPending === true) document += `\n\n${CALLS_PENDING_NOTE}`;
 
   let wasStep = false;
   for await (const item of items) {

@@ -37,6 +37,7 @@ export interface Entry extends Pick<
   /** Every branch that it has worked on. */
   readonly branches: readonly string[];
   readonly pinned: boolean;
+  readonly callsPending: boolean;
   readonly changedLines: number;
   /** The earliest time of its Events. */
   readonly firstTime: number;
@@ -194,6 +195,7 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     branch,
     branches: [...new Set(activity.branches.map(({ name }) => name))],
     pinned: marks.pinned,
+    callsPending: marks.callsPending,
     startedAt,
     lastAt,
     firstTime,
