@@ -78,8 +78,10 @@ export class StoredSession {
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Start of each run in the history or the transcript, in milliseconds since 1970. */
   readonly #starts = new Map<string, number>();
-  /** The starts and ends of turns that imports have stored, by {@link toMeaning}. */
-  readonly #imported = new Map<string, { readonly id: string; readonly time: number }>();
+  /** Times of the starts and ends that imports have stored, by {@link toBoundary}. */
+  readonly #imported = new Map<string, number>();
+  /** Times at which any of their turns has ended. */
+  readonly #endTimes = new Set<number>();
   /**
    * Whether Events of a turn were left out because hooks still report it. The file then does not
    * count as imported, since hooks may miss something.
@@ -144,24 +146,27 @@ export class StoredSession {
   }
 
   /**
-   * Returns what an Event adds to earlier imports. A turn starts and ends once, even if a file has
-   * grown after a long pause, or is read by a later version. A later end corrects the stored one.
+   * Returns what an Event adds to earlier imports. Its id alone can't tell, because that depends on
+   * what was open at its step, which changes if a file has grown after a long pause, or is read by
+   * a later version. So a turn starts and ends only once, and a later end corrects the stored one.
    */
   async #toAddition(event: AepEvent): Promise<AepEvent | undefined> {
+    const storedAt = this.#imported.get(toBoundary(event) ?? '');
+    const added = storedAt === undefined ? event : this.#toCorrection(event, storedAt);
     // A transcript can repeat lines of another session, so the id is looked up in all sources.
-    const isStored = (id: string) => this.#history.has(undefined, id);
-    const stored = event.type.startsWith('run.') && this.#imported.get(toMeaning(event) ?? '');
-    if (!stored) return (await isStored(event.id)) ? undefined : event;
+    return added === undefined || (await this.#history.has(undefined, added.id))
+      ? undefined
+      : added;
+  }
 
-    const name = CORRECTIONS.get(event.type);
-    if (name === undefined || timeMs(event.time) <= stored.time) return undefined;
-    const id = deriveIdempotencyKey(`${event.id} ${event.time}`);
-    if ((await isStored(id)) || (event.id !== stored.id && (await isStored(event.id)))) {
-      return undefined;
-    }
-    const mark = name === 'run.answer' ? { is_answer: true } : {};
-    const data = event.data && { ...event.data, ...mark };
-    return defined({ ...event, id, type: vendorType(this.#agent, name), data });
+  #toCorrection(end: AepEvent, storedAt: number): AepEvent | undefined {
+    const name = CORRECTIONS.get(end.type);
+    const time = timeMs(end.time);
+    // An earlier version may have stored this end as that of another turn.
+    if (name === undefined || time <= storedAt || this.#endTimes.has(time)) return undefined;
+    const id = deriveIdempotencyKey(`${this.#session} ${end.run} ${end.time}`);
+    const data = end.data && { ...end.data, ...(name === 'run.answer' && { is_answer: true }) };
+    return defined({ ...end, id, type: vendorType(this.#agent, name), data });
   }
 
   /**
@@ -211,8 +216,9 @@ export class StoredSession {
   }
 
   #addImported(event: AepEvent): void {
-    if (!event.type.startsWith('run.')) return;
-    this.#imported.set(toMeaning(event) ?? '', { id: event.id, time: timeMs(event.time) });
+    const boundary = toBoundary(event);
+    if (boundary !== undefined) this.#imported.set(boundary, timeMs(event.time));
+    if (CORRECTIONS.has(event.type)) this.#endTimes.add(timeMs(event.time));
   }
 
   #add(event: AepEvent): void {
@@ -351,6 +357,12 @@ function toCallSignature({ data }: AepEvent): string | undefined {
   return digest === undefined || ownString(data?.tool, 'call_id') !== undefined
     ? undefined
     : `${ownString(data?.tool, 'name')} ${digest}`;
+}
+
+/** Returns a name for the start or end of a turn, or for the mark of a call without a result. */
+function toBoundary(event: AepEvent): string | undefined {
+  if (vendorName(event.type) === 'tool.unfinished') return `unfinished ${event.cause ?? event.id}`;
+  return event.type.startsWith('run.') && event.run !== undefined ? toMeaning(event) : undefined;
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
