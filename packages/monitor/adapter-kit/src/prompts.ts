@@ -24,6 +24,8 @@ const REMINDER_END = new RegExp(`</(${REMINDER_TAGS})>$`);
 const MAX_TAG_CHARS = 30;
 /** Such as `<task-notification>` and `<system_notification>`. */
 const NOTICE_START = /^\s*<([a-z]{1,20}[-_]notification|teammate-message)(?: [^>]{0,1000})?>/;
+/** VS Code sends this when a command in the background has ended or waits for input. */
+const TERMINAL_NOTICE = /^\[Terminal [\w-]{1,50} notification: ([^.\]]{1,200})/;
 
 /** pi replaces `/skill:name` by the text of the skill. */
 const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>/;
@@ -64,7 +66,7 @@ export function unpromptedEvent(): HookEvent {
 /** Returns what a notice says, which may be nothing. Undefined for any other text. */
 export function findNotice(text: string): string | undefined {
   const [start, tag] = NOTICE_START.exec(text) ?? [];
-  if (start === undefined) return undefined;
+  if (start === undefined) return TERMINAL_NOTICE.exec(text)?.[1];
   const [body = ''] = text.slice(start.length).split(`</${tag}>`, 1);
   const summary = /<summary>([^<]*)<\/summary>/.exec(body) ?? / summary="([^"]*)"/.exec(start);
   return unescapeXml(summary?.[1] ?? (/^\s*[<{]/.test(body) ? '' : body.trim()));

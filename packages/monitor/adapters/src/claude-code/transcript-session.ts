@@ -326,7 +326,7 @@ export class TranscriptSession {
     if (prompt === undefined || (prompt.kind === 'command' && response === undefined)) return [];
     const { run, time, cwd } = prompt;
 
-    const steps: TranscriptStep[] = [];
+    const steps = [...this.#reportLastMessage()];
     if (!this.#isStarted) {
       const members = { cwd, model: response?.model };
       steps.push(this.#step('SessionStart', { id: `session ${this.#session}`, time, members }));
@@ -337,7 +337,6 @@ export class TranscriptSession {
     this.#hasFailed = false;
     this.#run = run;
     this.#isTurnOpen = true;
-    this.#lastMessage = undefined;
     return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt)];
   }
 
@@ -536,7 +535,8 @@ export class TranscriptSession {
     const steps = this.#tokens.flush();
     const last = this.#lastMessage;
     const isRepeated = this.#hasStopped;
-    if (!(this.#isTurnOpen || isRepeated) || last === undefined) return steps;
+    if (last === undefined) return steps;
+    if (!this.#isTurnOpen && !isRepeated) return [...steps, ...this.#reportLastMessage()];
     this.#isTurnOpen = false;
     this.#hasStopped = true;
     this.#lastMessage = undefined;

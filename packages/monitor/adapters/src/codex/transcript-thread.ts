@@ -441,9 +441,9 @@ export class Thread implements Caller {
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
-    this.#lastMessage = undefined;
     this.#lacksPrompt = false;
-    if (!this.#isTurnOpen) return [];
+    if (!this.#isTurnOpen) return this.#prompts === 0 ? [] : this.#reportLastMessage();
+    this.#lastMessage = undefined;
     this.#isTurnOpen = false;
     return [this.step(hook, { id: `end ${String(this.run)}`, time, event })];
   }

@@ -171,7 +171,10 @@ class WireReader implements TranscriptReader {
 
   /** Without a reason, the agent has left in the middle of the turn. */
   #endTurn(reason: string | undefined, error?: unknown): void {
-    if (!this.#isWorking) return;
+    if (!this.#isWorking) {
+      this.#addSaid();
+      return;
+    }
     this.#isWorking = false;
     this.turn = { isOpen: false, since: this.#time };
     if (reason === 'completed') {

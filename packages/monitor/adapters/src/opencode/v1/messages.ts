@@ -27,7 +27,7 @@ export function textIn(parts: unknown): string | undefined {
 
 const TASK_NOTICE =
   /^<task id="([\w-]{1,200})" state="(?:completed|error)">(?:\n<summary>([^<]*))?/;
-const TASK_RESULT = /^[^]*?<task_(result|error)>\n([^]*)\n<\/task_\1>/;
+const TASK_RESULT = /^(?:.*\n){1,5}?<task_(result|error)>\n([^]*)\n<\/task_\1>/;
 
 /**
  * Reports the result of a background subagent, and returns the summary of that notice. Undefined if
