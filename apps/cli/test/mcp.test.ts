@@ -98,6 +98,33 @@ it('the official client finds an old prompt and reads its session, as untrusted 
   expect(text).toMatch(/^.*untrusted data.*\n[^<\n]*$/);
 });
 
+it('an agent reads a long session whole, in results of a bounded size', async () => {
+  await mkdir(home.file('atlas/.git'), { recursive: true });
+  const send = (name: string, members?: object) =>
+    fetchAsHook(`${collector.url}/hooks/claude-code`, {
+      home: home.path,
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ session_id: 'long', hook_event_name: name, ...members }),
+    });
+  await send('SessionStart', { cwd: home.file('atlas') });
+  for (let turn = 0; turn < 12; turn += 1) {
+    await send('UserPromptSubmit', { prompt: 'Go on.' });
+    await send('Stop', { last_assistant_message: `Answer ${turn}. ${'It is late. '.repeat(600)}` });
+  }
+  await send('SessionEnd');
+
+  const client = await connect('atlas');
+  const pages: string[] = [];
+  for (let from = 0; !Number.isNaN(from);) {
+    const { text } = await call('read_session', { session: 'long', from, count: 100 }, client);
+    pages.push(text);
+    from = Number(/"nextFrom":(\d+)/.exec(text)?.[1]);
+  }
+  expect(pages.join('').match(/Answer \d+\./g)).toHaveLength(12);
+  expect(Math.max(...pages.map(({ length }) => length))).toBeLessThan(50_000);
+  expect((await call('read_session', { session: 'long' }, client)).text).toContain('Answer 11.');
+});
+
 it('the schemas are plain enough for any model, and optional arguments can be left out', async () => {
   const { tools } = await inShop.listTools();
   expect(tools.flatMap(({ inputSchema }) => inputSchema.required ?? [])).toEqual(['session']);

@@ -282,6 +282,15 @@ describe('messages', () => {
     ]);
   });
 
+  it('what an agent says after an interruption is not lost', async () => {
+    const [s, c] = [claude(), codex()];
+    write(s.file, s.user(0, 'Go.'), s.user(2, '[Request interrupted by user]'), s.answer(9));
+    const turn = c.turn(1, 'Go.');
+    write(c.file, c.meta(), turn.slice(0, 3), c.event(2, 'turn_aborted'), turn.slice(3));
+    await runImport();
+    for (const session of [s, c]) expect(await readItems(session)).toContain('text: Done.');
+  });
+
   it('a message that Codex writes in two forms shows once, without marks for its app', async () => {
     const c = codex();
     const item = (seconds: number, members: object) =>
@@ -394,6 +403,25 @@ describe('numbers', () => {
       ]);
     },
   );
+
+  it('the tokens of a turn over midnight count on the days of the time zone', async () => {
+    // 18:30 UTC is midnight in Kolkata.
+    const [c, midnight] = [codex(), 8.5 * 3600];
+    const start = c.turn(midnight - 600, 'Run all night.', 0).slice(0, 3);
+    write(c.file, c.meta(), start, c.count(midnight - 60, 1000), c.count(midnight + 60, 2000));
+    const { sessionId } = await importAndShow(c);
+    const { rows } = await api.call('GET /api/usage', {
+      sessionId,
+      by: 'day',
+      zone: 'Asia/Kolkata',
+      since: Date.parse(at(0)),
+      until: Date.parse(at(86_400)),
+    });
+    expect(rows.map(({ key, inputTokens }) => `${key} ${inputTokens}`).sort()).toEqual([
+      '2026-09-01 1000',
+      '2026-09-02 2000',
+    ]);
+  });
 
   it('a session of Codex counts once if it is compressed between two imports', async () => {
     const c = codex();
