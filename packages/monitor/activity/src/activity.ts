@@ -55,8 +55,11 @@ export interface SessionActivity extends Tokens, Work {
   endedAt: number | null;
   /** Working folder. Agents report it from the capture level `redacted` on. */
   folder: string | null;
-  /** Where the session began. Only present once it has continued in another folder. */
-  firstFolder?: string;
+  /**
+   * The folders that it has left, starting with the one where it began. Only present once it has
+   * moved. After 20 of them, an empty string stands for the rest.
+   */
+  earlierFolders?: string[];
   /**
    * Top folder of the project in which the session began: its Git repository (the main checkout,
    * also for a worktree), or else its folder. Null if the capture level has left out the folder.

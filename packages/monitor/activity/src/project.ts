@@ -4,6 +4,7 @@ import { memberAt, type SessionActivity, type Step, stringAt } from './activity.
 
 /** Branches that an activity remembers. The oldest are dropped. */
 const MAX_BRANCHES = 32;
+const MAX_FOLDERS = 20;
 
 /**
  * Worktrees that show their repository in their path: `shop/.claude/worktrees/fix`,
@@ -35,7 +36,11 @@ export function guessProject(folder: string): Checkout {
 export function setFolder({ activity, data }: Step): void {
   const folder = stringAt(data, 'cwd');
   if (folder === null || folder === activity.folder) return;
-  if (activity.folder !== null) activity.firstFolder ??= activity.folder;
+  if (activity.folder !== null) {
+    const earlier = activity.earlierFolders ?? [];
+    const left = earlier.length < MAX_FOLDERS ? activity.folder : '';
+    activity.earlierFolders = [...new Set([...earlier, left])];
+  }
   activity.folder = folder;
   if (activity.project === null) Object.assign(activity, guessProject(folder));
 }
@@ -56,7 +61,8 @@ export function setProject({ activity, data }: Step): void {
 export function setBranch({ activity, data, time }: Step): void {
   const name = stringAt(data, 'branch');
   const current = activity.branches.findLast(({ since }) => since <= time);
-  if (name === null || name === current?.name) return;
+  // With a reftable, an agent that reads the file HEAD finds `.invalid` there.
+  if (name === null || name === '.invalid' || name === current?.name) return;
   activity.branches = [...activity.branches, { name, since: time }]
     .sort((a, b) => a.since - b.since)
     .slice(-MAX_BRANCHES);

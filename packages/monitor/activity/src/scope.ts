@@ -16,7 +16,7 @@ interface Place extends Pick<
   SessionActivity,
   'project' | 'worktree' | 'isProjectRecorded' | 'folder'
 > {
-  readonly firstFolder?: string | null | undefined;
+  readonly earlierFolders?: readonly (string | null)[] | undefined;
 }
 
 /**
@@ -26,7 +26,7 @@ interface Place extends Pick<
  * @param isInFolder tells whether a path is a folder or lies below it, by the rules of this system
  */
 export function isInScope(
-  { project, worktree, isProjectRecorded, folder, firstFolder }: Place,
+  { project, worktree, isProjectRecorded, folder, earlierFolders = [] }: Place,
   { scope, scopeWorktree = [], scopeAlone = false }: ProjectScope,
   isInFolder: (path: string, folder: string) => boolean,
 ): boolean {
@@ -37,13 +37,14 @@ export function isInScope(
   const isInside = (path: string | null): boolean =>
     scopeAlone ? isTop(path) : isInAny(path, scope);
 
-  const first = firstFolder ?? folder;
+  const [first = null, ...later] = [...earlierFolders, folder];
   // An agent can create a worktree at a path that another project used before.
   const hasBegunHere = isProjectRecorded
     ? isInside(project)
     : isInside(first) || (isTop(project) && isInAny(first, scopeWorktree));
-  if (!hasBegunHere || first === folder) return hasBegunHere;
 
   const recorded = isProjectRecorded && worktree !== null ? [worktree] : [];
-  return isInside(folder) || isInAny(folder, [...scopeWorktree, ...recorded]);
+  const isHere = (path: string | null): boolean =>
+    path === first || isInside(path) || isInAny(path, [...scopeWorktree, ...recorded]);
+  return hasBegunHere && later.every(isHere);
 }

@@ -97,7 +97,7 @@ type Identity = Pick<
   | 'session'
   | 'agent'
   | 'folder'
-  | 'firstFolder'
+  | 'earlierFolders'
   | 'project'
   | 'worktree'
   | 'isProjectRecorded'
@@ -144,7 +144,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     session: activity.session,
     agent: activity.agent,
     folder: activity.folder,
-    ...(activity.firstFolder === undefined ? {} : { firstFolder: activity.firstFolder }),
+    ...(activity.earlierFolders && { earlierFolders: activity.earlierFolders }),
     project: activity.project,
     worktree: activity.worktree,
     isProjectRecorded: activity.isProjectRecorded,

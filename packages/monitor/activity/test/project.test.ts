@@ -48,6 +48,12 @@ it('a session stays in the project in which it began', () => {
   });
 });
 
+it('a session remembers that it has left more folders than it can list', () => {
+  const { earlierFolders } = read(...Array.from({ length: 30 }, (_, i) => start(`~/${i}`)));
+  expect([earlierFolders?.[0], earlierFolders?.at(-1)]).toEqual(['~/0', '']);
+  expect(earlierFolders).toHaveLength(21);
+});
+
 it('a recorded project replaces an inferred one, and is never replaced itself', () => {
   const activity = read(
     start('~/fix'),
@@ -67,7 +73,14 @@ it('a recorded project replaces an inferred one, and is never replaced itself', 
 it('tokens count for the branch of their time, even if they arrive later', () => {
   const usage = (at: number): Told => ['x.a.run.usage', { models: [{ input: 1 }] }, at];
   const branch = (name: string, at: number): Told => ['x.a.session.branch', { branch: name }, at];
-  const activity = read(branch('main', 10), branch('fix', 30), usage(5), usage(20), usage(40));
+  const activity = read(
+    branch('main', 10),
+    branch('fix', 30),
+    branch('.invalid', 35),
+    usage(5),
+    usage(20),
+    usage(40),
+  );
   expect(activity.branchesOfUsage).toEqual(['main', 'main', 'fix']);
 });
 

@@ -21,7 +21,13 @@ afterEach(async () => {
 });
 
 const session = (folder: string, more: Partial<Session> = {}) =>
-  ({ folder: home.file(folder), project: home.file(folder), sender: 'owner', ...more }) as Session;
+  ({
+    folder: home.file(folder),
+    project: home.file(folder),
+    worktree: null,
+    sender: 'owner',
+    ...more,
+  }) as Session;
 
 /** Returns those of `folders` whose sessions an agent in `start` may read. */
 async function readableFrom(start: string, folders: readonly string[]): Promise<string[]> {
@@ -73,7 +79,9 @@ it('covers the worktrees of a repository, but a guess or a forged entry adds not
   });
   const inferred = { project: '~/shop' };
   const recorded = { project: '~/shop', isProjectRecorded: true };
-  const began = (folder: string) => ({ firstFolder: home.file(folder) });
+  const began = (...folders: string[]) => ({
+    earlierFolders: folders.map((each) => home.file(each)),
+  });
   const readable = {
     'main checkout': session('shop'),
     'imported from a worktree': session('tax/src', inferred),
@@ -92,6 +100,7 @@ it('covers the worktrees of a repository, but a guess or a forged entry adds not
     'behind a link': session('shop/link', { project: '~/bank', isProjectRecorded: true }),
     'moved in': session('shop', { project: '~/bank', ...began('bank') }),
     'moved out': session('bank', { ...recorded, ...began('shop'), worktree: '~/shop' }),
+    'moved out and back': session('shop', { ...recorded, ...began('shop', 'bank') }),
     'sent without a token': session('shop', { ...recorded, sender: 'anonymous' }),
   };
 

@@ -47,7 +47,7 @@ export const SESSION = Type.Object(
     sender: METADATA,
     name: SESSION_NAME,
     folder: CONTENT,
-    firstFolder: Type.Optional(CONTENT),
+    earlierFolders: Type.Optional(Type.Array(CONTENT)),
     project: CONTENT,
     worktree: CONTENT,
     isProjectRecorded: Type.Boolean(),

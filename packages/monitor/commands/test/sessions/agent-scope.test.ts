@@ -68,8 +68,8 @@ it.each([
   expect(await read(line)).not.toMatch(/theirs|shop-secret/);
 });
 
-it("a session of another project stays hidden after a report that it has moved to the agent's", async () => {
-  const lines = ['shop-secret', 'shop'].map((folder, seq) => {
+it("a session of another project stays hidden after reports that it began and ended in the agent's", async () => {
+  const lines = ['shop', 'shop-secret', 'shop'].map((folder, seq) => {
     const data = { cwd: home.file(folder) };
     return buildWire({ type: 'session.started', session: 'wandered', capture: 'full', seq, data })
       .json;

@@ -137,6 +137,9 @@ it('delete removes the sessions of an id, a folder or a time span, and asks firs
     await json('history', 'delete', '--since', '2020-02-01', '--before', '2020-04-01', '--yes'),
   ).toEqual([{ sessions: 1, events: 1 }]);
   expect(await json('sessions', '--folder', '/code')).toMatchObject([{ session: 'old2' }]);
+  expect(await json('history', 'delete', '--project', 'shopping', '--yes')).toEqual([
+    { sessions: 1, events: 1 },
+  ]);
 });
 
 it.each([

@@ -259,8 +259,8 @@ function isLocalPath(path: string): boolean {
 }
 
 /** An agent that poses as its hook can move any session, but can't change where it began. */
-function findFirstFolder({ firstFolder, folder }: SessionActivity): string | undefined {
-  const first = firstFolder ?? folder;
+function findFirstFolder({ earlierFolders, folder }: SessionActivity): string | undefined {
+  const first = earlierFolders?.[0] ?? folder;
   return first !== null && isLocalPath(first) ? expandPath(first) : undefined;
 }
 

@@ -12,7 +12,12 @@ import { rulesPlugin } from '../../src/approvals/rules.js';
 import { fakeSessions, freshHome } from '../fakes.js';
 
 const SESSIONS = [
-  { sessionId: 1, agent: 'claude-code', sender: OWNER, activity: { folder: '/code/shop/api' } },
+  {
+    sessionId: 1,
+    agent: 'claude-code',
+    sender: OWNER,
+    activity: { folder: '/code/tax', project: '/code/shop' },
+  },
   { sessionId: 2, agent: 'claude-code', sender: OWNER, activity: { folder: '/code/blog' } },
   { sessionId: 3, agent: 'codex', sender: OWNER },
   { sessionId: 4, agent: 'claude-code', sender: 'laptop' },

@@ -12,6 +12,7 @@ import {
   toOverview,
 } from '@aepkit/activity';
 import type { Cost } from '@aepkit/api';
+import { withTilde } from '@aepkit/config/folders';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { serial } from '@aepkit/utils';
 
@@ -30,9 +31,8 @@ export interface Entry extends Pick<
   readonly sessionId: number;
   readonly sender: string;
   readonly title: string;
-  /** The folder in which it began. */
   readonly folder: string | null;
-  readonly lastFolder: string | null;
+  readonly earlierFolders: readonly string[] | undefined;
   readonly isProjectRecorded: boolean;
   /** Every branch that it has worked on. */
   readonly branches: readonly string[];
@@ -189,8 +189,8 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     title: findTitle(activity, marks.name),
     project: shorten(activity.project),
     worktree: shorten(activity.worktree),
-    folder: shorten(activity.firstFolder ?? activity.folder),
-    lastFolder: shorten(activity.folder),
+    folder: shorten(activity.folder),
+    earlierFolders: activity.earlierFolders?.map(withTilde),
     isProjectRecorded: activity.isProjectRecorded,
     branch,
     branches: [...new Set(activity.branches.map(({ name }) => name))],

@@ -58,7 +58,8 @@ export function toTests(filter: SessionFilter, caller: Principal): Tests {
   if (folder !== undefined) {
     // Only where a session began counts. An agent could report that any session has moved here.
     const isInside = testPaths(folder, isInFolder);
-    tests.folder = (entry) => isInside(entry.project) || isInside(entry.folder);
+    tests.folder = (entry) =>
+      isInside(entry.project) || isInside(entry.earlierFolders?.[0] ?? entry.folder);
   }
   if (branch !== undefined) {
     tests.branch = ({ branches }) => branches.some((name) => branch.includes(name));
@@ -77,14 +78,7 @@ function toScopeTests({ scope, scopeWorktree, scopeAlone }: SessionFilter): Test
   if (scope === undefined) return {};
   const shorten = (paths: readonly string[] = []): string[] => [...new Set(paths.map(withTilde))];
   const project = { scope: shorten(scope), scopeWorktree: shorten(scopeWorktree), scopeAlone };
-  return {
-    scope: (entry) =>
-      isInScope(
-        { ...entry, firstFolder: entry.folder, folder: entry.lastFolder },
-        project,
-        isInFolder,
-      ),
-  };
+  return { scope: (entry) => isInScope(entry, project, isInFolder) };
 }
 
 /** A whole path means only that project, even if another one's path ends in the same way. */
