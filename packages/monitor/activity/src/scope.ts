@@ -37,7 +37,7 @@ export function isInScope(
   const isInside = (path: string | null): boolean =>
     scopeAlone ? isTop(path) : isInAny(path, scope);
 
-  const [first = null, ...later] = [...earlierFolders, folder];
+  const first = earlierFolders[0] ?? folder;
   // An agent can create a worktree at a path that another project used before.
   const hasBegunHere = isProjectRecorded
     ? isInside(project)
@@ -46,5 +46,5 @@ export function isInScope(
   const recorded = isProjectRecorded && worktree !== null ? [worktree] : [];
   const isHere = (path: string | null): boolean =>
     path === first || isInside(path) || isInAny(path, [...scopeWorktree, ...recorded]);
-  return hasBegunHere && later.every(isHere);
+  return hasBegunHere && [...earlierFolders, folder].every(isHere);
 }
