@@ -16,7 +16,7 @@ export function findCacheMiss(
   last: LastResponse | undefined,
   { time, model, requests, inputTokens, cacheReadTokens }: Usage,
 ): Pick<Usage, 'expiredTokens' | 'idleMs'> | undefined {
-  if (last === undefined || last.model !== model || requests !== 1) return undefined;
+  if (last?.model !== model || requests !== 1) return undefined;
   const idleMs = time - last.time;
   const reusable = Math.min(last.inputTokens, inputTokens);
   const expiredTokens = reusable - cacheReadTokens;

@@ -10,7 +10,7 @@ type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
  * Returns the length of a wait. An open one ends at its deadline, because an agent that was killed
  * never reports the end.
  */
-export function lengthOfWait({ askedAt, settledAt, expiresAt }: Span, now: number): number {
+function lengthOfWait({ askedAt, settledAt, expiresAt }: Span, now: number): number {
   const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
   return Math.max(0, endedAt - askedAt);
 }

@@ -69,6 +69,7 @@ it('a test run or a search still counts if something else is wrong', async () =>
   const sessions = times(3, (session) =>
     session
       .fail('pytest', "FAILED a.py::test - KeyError: 'DATABASE_URL'\n1 failed in 0.1s")
+      .fail('uv sync', '× No solution found')
       .fail('grep -P x a', 'grep: invalid option -- P', { code: 2 })
       .fail('rg x', 'sh: 1: rg: not found', { code: 127 })
       .fail('npm ci && grep x a', 'npm error Missing: left-pad from lock file'),
@@ -78,6 +79,7 @@ it('a test run or a search still counts if something else is wrong', async () =>
     'npm ci: npm error Missing: left-pad from lock file ×3',
     "pytest: FAILED a.py::test - KeyError: 'DATABASE_URL' ×3",
     'rg: command not found: rg ×3',
+    'uv sync: × No solution found ×3',
   ]);
 });
 

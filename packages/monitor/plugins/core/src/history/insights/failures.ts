@@ -26,6 +26,9 @@ const FAILED_TEST = new RegExp(
 /** A line that only names a failed test or counts them. It gives a cause only with an error. */
 const TEST_RESULT =
   /^\W*(?:FAIL(?:ED|URES?)?\b|not ok\b)|^[●✕✖✗×]|\b\d+ (?:\w+ )?fail(?:ed|ing|ures?)\b/;
+/** Installers and build tools begin their errors with the same marks and words as test runners. */
+const RUNS_TESTS =
+  /test|spec|check|verify|e2e|jest|mocha|unit|cypress|\b(?:ava|tap|tox|nox|bats)\b/i;
 const NAMED_ERROR = /\w(?:Error|Exception)\b|\bE[A-Z]{5,}\b/;
 /** The agent reports these as errors, but a person, a rule or another call has stopped the call. */
 const NOT_RUN =
@@ -91,7 +94,8 @@ function isOrdinary({ command, text, errorLine, exitCode }: NotableCall): boolea
   const line = errorLine ?? '';
   if (exitCode === EXIT_ON_CTRL_C || NOT_RUN.test(line)) return true;
   if (command === null) return false;
-  if (FAILED_TEST.test(line) || (TEST_RESULT.test(line) && !NAMED_ERROR.test(line))) return true;
+  if (FAILED_TEST.test(line)) return true;
+  if (RUNS_TESTS.test(command) && TEST_RESULT.test(line) && !NAMED_ERROR.test(line)) return true;
   return isNegativeAnswer(text ?? '', { exitCode, errorLine });
 }
 
