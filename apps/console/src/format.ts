@@ -81,7 +81,9 @@ export function percent(part: number, whole: number): string {
 }
 
 /** Returns the calls of a turn: `12 calls, 3 failed`. */
-export function callCount({ calls, failedCalls }: { calls: number; failedCalls: number }): string {
+export function callCount(counts: Record<'calls' | 'failedCalls', number | null>): string {
+  const { calls, failedCalls } = counts;
+  if (calls === null) return 'reading calls…';
   return `${formatCount(calls, 'call')}${failedCalls === 0 ? '' : `, ${failedCalls} failed`}`;
 }
 

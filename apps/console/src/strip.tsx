@@ -130,6 +130,7 @@ function describeSince({ state, since, lastAt, phase }: Session): string {
 }
 
 function titleWithoutPrompt({ turns, turn }: Session): string {
+  if (turn?.calls === null) return `Turn ${turns}`;
   return turns === 0 ? 'No prompt yet' : `Turn ${turns}, ${formatCount(turn?.calls ?? 0, 'call')}`;
 }
 

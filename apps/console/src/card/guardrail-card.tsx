@@ -65,7 +65,7 @@ function CostDetails({
   return (
     <p>
       {turn &&
-        `${formatCount(turn.calls, 'call')} in ${formatDuration(askedAt - turn.startedAt)}. `}
+        `${formatCount(turn.calls ?? 0, 'call')} in ${formatDuration(askedAt - turn.startedAt)}. `}
       An estimate at list prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}
     </p>
   );

@@ -74,7 +74,7 @@ export function Overview({ session, turns, turn = 1, visibleSpan, onSeek, onStep
     return blocks.join('');
   };
 
-  const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
+  const totals = `${session.calls ?? '…'} calls, ${session.failedCalls ?? '…'} failed, waited ${formatDuration(session.waitedMs)} for you`;
 
   const seek = (event: TargetedPointerEvent<Element>): void => {
     const timeByPlace = axis.map(([moment, x]) => [x, moment] as const);

@@ -118,7 +118,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const files = changes.data?.total === 0 ? undefined : changes.data?.total;
   const counts = {
     conversation: undefined,
-    calls: session.callsPending === true ? undefined : turn?.calls,
+    calls: turn?.calls ?? undefined,
     changes: files,
   };
   const tabs = (

@@ -197,8 +197,9 @@ function Delete({ session }: { session: Session }) {
   return (
     <Dialog label="Delete" title={`Delete ${visible(name)}?`} confirm={confirm}>
       <p>
-        aepkit deletes {formatCount(turns, 'turn')} and {formatCount(calls, 'call')} for good, with
-        their prompts, commands, answers and costs.
+        aepkit deletes {formatCount(turns, 'turn')} and{' '}
+        {calls === null ? 'their calls' : formatCount(calls, 'call')} for good, with their prompts,
+        commands, answers and costs.
       </p>
       <p class="quiet">
         Your files stay, and so does the transcript that {agentName(agent)} keeps.

@@ -54,8 +54,8 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
   const targetRow = useTargetRow({ ...selection, open: openFolds.value }, seekTime, isLoaded);
   const follow = useFollow({ startsAtEnd: shouldStartAtEnd(turn, seekTime), hasEnd: true });
   const toEnd = (): void => follow.set(true);
-  const seenCalls = useRef(turn.calls);
-  if (follow.isFollowing) seenCalls.current = turn.calls;
+  const seenCalls = useRef(turn.calls ?? 0);
+  if (follow.isFollowing) seenCalls.current = turn.calls ?? 0;
   useShortcuts({
     e: () => void goToFailure(selection, 'next'),
     E: () => void goToFailure(selection, 'previous'),
@@ -110,7 +110,7 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
         onVisibleRange={onVisibleRange}
         row={rowAt}
       />
-      {isWorking && <NewCalls count={turn.calls - seenCalls.current} onClick={toEnd} />}
+      {isWorking && <NewCalls count={(turn.calls ?? 0) - seenCalls.current} onClick={toEnd} />}
     </>
   );
 }
@@ -142,7 +142,7 @@ function Prompt({ turn: { prompt, startedAt } }: { turn: Turn }) {
 
 /** Suggests checking the hooks if a turn has worked for long without a call. */
 function MissingCalls({ turn }: { turn: Turn }) {
-  if (turn.endedAt !== null || turn.calls > 0) return null;
+  if (turn.endedAt !== null || turn.calls !== 0) return null;
   const silentMs = now.value - turn.startedAt;
   if (silentMs <= NO_CALLS_MS) return null;
   return (

@@ -57,7 +57,8 @@ const TEST_COUNTS = { testsPassed: NUMBER_OR_NULL, testsFailed: NUMBER_OR_NULL }
 
 /**
  * `callsPending` is true while an import has stored only the outline of a session. Its calls,
- * requests, changes, tests and the messages between calls are then still being read.
+ * requests, changes, tests and the messages between calls are then still being read, and the
+ * numbers of calls and changes are null.
  */
 export const CALLS_PENDING = { callsPending: Type.Optional(Type.Boolean()) };
 
@@ -68,9 +69,9 @@ export const PENDING_SESSIONS = { pendingSessions: Type.Optional(NUMBER) };
 export const WORK = {
   tests: nullable(Type.Enum(['passed', 'failed', 'stale'])),
   ...TEST_COUNTS,
-  changedFiles: NUMBER,
-  linesAdded: NUMBER,
-  linesRemoved: NUMBER,
+  changedFiles: NUMBER_OR_NULL,
+  linesAdded: NUMBER_OR_NULL,
+  linesRemoved: NUMBER_OR_NULL,
   uncommittedFiles: NUMBER_OR_NULL,
 };
 
@@ -96,8 +97,8 @@ export const TURN_PROPERTIES = {
   error: CONTENT,
   startEvent: nullable(METADATA),
   endEvent: nullable(METADATA),
-  calls: NUMBER,
-  failedCalls: NUMBER,
+  calls: NUMBER_OR_NULL,
+  failedCalls: NUMBER_OR_NULL,
   toolMs: NUMBER,
   waitedMs: NUMBER,
 };

@@ -86,8 +86,8 @@ export const SESSION = Type.Object(
     asks: nullable(Type.Object({ tool: nullable(METADATA), text: CONTENT })),
     openRequests: NUMBER,
     turns: NUMBER,
-    calls: NUMBER,
-    failedCalls: NUMBER,
+    calls: NUMBER_OR_NULL,
+    failedCalls: NUMBER_OR_NULL,
     toolMs: NUMBER,
     waitedMs: NUMBER,
     projectName: Type.Optional(CONTENT),
@@ -102,7 +102,8 @@ export const SESSION = Type.Object(
  * - `project` is the top folder of its Git repository, or else its folder. `worktree` is that of
  *   its checkout. Unless `isProjectRecorded`, both are inferred.
  * - Up to `seenAt`, a person has seen what the agent did.
- * - `callsPending`: an import has stored its outline, and is still reading its calls.
+ * - `callsPending`: an import has stored its outline, and is still reading its calls. Until
+ *   then, `tests` and the numbers of calls and changes are null, in its turns as well.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.
  * - `outcome` is how its latest turn ended. `tests` is the last test run, and `stale` after a later
  *   edit. `uncommittedFiles` is null if the agent's commands don't show what it has committed.

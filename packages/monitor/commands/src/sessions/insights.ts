@@ -1,3 +1,4 @@
+import { describePending } from '@aepkit/api/import-text';
 import { type FlagsOf, formatTime, positive, UNTIL_FLAG } from '@aepkit/commands';
 import { quoteWord } from '@aepkit/utils';
 
@@ -39,6 +40,7 @@ async function insights(
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     limit: Math.min(flags.limit, MAX_ROWS),
   });
+  if (report.pendingSessions !== undefined) context.say(describePending(report.pendingSessions));
   if (flags.json === true) return context.print(JSON.stringify(report));
   await context.print(
     insightLines(report, {

@@ -28,12 +28,15 @@ it(
     expect((await aep.run(['show', '1', '--format', 'markdown'])).stdout).toContain('being read');
     const shown = JSON.parse((await aep.run(['show', '1', '--json'])).stdout) as object;
     expect(shown).toMatchObject({
-      session: { callsPending: true },
+      session: { callsPending: true, calls: null, changedFiles: null, turn: { calls: null } },
+      turns: [{ calls: null, linesAdded: null }],
+      items: expect.arrayContaining([expect.objectContaining({ changedFiles: null })]) as object,
       changes: { callsPending: true },
     });
 
     await using _second = await startCollector(aep);
     expect((await aep.run(['sessions'])).stdout).toContain('reading…');
+    expect((await aep.run(['insights'])).stderr).toContain('The calls of 1 session are still');
     for (const word of ['prices', 'nothing']) {
       expect((await aep.run(['search', word])).stderr).toContain(
         'The calls of 1 session are still',

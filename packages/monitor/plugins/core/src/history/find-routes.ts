@@ -6,7 +6,7 @@ import { withTilde } from '@aepkit/config/folders';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
-import { countPending } from './outlines.js';
+import { countPending, unknownCalls } from './outlines.js';
 import { readFilter, toChangedPaths } from './parameters.js';
 import type { CatalogReader } from './sessions/catalog.js';
 import { selectSessionIds } from './sessions/filter.js';
@@ -82,7 +82,10 @@ function viewHit(hit: SearchHit, sessions: readonly Session[]): Hit {
     type: event.type,
     event: event.id,
     sessionId: hit.sessionId,
-    turn: hit.turn && session ? viewTurn(hit.turn, session) : hit.turn,
+    turn:
+      hit.turn && session
+        ? { ...viewTurn(hit.turn, session), ...unknownCalls(session.callsPending) }
+        : hit.turn,
     call: hit.call && session ? viewCall(hit.call, session) : hit.call,
     place: hit.found?.place,
     text: hit.found?.text,

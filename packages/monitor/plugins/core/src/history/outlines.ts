@@ -3,8 +3,6 @@ import type { AddRoute } from '@aepkit/api/server';
 import type { HistoryReader } from '@aepkit/history';
 import { own } from '@aepkit/utils';
 
-import type { Entry } from './sessions/catalog.js';
-
 /**
  * Returns a function that adds routes which know about outlines. If a request is about one, its
  * response gets `callsPending` where the contract has that.
@@ -30,8 +28,31 @@ export function withOutlines(
   };
 }
 
+const UNKNOWN_WORK = {
+  tests: null,
+  testsPassed: null,
+  testsFailed: null,
+  changedFiles: null,
+  linesAdded: null,
+  linesRemoved: null,
+  uncommittedFiles: null,
+};
+const UNKNOWN_CALLS = { ...UNKNOWN_WORK, calls: null, failedCalls: null };
+
+/** Returns the members of a session or turn that must not read as zero while calls are pending. */
+export function unknownCalls(isPending = false): Partial<typeof UNKNOWN_CALLS> {
+  return isPending ? UNKNOWN_CALLS : {};
+}
+
+/** Like {@link unknownCalls}, for the end of a turn in a conversation. */
+export function unknownWork(isPending: boolean): Partial<typeof UNKNOWN_WORK> {
+  return isPending ? UNKNOWN_WORK : {};
+}
+
 /** Returns `pendingSessions` for a search or a report over some sessions. */
-export function countPending(entries: readonly Entry[]): { readonly pendingSessions?: number } {
+export function countPending(entries: readonly { readonly callsPending: boolean }[]): {
+  readonly pendingSessions?: number;
+} {
   const pendingSessions = entries.filter(({ callsPending }) => callsPending).length;
   return pendingSessions === 0 ? {} : { pendingSessions };
 }

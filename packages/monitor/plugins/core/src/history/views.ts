@@ -10,6 +10,7 @@ import type { HistoryReader, SessionSummary, StoredEvent, StoredRow } from '@aep
 import { gate } from '@aepkit/taxonomy';
 import { RouteError } from '@aepkit/utils/http';
 
+import { unknownCalls } from './outlines.js';
 import { shorten } from './parameters.js';
 
 /** Outcomes of questions that no longer wait. */
@@ -69,13 +70,17 @@ export function viewSession(
   const named = mayReadContent(caller)
     ? { ...activity, label: marks.name ?? activity.label }
     : { ...activity, label: null, firstPrompt: null, folder: null };
+  const overview = toOverview(named, now, seenAt);
+  const unknown = unknownCalls(marks.callsPending);
   return {
     sessionId: summary.sessionId,
     sender: summary.sender,
     pinned: marks.pinned,
     seenAt,
     ...(marks.callsPending && { callsPending: true }),
-    ...toOverview(named, now, seenAt),
+    ...overview,
+    ...unknown,
+    turn: overview.turn && { ...overview.turn, ...unknown },
     project: shorten(activity.project),
     worktree: shorten(activity.worktree),
   };

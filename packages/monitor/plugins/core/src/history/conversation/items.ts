@@ -17,6 +17,7 @@ import type { StoredRow } from '@aepkit/history';
 import { own, ownString } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
+import { unknownWork } from '../outlines.js';
 import { viewRequest } from '../views.js';
 import { sumByFile, sumLines } from './changed-files.js';
 import type { CallsEntry, Entry } from './entries.js';
@@ -116,6 +117,7 @@ class ItemReader {
       kind: 'end',
       ...this.#cut(ownString(own(data, 'error'), 'message')),
       ...pickWork(turn),
+      ...unknownWork(this.#session.callsPending),
       outcome: toOutcome(turn.outcome) ?? 'interrupted',
       ms: Math.max(0, (turn.endedAt ?? 0) - turn.startedAt),
     };

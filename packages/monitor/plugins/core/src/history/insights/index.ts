@@ -9,9 +9,11 @@ import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 import type { NotableCall, PeriodQuery } from '@aepkit/history';
 
 import { DAY_MS, MAX_LISTED_MS } from '../days.js';
+import { countPending } from '../outlines.js';
 import { onBranches, resolvePeriod } from '../period.js';
 import type { Prices } from '../prices.js';
 import type { CatalogReader, Entry } from '../sessions/catalog.js';
+import { selectSessions } from '../sessions/filter.js';
 import { findProjectNames } from '../sessions/rows.js';
 import { readWaits } from '../waits.js';
 import { CacheMisses } from './cache-misses.js';
@@ -45,7 +47,9 @@ export function insightsRoute(api: AddRoute, history: CatalogReader, prices: Pri
     };
     const scan = { history, prices, period, report, branches: parameters.branch };
     const { since, until } = period;
+    const covered = await selectSessions(history, { ...parameters, since, until }, caller);
     return {
+      ...countPending(covered),
       since,
       until,
       zone,
