@@ -25,9 +25,10 @@ export function turnHeading(
   // Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
   const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost)}` : '';
+  const count = calls === null ? 'reading calls…' : formatCount(calls, 'call') + failed;
   // The last line of a turn says how it has ended.
   const state = outcome === 'working' ? '  working' : '';
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}${state}  ${formatCount(calls, 'call')}${failed}${price}`;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}${state}  ${count}${price}`;
 }
 
 /** Returns the lines of an item. Without `showsThinking`, thinking has only its first words. */
