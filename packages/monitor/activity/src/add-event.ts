@@ -31,7 +31,7 @@ import {
   startTurn,
 } from './turns.js';
 import { addUsage } from './usage.js';
-import { plainType } from './vendor-events.js';
+import { plainType, UNREPORTED } from './vendor-events.js';
 
 /**
  * Returns whether an Event comes after all that were added, so that {@link addEvent} takes it. It
@@ -155,7 +155,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['run.prompt', setLatePrompt],
   ['run.finished', finishRun],
   ['run.failed', failRun],
-  ['run.cancelled', (step) => endTurn(step, 'cancelled')],
+  ['run.cancelled', cancelRun],
   ['run.error', correctEnd],
   ['run.answer', correctAnswer],
   ['run.end_proposed', addAnswer],
@@ -226,6 +226,10 @@ function finishRun(step: Step): void {
 function failRun(step: Step): void {
   const isCrash = (stringAt(step.data, 'reason') ?? step.event.subject) === 'crashed';
   endTurn(step, isCrash ? 'crashed' : classifyError(step.data));
+}
+
+function cancelRun(step: Step): void {
+  endTurn(step, step.event.subject === UNREPORTED ? 'unfinished' : 'cancelled');
 }
 
 function useTool(step: Step): void {

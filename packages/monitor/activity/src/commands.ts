@@ -42,7 +42,13 @@ export function startCommand({ activity }: Step, call: Call, input: JsonValue | 
   );
   if (tests === undefined && git.length === 0) return;
 
-  const command = { call: call.number, tests, git, isDetached: isDetached(input) };
+  const command = {
+    call: call.number,
+    tests,
+    git,
+    isDetached: isDetached(input),
+    exit: 'unknown' as const,
+  };
   activity.ledger.commands = [...activity.ledger.commands, command].slice(-MAX_OPEN_COMMANDS);
 }
 
@@ -88,9 +94,10 @@ export function judgeCommand(step: Step, call: number, exit: Exit): TestResult |
   const command = step.activity.ledger.commands.find((open) => open.call === call);
   if (command?.ended === undefined) return undefined;
 
+  if (exit !== 'unknown') command.exit = exit;
   const { tests: testOutput, git: gitOutput, ...moment } = command.ended;
-  const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, exit);
-  addVerdict(step, moment, { tests, git: judgeGit(command.git, gitOutput, exit) });
+  const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, command.exit);
+  addVerdict(step, moment, { tests, git: judgeGit(command.git, gitOutput, command.exit) });
   return tests;
 }
 

@@ -2,7 +2,7 @@
 import type { ChangedFile, GitStep, Moment } from './changed-files.js';
 import type { GitOutput, GitPlan } from './git-commands.js';
 import type { TestResult } from './rows.js';
-import type { TestOutput, TestPlan } from './test-runs.js';
+import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 
 /** A command line that runs tests or Git, while its call is open or its exit status unknown. */
 export interface OpenCommand {
@@ -10,6 +10,8 @@ export interface OpenCommand {
   readonly tests: TestPlan | undefined;
   readonly git: readonly GitPlan[];
   readonly isDetached: boolean;
+  /** As far as it's known. A transcript can report it before a hook brings the output. */
+  exit: Exit;
   /** Set once its call has ended. */
   ended?: Moment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }

@@ -29,7 +29,7 @@ export interface TestOutput {
 }
 
 const NOT_RUN =
-  /Missing script: |no test specified|Command "[\w:-]+" not found|No rule to make target|No module named '?(?:pytest|nose2)\b|(?:command|\d: \S+:) not found|^(?:No tests? (?:files )?(?:were )?found|=* ?no tests ran)|^(?:\S+ ){0,3}cd: |^Tests are skipped/;
+  /Missing script: |no test specified|Command "[\w:-]+" not found|No rule to make target|No module named '?(?:pytest|nose2)\b|(?:command|\d: \S+:) not found|^(?:No tests? (?:files )?(?:were )?found|=* ?no tests ran)|^(?:\S+ ){0,3}cd: |activate: No such file|^npm (?:ERR!|error) enoent|^Tests are skipped/;
 const NO_TEST_FILES = /\[no test(?: files|s to run)\]$/;
 const OTHER_FAILURE =
   /ELIFECYCLE|^npm (?:ERR!|error) |^error(?: Command failed|: (?:test failed|could not compile))|^g?make\S*: \*\*\*|BUILD FAIL|run failed: |(?:does not meet|not met).*threshold|threshold.* not met|Required test coverage .* not reached|KeyboardInterrupt|^Terminated$/;
@@ -42,11 +42,11 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
   if (tests.length === 0) return undefined;
 
   const filters = commands.filter(
-    ({ isPiped, words }) => isPiped && words[0] !== 'tee' && words[0] !== 'cat',
+    (command) => command.isPiped && !tests.includes(command) && !runs(command, 'tee', 'cat'),
   );
-  const whenFiltered = filters.every(({ words }) => words[0] === 'tail') ? 'end' : 'some';
+  const whenFiltered = filters.every((command) => runs(command, 'tail')) ? 'end' : 'some';
   const canFail = commands.filter(
-    (command) => command.setsStatus && !command.isPiped && !isIncidental(command),
+    (command) => command.setsStatus && !isIncidental(command) && !runs(command, 'tee', 'tail'),
   );
   return {
     runners: runners.length,
@@ -54,6 +54,10 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
     showsFailure: canFail.length > 0 && canFail.every((command) => tests.includes(command)),
     output: filters.length === 0 ? 'all' : whenFiltered,
   };
+}
+
+function runs({ words: [program = ''] }: ShellCommand, ...programs: readonly string[]): boolean {
+  return programs.includes(program);
 }
 
 export function readTestOutput(output: readonly string[]): TestOutput {

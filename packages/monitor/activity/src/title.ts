@@ -51,10 +51,11 @@ export function findTitle(
   );
 }
 
-/** Takes the name that an agent gives to a session. Some just repeat a prompt, markup included. */
+/** Takes the name that an agent gives to a session. Some just repeat a prompt, whatever it is. */
 export function setLabel({ activity }: Step, name: string | null): void {
   const words = findOwnWords(name ?? '').replace(/\s+/g, ' ');
-  if (words !== '') activity.label = words;
+  const isEcho = COMMAND.test(words) || (/\p{L}{2}/u.test(words) && !namesTask(words));
+  if (words !== '' && !isEcho) activity.label = words;
 }
 
 /** Takes a person's prompt if it's the earliest that names a task. Imports can add earlier ones. */

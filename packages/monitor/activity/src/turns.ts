@@ -103,7 +103,11 @@ export function continueTurn(step: Step): void {
     setOutcome(step, addTurn(step, step.time), 'working');
   }
   // An import can add a call from before that end.
-  if (turn?.outcome === 'unfinished' && step.time >= (turn.endedAt ?? 0)) {
+  if (
+    turn?.outcome === 'unfinished' &&
+    turn.endEvent === null &&
+    step.time >= (turn.endedAt ?? 0)
+  ) {
     setOutcome(step, turn, 'working');
   }
 }
@@ -112,10 +116,7 @@ export function continueTurn(step: Step): void {
  * Handles `run.finished`, `run.failed`, `run.cancelled`. Requests stay open: a subagent in the
  * background can still ask, and only the agent closes a request (AEP-0002 §7.2).
  */
-export function endTurn(
-  step: Step,
-  outcome: Exclude<Turn['outcome'], 'working' | 'unfinished'>,
-): void {
+export function endTurn(step: Step, outcome: Exclude<Turn['outcome'], 'working'>): void {
   const { event, data, time } = step;
   const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return;

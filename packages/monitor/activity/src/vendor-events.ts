@@ -101,6 +101,12 @@ export const VENDOR_NAMES = Object.keys({
   'tool.status': true,
 } satisfies Record<VendorName, true>) as readonly VendorName[];
 
+/**
+ * Subject of a `run.cancelled` that only closes a run whose end is missing, since the protocol wants
+ * every run to end. Nobody is known to have stopped it.
+ */
+export const UNREPORTED = 'unreported';
+
 /** Returns the type `x.{agent}.{name}`. */
 export function vendorType(agent: string, name: VendorName): `x.${string}.${VendorName}` {
   return `x.${agent}.${name}`;

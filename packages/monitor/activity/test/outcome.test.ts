@@ -80,6 +80,8 @@ it.each<Given>([
     'This session is being continued from a previous conversation.',
   ].map(prompt),
   ['run.started', { trigger: 'agent', prompt: 'A background task has ended' }],
+  ['x.codex.session.named', { name: 'continue' }],
+  ['x.codex.session.named', { name: '/init' }],
   ['x.codex.session.named', { name: '<system-reminder>cut off' }],
 ])('%s with %j gives no title', (...event) => {
   expect(findTitle(activityOf(event, prompt('Fix the cart')))).toBe('Fix the cart');

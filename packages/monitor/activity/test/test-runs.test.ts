@@ -232,6 +232,11 @@ it.each([
     'a missing folder',
     run('cd web && npm test', 'bash: line 1: cd: web: No such file or directory', 1),
   ],
+  [
+    'a missing environment',
+    run('. .venv/bin/activate && pytest', 'bash: .venv/bin/activate: No such file or directory', 1),
+  ],
+  ['a filter that finds nothing', run('set -o pipefail; npm test | grep FAIL', '', 1)],
   ['a timeout', run('timeout 5 npm test', '', 124)],
   ['a run without tests', run('node --test', 'ℹ tests 0\nℹ pass 0\nℹ fail 0')],
   ['a package without tests', run('go test ./...', '?   \tshop\t[no test files]')],
@@ -354,6 +359,13 @@ it.each([
   const { calls, activity } = play(unclear, [['x.codex.tool.status', { status }]]);
   expect(calls).toMatchObject([expected]);
   expect(activity).toMatchObject({ tests: expected.tests, lastCommand: expected });
+});
+
+it("a transcript's status also counts if it arrives before the hook's result", () => {
+  const hooks = call('Bash', { command: 'make test' }, 'tool.completed', { status: 'unknown' });
+  expect(testsOf(hooks.toSpliced(1, 0, ['x.codex.tool.status', { status: 'success' }]))).toBe(
+    'passed',
+  );
 });
 
 it('an edit after the last run makes its result stale, for the session and for that turn', () => {

@@ -2,7 +2,7 @@
 // earlier Events. This file fills in `run` and `cause`, drops duplicates, and adds the missing
 // ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
 // capture level without any `data`.
-import { type VendorName, vendorName } from '@aepkit/activity/vendor-events';
+import { UNREPORTED, type VendorName, vendorName } from '@aepkit/activity/vendor-events';
 import { captureRank, type WireEvent } from '@aepkit/envelope';
 import {
   ceilingOf,
@@ -247,8 +247,8 @@ export class Linker {
       } else this.requests.dismiss(request);
     }
     this.#markAllUnfinished();
-    // An interrupted turn has no hook for its end.
-    this.#cancelRun();
+    // Esc calls no hook. A transcript does record it, so there the turn has simply broken off.
+    this.#cancelRun(this.#options.namedRuns ? UNREPORTED : undefined);
   }
 
   /** Continues the open run if the prompt is the notice of a background task. */
@@ -522,10 +522,10 @@ export class Linker {
     this.#writer.emitInferred(type, data, isAllowed ? { ...link, capture } : link);
   }
 
-  #cancelRun(): void {
+  #cancelRun(subject?: string): void {
     const { run } = this.#session;
     if (run !== undefined) {
-      this.#writer.emitInferred('run.cancelled', {}, { run: run.id, cause: run.event });
+      this.#writer.emitInferred('run.cancelled', {}, { run: run.id, cause: run.event, subject });
     }
   }
 }

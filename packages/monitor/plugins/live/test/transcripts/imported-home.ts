@@ -90,7 +90,7 @@ export async function importAndShow(session: { readonly id: string }): ReturnTyp
 export async function readItems(session: { readonly id: string }): Promise<string[]> {
   const { sessionId } = await show(session);
   const { items } = await api.call('GET /api/sessions/{sessionId}/conversation', { sessionId });
-  return items.map((item) =>
-    'text' in item && item.text ? `${item.kind}: ${item.text}` : item.kind,
-  );
+  return items
+    .filter(({ kind }) => kind !== 'end')
+    .map((item) => ('text' in item && item.text ? `${item.kind}: ${item.text}` : item.kind));
 }

@@ -275,7 +275,7 @@ describe('messages', () => {
     await runImport();
     expect(await readItems(s)).toEqual([
       'prompt: Test.',
-      'calls',
+      'call',
       'text: They pass.',
       'prompt: Commit.',
       'text: Done.',

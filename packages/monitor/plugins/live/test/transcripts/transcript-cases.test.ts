@@ -366,6 +366,28 @@ describe('turns', () => {
     });
   });
 
+  it('a turn that breaks off is interrupted, and only one with Esc is stopped', async () => {
+    const s = claude();
+    const esc = s.user(12, '[Request interrupted by user]');
+    const call = (id: string) => ({
+      stop: 'tool_use',
+      content: [{ type: 'tool_use', id, name: 'Bash', input: { command: 'make' } }],
+    });
+    write(
+      s.file,
+      s.user(0, 'One.'),
+      s.answer(1, call('a')),
+      s.user(10, 'Two.'),
+      s.answer(11, call('b')),
+      esc,
+      s.user(20, 'Three.'),
+      s.answer(21),
+    );
+    await runImport();
+    const outcomes = (await show(s)).turns.map(({ outcome }) => outcome);
+    expect(outcomes.toSorted()).toEqual(['cancelled', 'finished', 'unfinished']);
+  });
+
   it('a search of the web is a call, and "Request cancelled" ends a turn of Gemini CLI', async () => {
     const [s, c, g] = [claude(), codex(), gemini()];
     write(
