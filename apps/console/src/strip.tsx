@@ -42,6 +42,7 @@ import { toPlainLine } from './text.js';
 const SILENT_MS = 300_000;
 /** If the same call took at least this long before, the row says so. */
 const LONG_CALL_MS = 10_000;
+const SHORT_ID_LENGTH = 8;
 const RIBBON_RELOAD_MS = 15_000;
 const RIBBON_WIDTH = 60 * STEP;
 const BAR_HEIGHT = 18;
@@ -60,7 +61,8 @@ const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
  * same place.
  */
 export function Strip({ session }: { session: Session }) {
-  const { sessionId, state, since, name, agent, turn, pinned, seenAt } = session;
+  const { sessionId, state, since, name, agent, pinned, seenAt } = session;
+  const place = projectName(session) || session.session.slice(0, SHORT_ID_LENGTH);
   const sender = team.value?.labelSender(session.sender);
   // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
@@ -81,11 +83,10 @@ export function Strip({ session }: { session: Session }) {
         <div class="name">
           <h3 class="line">
             {pinned && <Icon shape="pin" label="Pinned" />}
-            <SessionName name={name} id={sessionId} />
+            <SessionName name={place} id={sessionId} />
           </h3>
           <small class="cut">
             {sender && `${sender}, `}
-            {session.project !== null && `${projectName(session)}, `}
             {agentName(agent)}
             {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
           </small>
@@ -93,9 +94,7 @@ export function Strip({ session }: { session: Session }) {
         </div>
         <div class="work">
           <div class="line">
-            <p class="prompt grow cut">
-              {toPlainLine(turn?.prompt ?? titleWithoutPrompt(session))}
-            </p>
+            <p class="prompt grow cut">{describeTask(session, place)}</p>
             <LimitHint session={session} place="roomy" />
           </div>
           <p class="doing cut">{describeDoing(session)}</p>
@@ -127,6 +126,14 @@ function describeSince({ state, since, lastAt, phase }: Session): string {
   const silentMs = now.value - lastAt;
   if (state !== 'working' || silentMs <= SILENT_MS) return formatDuration(now.value - since);
   return `silent ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`;
+}
+
+/** Returns the title and the latest prompt, without saying anything twice. */
+function describeTask(session: Session, place: string): string {
+  const { name, turn } = session;
+  const prompt = toPlainLine(turn?.prompt ?? titleWithoutPrompt(session));
+  const isRepeated = name === place || prompt.startsWith(name.replace(/…$/, ''));
+  return isRepeated ? prompt : `${visible(name)} · ${prompt}`;
 }
 
 function titleWithoutPrompt({ turns, turn }: Session): string {

@@ -225,7 +225,7 @@ it('a question that aepkit cannot answer has no buttons, and names the command t
   await page.getByText('Answered in the terminal').waitFor();
 });
 
-it('questions from the same folder show the same prompt and number as their session in the list', async ({
+it('questions from the same folder have the titles of their sessions in the list', async ({
   collector,
   page,
 }) => {
@@ -241,10 +241,8 @@ it('questions from the same folder show the same prompt and number as their sess
     );
   }
   for (const [id, prompt] of Object.entries(prompts)) {
-    const name = `store #${await collector.idOf(id)}`;
-    for (const place of ['.card', '.strip']) {
-      await heading(page.locator(place, { hasText: prompt }), name).waitFor();
-    }
+    await heading(page.locator('.card', { hasText: 'in store' }), prompt).waitFor();
+    await heading(page.locator('.strip', { hasText: prompt }), 'store').waitFor();
     await collector.send(id, 'attention.answered', { answer: {}, via: 'oob' }, { subject: id });
   }
   await heading(page, 'first').waitFor();
