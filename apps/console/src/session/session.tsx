@@ -118,7 +118,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const files = changes.data?.total === 0 ? undefined : changes.data?.total;
   const counts = {
     conversation: undefined,
-    calls: turn?.calls ?? undefined,
+    calls: countCalls(turn),
     changes: files,
   };
   const tabs = (
@@ -144,7 +144,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   return (
     <main class="session-view stack">
       <Title session={session} cost={costs.total} onChange={reload} />
-      {session.callsPending === true && <p class="note">{CALLS_PENDING_NOTE}</p>}
+      <PendingNote session={session} />
       <Overview
         session={session}
         turns={turns}
@@ -278,4 +278,12 @@ function Questions({ sessionId }: { sessionId: number }) {
       <Requests sessionId={sessionId} heightAbove={heightAbove} />
     </>
   );
+}
+
+function PendingNote({ session }: { session: Session }) {
+  return session.callsPending === true ? <p class="note">{CALLS_PENDING_NOTE}</p> : null;
+}
+
+function countCalls(turn: Turn | undefined): number | undefined {
+  return turn?.calls ?? undefined;
 }

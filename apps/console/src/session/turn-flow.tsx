@@ -54,8 +54,9 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
   const targetRow = useTargetRow({ ...selection, open: openFolds.value }, seekTime, isLoaded);
   const follow = useFollow({ startsAtEnd: shouldStartAtEnd(turn, seekTime), hasEnd: true });
   const toEnd = (): void => follow.set(true);
-  const seenCalls = useRef(turn.calls ?? 0);
-  if (follow.isFollowing) seenCalls.current = turn.calls ?? 0;
+  const calls = Number(turn.calls);
+  const seenCalls = useRef(calls);
+  if (follow.isFollowing) seenCalls.current = calls;
   useShortcuts({
     e: () => void goToFailure(selection, 'next'),
     E: () => void goToFailure(selection, 'previous'),
@@ -98,9 +99,7 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
       <Prompt turn={turn} />
       <LoadError error={rows.error} reload={rows.reload} />
       {askedAt === undefined && <MissingCalls turn={turn} />}
-      {rows.total === 0 && filter === undefined && !isWorking && session.callsPending !== true && (
-        <p class="nothing">This turn has no calls.</p>
-      )}
+      {rows.total === 0 && filter === undefined && !isWorking && <NoCalls turn={turn} />}
       {rows.total === 0 && filter !== undefined && (
         <p class="nothing">No call of this turn is {filter}.</p>
       )}
@@ -110,7 +109,7 @@ export function TurnFlow({ tabs, session, turn, seekTime, visibleSpan }: TurnFlo
         onVisibleRange={onVisibleRange}
         row={rowAt}
       />
-      {isWorking && <NewCalls count={(turn.calls ?? 0) - seenCalls.current} onClick={toEnd} />}
+      {isWorking && <NewCalls count={calls - seenCalls.current} onClick={toEnd} />}
     </>
   );
 }
@@ -204,4 +203,10 @@ async function goToFailure(selection: RowSelection, direction: 'next' | 'previou
   const failures = response?.rows.flatMap((row) => (row.kind === 'call' ? (row.call ?? []) : []));
   const failure = failures?.find(({ number }) => (isNext ? number > chosen : number < chosen));
   if (failure !== undefined) go(callAddress(failure), { replace: true });
+}
+
+function NoCalls({ turn }: { turn: Turn }) {
+  return (
+    <p class="nothing">{turn.calls === null ? 'Reading calls…' : 'This turn has no calls.'}</p>
+  );
 }
