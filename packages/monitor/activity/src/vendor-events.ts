@@ -102,8 +102,8 @@ export const VENDOR_NAMES = Object.keys({
 } satisfies Record<VendorName, true>) as readonly VendorName[];
 
 /**
- * Subject of a `run.cancelled` that only closes a run whose end is missing, since the protocol wants
- * every run to end. Nobody is known to have stopped it.
+ * Subject of a `run.cancelled` that only closes a run whose end is missing, since the protocol
+ * wants every run to end. Nobody is known to have stopped it.
  */
 export const UNREPORTED = 'unreported';
 
