@@ -54,7 +54,7 @@ async function importLines(stored: AepEvent[], lines: readonly string[], hasRule
   stored.push(...((await session.findNew(all, { adopt: false, canWait: false })) ?? []));
 }
 
-/** Expects each call, mark, answer and count of tokens once, and one start and end for each turn. */
+/** Expects each call, mark, answer and count of tokens once, and each start and end of a turn. */
 function expectNothingTwice(stored: readonly AepEvent[]): void {
   const meanings = stored.map(({ type, run, time, cause, data }) => {
     if (/^run\.(?:finished|failed|cancelled)$/.test(type) && !data?.summary) return `end ${run}`;

@@ -179,7 +179,7 @@ describe('notices', () => {
     async (agent, id, file) => {
       write(file, readCase(agent, 'background-subagent'));
       expect(await runImport()).toMatchObject({ inputTokens: 400, unknownLines: 0 });
-      expect((await readItems({ id })).filter((item) => !/^(?:notice|calls)/.test(item))).toEqual([
+      expect((await readItems({ id })).filter((item) => !/^(?:notice|call)/.test(item))).toEqual([
         'prompt: Review the cart.',
         'subagent: The tax is rounded twice.',
         'text: The review is running.',
