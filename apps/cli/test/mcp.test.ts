@@ -85,7 +85,7 @@ async function search(client = inShop): Promise<string[] | undefined> {
 
 it('the official client finds an old prompt and reads its session, as untrusted data', async () => {
   const { tools } = await inShop.listTools();
-  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(4).fill(true));
+  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(5).fill(true));
 
   const [found] = (await call('search_history', { query: 'prices' })).data?.results ?? [];
   const target = { session: found?.session, at: found?.hits[0]?.at };
@@ -127,7 +127,10 @@ it('an agent reads a long session whole, in results of a bounded size', async ()
 
 it('the schemas are plain enough for any model, and optional arguments can be left out', async () => {
   const { tools } = await inShop.listTools();
-  expect(tools.flatMap(({ inputSchema }) => inputSchema.required ?? [])).toEqual(['session']);
+  expect(tools.flatMap(({ inputSchema }) => inputSchema.required ?? [])).toEqual([
+    'session',
+    'session',
+  ]);
   expect(JSON.stringify(tools)).not.toMatch(/anyOf|oneOf|\$ref/);
   expect((await inShop.callTool({ name: 'list_sessions' })).isError).toBeUndefined();
 });
@@ -150,7 +153,9 @@ it('an agent gets only its project, and no session that came without a key', asy
   });
   for (const session of ['in-shop2', 'forged']) {
     expect((await call('read_session', { session })).data).toBeUndefined();
+    expect((await call('read_changes', { session })).data).toBeUndefined();
   }
+  expect((await call('read_changes', { session: 'in-shop' })).data).toMatchObject({ total: 0 });
   expect((await call('search_history', { query: 'round', folder: '/' })).data).toBeUndefined();
   expect(await search(await connect('.'))).toEqual([]);
 });

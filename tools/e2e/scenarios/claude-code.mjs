@@ -45,7 +45,7 @@ export const scenarios = [
     expects: 'What a command changes is in Changes, without the lines of a file such as .env.',
     prepare(t) {
       t.write('cart.js', 'const tax = 7;\n');
-      t.write('old.js', 'old\n');
+      t.write('old.js', 'old');
       t.write('.env', 'FRUIT=medlar\n');
       commitAll(t);
       // As root, Claude Code takes this mode only in a sandbox.

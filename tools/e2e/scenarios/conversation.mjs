@@ -184,12 +184,10 @@ async function readItems(t) {
 }
 
 async function checkChanges(t) {
-  // Their results do not say that a file is new.
-  const created = ['kilo', 'kimi'].includes(t.agent.name) ? 'modified' : 'added';
   await t.expect('the changes', () => callSession(t, 'files'), {
     files: [
       { name: 'cart.js', change: 'modified', linesAdded: 1, linesRemoved: 1 },
-      { name: 'tax.js', change: created, linesAdded: 1, linesRemoved: 0 },
+      { name: 'tax.js', change: 'added', linesAdded: 1, linesRemoved: 0 },
     ],
     commits: [{ branch: 'main', title: 'Mend the price' }],
   });

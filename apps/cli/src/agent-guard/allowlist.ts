@@ -35,7 +35,7 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
     // These read the history, within the scope of `aep mcp`.
     status: { flags: `${LIST} watch`, isHarmless: true },
     sessions: { flags: `${LIST} finding sort limit all`, isHarmless: true },
-    show: { flags: 'url json turn calls thinking format', args: ['text'], isHarmless: true },
+    show: { flags: 'url json turn calls thinking diff format', args: ['text'], isHarmless: true },
     search: {
       flags: `${LIST} session changed tool place sort limit`,
       args: ['text'],

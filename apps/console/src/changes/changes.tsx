@@ -1,5 +1,6 @@
 // The tab "Changes": the files of a session or turn, and each edit of one file in its order.
 import type { ChangedFile, ChangedFiles, Session } from '@aepkit/api';
+import { SHELL_EDITS_NOTE } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
@@ -11,7 +12,7 @@ import { address, setQuery } from '../route.js';
 import { FlowHead, NoText, type Tabbed } from '../session/tabs.js';
 import { scroller } from '../session/virtual-list.js';
 import { EDITS, PagedEdit } from './edit.js';
-import { Commits, EditOrigin, EDITS_NOTE, FileChoice, FileTitle } from './parts.js';
+import { Commits, EditOrigin, FileChoice, FileTitle } from './parts.js';
 
 const RELOAD_MS = 1000;
 const PAGE_EDITS = 20;
@@ -67,7 +68,7 @@ export function Files({ changes }: { changes: ChangedFiles | undefined }) {
         <p class="note">These are the first {formatCount(files.length, 'file')}.</p>
       )}
       <Commits {...changes} />
-      <p class="note">{EDITS_NOTE}</p>
+      {changes.mayMissShellEdits && <p class="note">{SHELL_EDITS_NOTE}</p>}
     </nav>
   );
 }

@@ -1,9 +1,10 @@
 import type { Edit } from '@aepkit/api';
+import { countMissingLines } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { LoadError, useLoad } from '../load.js';
-import { countMissingLines, EditDiff } from './parts.js';
+import { EditDiff } from './parts.js';
 
 /** The route of edits. */
 export const EDITS = 'GET /api/sessions/{sessionId}/edits';

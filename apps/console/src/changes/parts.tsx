@@ -1,6 +1,7 @@
 // The looks of files, edits and commits. An exported file has them too, so this file reads neither
 // the address nor live data.
-import type { ChangedFile, ChangedFiles, Edit } from '@aepkit/api';
+import type { ChangedFile, ChangedFiles, Diff as FileDiff, Edit } from '@aepkit/api';
+import { describeDiff } from '@aepkit/api/client';
 import { hunksToLines } from '@aepkit/preview/lines';
 import { useMemo } from 'preact/hooks';
 
@@ -15,17 +16,9 @@ const CHANGE_WORDS: Readonly<Record<ChangedFile['change'], string>> = {
   added: 'new',
   modified: '',
   deleted: 'deleted',
-};
-const WITHOUT_DIFF = {
-  binary: 'This is a binary file.',
-  'not-reported': 'The agent did not report the lines.',
-  'secret-file': "This kind of file holds secrets, so its lines aren't stored.",
+  renamed: 'renamed',
 };
 const SHORT_HASH = 7;
-
-/** Says what the list of files leaves out. */
-export const EDITS_NOTE =
-  'These are the edits that the agent reported. What its commands changed is not here.';
 
 /** A file in a list: its name and counts, and below them its folder. */
 export function FileChoice({ file }: { file: ChangedFile }) {
@@ -68,21 +61,21 @@ export function EditOrigin({ edit: { time, prompt, turn } }: { edit: Edit }) {
   );
 }
 
-/** Returns the number of lines of an edit that its hunks do not have. */
-export function countMissingLines({ hunks, lines }: Edit): number {
-  return lines - hunks.reduce((sum, hunk) => sum + hunk.lines.length, 0);
-}
-
-/** The lines of an edit, or why it has none. */
-export function EditDiff({ edit, showsOld }: { edit: Edit; showsOld: boolean }) {
-  const { hunks, noDiff, change } = edit;
+/** The lines of a diff, or why it has none. */
+export function EditDiff({ edit, showsOld }: { edit: FileDiff; showsOld: boolean }) {
+  const { hunks } = edit;
   const lines = useMemo(
     () => hunksToLines(hunks.map((hunk) => ({ ...hunk, lines: hunk.lines.map((l) => l ?? '') }))),
     [hunks],
   );
-  if (lines.length > 0) return <Diff lines={lines} showsOld={showsOld} />;
-  if (change === 'deleted') return <p class="nothing">The file was deleted.</p>;
-  return <p class="nothing">{noDiff === null ? 'No line changed.' : WITHOUT_DIFF[noDiff]}</p>;
+  const note = describeDiff(edit);
+  if (lines.length === 0) return <p class="nothing">{note ?? 'No line changed.'}</p>;
+  return (
+    <>
+      <Diff lines={lines} showsOld={showsOld} />
+      {note !== undefined && <p class="nothing">{note}</p>}
+    </>
+  );
 }
 
 /** The commits and pull requests of the agent. A link opens only if it is http or https. */

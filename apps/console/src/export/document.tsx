@@ -1,18 +1,16 @@
 // A session as one HTML file, without script. The page and `aep show` both run this file.
 import { describeWork, OUTCOME_NAMES } from '@aepkit/activity';
-import type { Call, ChangedFile, ConversationItem, Edit } from '@aepkit/api';
-import type { Client } from '@aepkit/api/client';
+import type { Call, ChangedFile, ConversationItem } from '@aepkit/api';
+import {
+  type Client,
+  countMissingLines,
+  describeSequence,
+  SHELL_EDITS_NOTE,
+} from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { renderToString } from 'preact-render-to-string';
 
-import {
-  Commits,
-  countMissingLines,
-  EditDiff,
-  EditOrigin,
-  EDITS_NOTE,
-  FileTitle,
-} from '../changes/parts.js';
+import { Commits, EditDiff, FileTitle } from '../changes/parts.js';
 import {
   CallLine,
   FoldLine,
@@ -129,30 +127,28 @@ function drawItem(item: ConversationItem, next?: ConversationItem) {
   );
 }
 
-function Changes({ changes, edits }: Content) {
-  const byPath = Map.groupBy(edits, ({ path }) => path);
+function Changes({ changes }: Content) {
   return (
     <>
-      <p class="note">{EDITS_NOTE}</p>
+      {changes.mayMissShellEdits && <p class="note">{SHELL_EDITS_NOTE}</p>}
       <Commits {...changes} />
       {changes.files.map((file) => (
-        <FileEdits file={file} edits={byPath.get(file.path) ?? []} />
+        <FileEdits file={file} />
       ))}
     </>
   );
 }
 
-function FileEdits({ file, edits }: { file: ChangedFile; edits: readonly Edit[] }) {
+function FileEdits({ file }: { file: ChangedFile }) {
+  const sequence = describeSequence(file);
   return (
     <section class="sheet">
       <div class="file-head line">
         <FileTitle file={file} />
       </div>
-      {edits.map((edit) => (
+      {sequence !== undefined && <p class="nothing">{sequence}</p>}
+      {file.diffs.map((edit) => (
         <div class="edit">
-          <p class="edit-head line">
-            <EditOrigin edit={edit} />
-          </p>
           <EditDiff edit={edit} showsOld />
           {countMissingLines(edit) > 0 && (
             <p class="nothing">{formatCount(countMissingLines(edit), 'more line')}</p>

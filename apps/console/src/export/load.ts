@@ -1,11 +1,7 @@
 // Reads all that an exported file shows.
 import { shortenPaths } from '@aepkit/activity';
-import type { Call, ChangedFiles, ConversationItem, Edit, Session, Todo } from '@aepkit/api';
-import { type Client, MAX_PAGE_ROWS, readConversation } from '@aepkit/api/client';
-
-/** The largest values that the routes for files and edits accept. */
-const MAX_FILES = 5000;
-const MAX_LINES = 100_000;
+import type { Call, ChangedFiles, ConversationItem, Session, Todo } from '@aepkit/api';
+import { type Client, MAX_PAGE_ROWS, readChanges, readConversation } from '@aepkit/api/client';
 
 /** A session, or one turn of it. */
 export interface Selection {
@@ -23,7 +19,6 @@ export interface Content {
   readonly todos: readonly Todo[];
   readonly calls: readonly Call[];
   readonly changes: ChangedFiles;
-  readonly edits: readonly Edit[];
 }
 
 type Reader = Pick<Client, 'call'>;
@@ -33,11 +28,7 @@ export async function loadContent(client: Reader, selection: Selection): Promise
   const { sessionId } = selection;
   const { session } = await client.call('GET /api/sessions/{sessionId}', { sessionId });
   const { agents } = await client.call('GET /api/agents');
-  const changes = await client.call('GET /api/sessions/{sessionId}/files', {
-    ...selection,
-    count: MAX_FILES,
-  });
-
+  const changes = await readChanges(client, selection);
   const calls = await loadCalls(client, selection);
   const { todos } = await client.call('GET /api/sessions/{sessionId}/conversation', {
     sessionId,
@@ -56,7 +47,6 @@ export async function loadContent(client: Reader, selection: Selection): Promise
       text: call.text && shortenPaths(call.text, session.folder),
     })),
     changes,
-    edits: await loadEdits(client, selection),
   };
 }
 
@@ -67,15 +57,5 @@ async function loadCalls(client: Reader, selection: Selection): Promise<Call[]> 
     const { rows } = await client.call('GET /api/sessions/{sessionId}/calls', input);
     calls.push(...rows);
     if (rows.length < MAX_PAGE_ROWS) return calls;
-  }
-}
-
-async function loadEdits(client: Reader, selection: Selection): Promise<Edit[]> {
-  const edits: Edit[] = [];
-  for (;;) {
-    const input = { ...selection, from: edits.length, count: MAX_PAGE_ROWS, lines: MAX_LINES };
-    const page = await client.call('GET /api/sessions/{sessionId}/edits', input);
-    edits.push(...page.edits);
-    if (page.edits.length === 0 || edits.length >= page.total) return edits;
   }
 }

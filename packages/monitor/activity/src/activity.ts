@@ -122,8 +122,10 @@ export interface SessionActivity extends Tokens, Work {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
-  /** Edits of open calls. Their results may say more about them. */
+  /** Edits of open calls, and of `awaitedDiffs`. A later Event may say more about them. */
   openEdits: Edit[];
+  /** Latest completed calls whose exact diffs may still come from a transcript. */
+  awaitedDiffs: Pick<Call, 'callId' | 'number' | 'turn'>[];
   /** How long open calls have waited for a person, by the number of the call. */
   callWaits: { readonly call: number; readonly ms: number }[];
   /** Latest calls that ended, but whose agent cannot say whether they failed. */
@@ -213,6 +215,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     recentTurns: [],
     openCalls: [],
     openEdits: [],
+    awaitedDiffs: [],
     callWaits: [],
     unclearCalls: [],
     openRequests: [],

@@ -13,6 +13,7 @@ import {
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, rewindClock } from './clock.js';
 import { noteLastCommand } from './commands.js';
+import { correctEdits } from './edits.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { classifyError, endedInError, toOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
@@ -169,6 +170,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['tool.denied', (step) => endCall(step, 'denied')],
   ['tool.unfinished', (step) => endCall(step, 'unfinished')],
   ['tool.status', correctCall],
+  ['tool.diffs', correctEdits],
   ['progress.status', setPhase],
   ['attention.requested', ask],
   ['control.accepted', sendAnswer],

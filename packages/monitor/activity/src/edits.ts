@@ -3,62 +3,134 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
-import { countLines, findEditOutcomes, findFileDiffs } from './file-diffs.js';
-import type { FileDiff } from './patches.js';
+import { type CountedDiff, findFileDiffs, readSharedDiffs } from './file-diffs.js';
+import { type DiffForm, sumLines } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
-import { findToolAction } from './tools.js';
+import { recountChanges } from './work.js';
 
-/** Keeps an activity from growing with the number of files in its open calls. */
+// These limits keep an activity from growing with its session.
 const MAX_OPEN_EDITS = 1000;
+const MAX_AWAITED_DIFFS = 50;
+
+/** A transcript may still improve on diffs of these forms: see {@link correctEdits}. */
+const PROVISIONAL = new Set<DiffForm>(['patch', 'write', 'unlisted']);
 
 /** Adds a row for each file of a new call, and gives the call their sums. */
-export function addEdits(step: Step, call: Call, diffs: readonly FileDiff[]): void {
-  const { activity, event } = step;
+export function addEdits(step: Step, call: Call, diffs: readonly CountedDiff[]): void {
   if (diffs.length === 0) return;
-  const isOpen = (edit: Edit): boolean =>
-    activity.openCalls.some(({ number }) => number === edit.call);
-  const openEdits = activity.openEdits.filter(isOpen);
-  for (const [part, { path, change, hunks }] of diffs.entries()) {
-    activity.edits += 1;
-    const edit: Edit = {
-      number: activity.edits,
-      call: call.number,
-      part,
-      time: step.time,
-      event: call.startEvent ?? event.id,
-      path: stringAt(resolvePath(path, activity.folder)) ?? '',
-      change,
-      ...countLines(hunks),
-    };
-    step.changed({ kind: 'edit', row: edit });
-    call.linesAdded = (call.linesAdded ?? 0) + edit.linesAdded;
-    call.linesRemoved = (call.linesRemoved ?? 0) + edit.linesRemoved;
-    openEdits.push(edit);
-  }
-  activity.openEdits = openEdits.slice(-MAX_OPEN_EDITS);
+  const edits = diffs.map((diff, part) => addEdit(step, call, diff, part));
+  Object.assign(call, sumLines(edits));
 }
 
-/** Returns the edits of a call that has ended, corrected by what its result says. */
+/**
+ * Corrects the edits of a call that has ended, as far as its result says more than its input.
+ * Returns their rows.
+ */
 export function endEdits(step: Step, call: Call, result: JsonValue | undefined): readonly Edit[] {
   const { activity } = step;
-  // Only the result of a command says what it has changed.
-  if (call.linesAdded === null && findToolAction(call.tool) === 'command') {
-    addEdits(step, call, findFileDiffs(call.tool, undefined, result));
-  }
   const edits = activity.openEdits.filter((open) => open.call === call.number);
+  const isCorrected = edits.some(({ diffEvent }) => diffEvent !== null);
+  const diffs = isCorrected ? [] : readResult(call, edits, result);
+  for (const [part, diff] of diffs.entries()) {
+    const edit = edits[part];
+    if (edit === undefined) edits.push(addEdit(step, call, diff, part));
+    else Object.assign(edit, describeDiff(step, diff));
+  }
   if (edits.length === 0) return edits;
-  activity.openEdits = activity.openEdits.filter((open) => open.call !== call.number);
 
-  const outcomes = findEditOutcomes(result, edits.length);
   for (const edit of edits) {
-    const outcome = outcomes[edit.part];
-    if (outcome === undefined) continue;
-    const { linesAdded, linesRemoved } = edit;
-    Object.assign(edit, outcome);
-    call.linesAdded = (call.linesAdded ?? 0) + edit.linesAdded - linesAdded;
-    call.linesRemoved = (call.linesRemoved ?? 0) + edit.linesRemoved - linesRemoved;
+    edit.time = step.time;
     step.changed({ kind: 'edit', row: edit });
   }
+  Object.assign(call, sumLines(edits));
+  const { callId, number, turn, outcome } = call;
+  const isFinal = isCorrected || (diffs.length > 0 && !diffs.some(isProvisional));
+  if (callId !== null && outcome === 'completed' && !isFinal) {
+    activity.awaitedDiffs.push({ callId, number, turn });
+    if (activity.awaitedDiffs.length > MAX_AWAITED_DIFFS) activity.awaitedDiffs.shift();
+  }
+  forgetClosedEdits(step);
   return edits;
+}
+
+/** The input is gone by now, so a result that says nothing leaves the rows as they are. */
+function readResult(
+  { tool }: Call,
+  edits: readonly Edit[],
+  result: JsonValue | undefined,
+): readonly CountedDiff[] {
+  const [only] = edits.length === 1 ? edits : [];
+  const diffs = findFileDiffs(tool, only && { path: only.path }, result);
+  const [diff] = diffs;
+  if (only === undefined || diff?.form !== 'unlisted' || readSharedDiffs(result).length > 0) {
+    return diffs;
+  }
+  const { change, linesAdded, linesRemoved } = only;
+  return [
+    { ...diff, change: diff.change === 'added' ? 'added' : change, linesAdded, linesRemoved },
+  ];
+}
+
+function isProvisional({ form }: CountedDiff): boolean {
+  return PROVISIONAL.has(form);
+}
+
+/**
+ * Handles `x.*.tool.diffs`, with which a transcript reports the diffs that the hooks of the agent
+ * left out. It can come before or after the end of its call.
+ */
+export function correctEdits(step: Step): void {
+  const { activity, data, event } = step;
+  const id = stringAt(data, 'tool', 'call_id');
+  const call = [...activity.openCalls, ...activity.awaitedDiffs].findLast(
+    ({ callId }) => id !== null && callId === id,
+  );
+  const edits = activity.openEdits.filter((edit) => edit.call === call?.number);
+  const diffs = readSharedDiffs(data);
+  if (call === undefined || diffs.length !== edits.length) return;
+
+  const before = edits.map((edit) => ({ ...edit }));
+  for (const [part, diff] of diffs.entries()) {
+    const edit = edits[part];
+    if (edit === undefined) continue;
+    Object.assign(edit, describeDiff(step, diff), { diffEvent: event.id });
+    step.changed({ kind: 'edit', row: edit });
+  }
+  if (!activity.awaitedDiffs.includes(call)) return;
+  recountChanges(step, call.turn, { before, after: edits });
+  activity.awaitedDiffs = activity.awaitedDiffs.filter((awaited) => awaited !== call);
+  forgetClosedEdits(step);
+}
+
+function addEdit(step: Step, call: Call, diff: CountedDiff, part: number): Edit {
+  const { activity, event } = step;
+  activity.edits += 1;
+  const edit: Edit = {
+    number: activity.edits,
+    call: call.number,
+    part,
+    time: step.time,
+    event: call.startEvent ?? event.id,
+    diffEvent: null,
+    ...describeDiff(step, diff),
+  };
+  step.changed({ kind: 'edit', row: edit });
+  activity.openEdits.push(edit);
+  if (activity.openEdits.length > MAX_OPEN_EDITS) activity.openEdits.shift();
+  return edit;
+}
+
+function describeDiff({ activity }: Step, diff: CountedDiff) {
+  const { path, from, change, linesAdded, linesRemoved } = diff;
+  const resolve = (given: string): string => stringAt(resolvePath(given, activity.folder)) ?? '';
+  const movedFrom = from === undefined ? null : resolve(from);
+  return { path: resolve(path), movedFrom, change, linesAdded, linesRemoved };
+}
+
+function forgetClosedEdits({ activity }: Step): void {
+  const open = new Set(
+    [...activity.openCalls, ...activity.awaitedDiffs].map(({ number }) => number),
+  );
+  activity.openEdits = activity.openEdits.filter(({ call }) => open.has(call));
 }

@@ -1,91 +1,249 @@
 // Makes hunks from the forms in which agents describe a change.
 import { diffArrays } from 'diff';
 
-/** Lines of a unified diff that follow each other. */
+/** Consecutive lines of a unified diff. */
 export interface Hunk {
   /** Numbers of its first line before and after the change, from 1. Null if they are unknown. */
   readonly oldStart: number | null;
   readonly newStart: number | null;
-  /** Each begins with `+`, `-` or a space. */
+  /**
+   * Each begins with `+`, `-` or a space, and has no line ending. As in Git, the last line of a
+   * file may be followed by `\ No newline at end of file`.
+   */
   readonly lines: readonly string[];
 }
 
-/** What a call does to one file. */
+/** All values of {@link DiffForm}. */
+export const DIFF_FORMS = [
+  'exact',
+  'dedented',
+  'patch',
+  'replace',
+  'replace-all',
+  'excerpt',
+  'write',
+  'cut',
+  'unlisted',
+  'secret',
+] as const;
+
+/**
+ * How much the hunks of a diff can be trusted.
+ *
+ * | Form          | The hunks are                                                            |
+ * | ------------- | ------------------------------------------------------------------------ |
+ * | `exact`       | whole lines, with their numbers                                          |
+ * | `dedented`    | the same, but the agent may have removed the indentation they all share  |
+ * | `patch`       | whole lines, without numbers                                             |
+ * | `replace`     | a text and its replacement, which can begin and end inside a line        |
+ * | `replace-all` | the same, for every occurrence                                           |
+ * | `excerpt`     | some text that changed, somewhere in the file                            |
+ * | `write`       | the new content of a file. What it held before, if it existed, is unknown |
+ * | `cut`         | incomplete, because of a size limit or redaction                         |
+ * | `unlisted`    | empty, because the agent didn't report the lines                         |
+ * | `secret`      | empty, because the file is one such as `.env`                            |
+ */
+export type DiffForm = (typeof DIFF_FORMS)[number];
+
+/** What a call does to one file. A move is two diffs: `deleted`, then `added` with `from`. */
 export interface FileDiff {
   /** As the agent wrote it: absolute, or relative to its folder. */
   readonly path: string;
   readonly change: 'added' | 'modified' | 'deleted';
-  /** Empty if the agent does not report the lines. */
+  /** Where the file was moved from. The hunks are relative to that file. */
+  readonly from?: string | undefined;
+  readonly form: DiffForm;
   readonly hunks: readonly Hunk[];
-  /** Whether the lines were left out, because the file is one such as `.env`. */
-  readonly isSecret?: boolean;
+  /** Length of the file before the edit, if known. It reveals changes between two edits. */
+  readonly linesBefore?: number | undefined;
 }
 
+/** The part of a {@link FileDiff} that describes its lines. */
+export type DiffText = Pick<FileDiff, 'form' | 'hunks'>;
+
+/** Numbers of added and removed lines. */
+export interface LineCounts {
+  readonly linesAdded: number;
+  readonly linesRemoved: number;
+}
+
+/** Git's remark after a last line that has no line ending. */
+export const NO_NEWLINE = '\\ No newline at end of file';
+/** How each placeholder for redacted text begins. */
+export const REDACTED = '[REDACTED:';
+
 /** With more changed lines, the search takes too long. All lines then count as replaced. */
-const MAX_CHANGED_LINES = 500;
+const MAX_CHANGED_LINES = 1000;
+const CONTEXT_LINES = 3;
 
 const FILE_HEADING = /^\*\*\* (?<action>Add|Update|Delete) File: (?<path>.+)$/;
 const MOVE_HEADING = '*** Move to: ';
-const HUNK_HEADING = /^@@ -(?<before>\d{1,9})(?:,\d+)? \+(?<after>\d{1,9})(?:,\d+)? @@/;
-const CHANGES: Readonly<Record<string, FileDiff['change']>> = { Add: 'added', Delete: 'deleted' };
+const HUNK_HEADING = /^@@ -(\d{1,9})(?:,(\d+))? \+(\d{1,9})(?:,(\d+))? @@/;
 
-/** Returns the hunk that replaces one text by another, at an unknown place in the file. */
-export function compareTexts(before: string, after: string): Hunk {
-  const oldLines = splitLines(before);
-  const newLines = splitLines(after);
-  const changes = diffArrays(oldLines, newLines, { maxEditLength: MAX_CHANGED_LINES });
-  const lines = changes?.flatMap(({ added, removed, value }) => {
-    if (added) return withSign('+', value);
-    return withSign(removed ? '-' : ' ', value);
-  });
-  const replaced = (): string[] => [...withSign('-', oldLines), ...withSign('+', newLines)];
-  return { oldStart: null, newStart: null, lines: lines ?? replaced() };
+/** Returns the numbers of added and removed lines. */
+export function countLines(hunks: readonly Hunk[]): LineCounts {
+  const lines = hunks.flatMap((hunk) => hunk.lines);
+  const count = (sign: string): number => lines.filter((line) => line.startsWith(sign)).length;
+  return { linesAdded: count('+'), linesRemoved: count('-') };
 }
 
-/** Returns the hunk that writes a whole file. */
-export function addText(text: string): Hunk {
-  return { oldStart: null, newStart: 1, lines: withSign('+', splitLines(text)) };
+/** Returns the numbers of lines that some edits have added and removed. */
+export function sumLines(edits: readonly LineCounts[]): LineCounts {
+  return {
+    linesAdded: edits.reduce((sum, { linesAdded }) => sum + linesAdded, 0),
+    linesRemoved: edits.reduce((sum, { linesRemoved }) => sum + linesRemoved, 0),
+  };
+}
+
+/**
+ * Returns the lines of a file. A last line without a line ending gets a `\n`, which no other line
+ * has, so it differs from the same text with one.
+ */
+export function splitFile(text: string): string[] {
+  const lines = text.split(/\r?\n/);
+  const last = lines.pop() ?? '';
+  return last === '' ? lines : [...lines, `${last}\n`];
+}
+
+/** The reverse of {@link splitFile}. */
+export function joinFile(lines: readonly string[]): string {
+  return lines.map((line) => (line.endsWith('\n') ? line.slice(0, -1) : `${line}\n`)).join('');
+}
+
+/** Returns the lines of a hunk, each with its sign, but otherwise as {@link splitFile} has them. */
+export function readLines({ lines }: Hunk): string[] {
+  return lines.flatMap((line, index) => {
+    if (line.startsWith('\\')) return [];
+    return lines[index + 1]?.startsWith('\\') === true ? `${line}\n` : line;
+  });
+}
+
+function writeLines(lines: readonly string[]): string[] {
+  return lines.flatMap((line) => (line.endsWith('\n') ? [line.slice(0, -1), NO_NEWLINE] : line));
+}
+
+/** Returns the lines of both lists, each with its sign. Items are compared with `===`. */
+export function compareLines<Line>(
+  before: readonly Line[],
+  after: readonly Line[],
+  toText: (line: Line) => string,
+): string[] {
+  const changes = diffArrays([...before], [...after], { maxEditLength: MAX_CHANGED_LINES });
+  const sign = (mark: string, lines: readonly Line[]) => lines.map((line) => mark + toText(line));
+  if (changes === undefined) return [...sign('-', before), ...sign('+', after)];
+  return changes.flatMap(({ added, removed, value }) => {
+    if (added) return sign('+', value);
+    return sign(removed ? '-' : ' ', value);
+  });
+}
+
+/** Cuts the result of {@link compareLines} into hunks. Its first line has the given numbers. */
+export function toHunks(lines: readonly string[], oldStart = 1, newStart = 1): Hunk[] {
+  const hunks: (Hunk & { readonly lines: string[] })[] = [];
+  let oldNumber = oldStart;
+  let newNumber = newStart;
+  let previous = -Infinity;
+  for (const [index, line] of lines.entries()) {
+    const near = lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
+    if (near.some((other) => !other.startsWith(' '))) {
+      if (index > previous + 1) hunks.push({ oldStart: oldNumber, newStart: newNumber, lines: [] });
+      hunks.at(-1)?.lines.push(line);
+      previous = index;
+    }
+    if (!line.startsWith('+')) oldNumber += 1;
+    if (!line.startsWith('-')) newNumber += 1;
+  }
+  return hunks.map((hunk) => ({
+    oldStart: hunk.lines.every((line) => line.startsWith('+')) ? null : hunk.oldStart,
+    newStart: hunk.lines.every((line) => line.startsWith('-')) ? null : hunk.newStart,
+    lines: writeLines(hunk.lines),
+  }));
+}
+
+/** Returns the hunks between two versions of a whole file. */
+export function compareFiles(before: string, after: string): Hunk[] {
+  return toHunks(compareLines(splitFile(before), splitFile(after), String));
+}
+
+/**
+ * Returns the hunk that replaces one text by another, at an unknown place in the file. Joined with
+ * line feeds, the lines of each side are exactly its text.
+ */
+export function compareTexts(before: string, after: string): Hunk {
+  const split = (text: string): string[] => text.split(/\r?\n/);
+  const lines = compareLines(before === '' ? [] : split(before), split(after), String);
+  return { oldStart: null, newStart: null, lines };
+}
+
+/** Returns the diff of a file that is created, or deleted, with this content. */
+export function wholeFile(path: string, change: 'added' | 'deleted', text: string): FileDiff {
+  const hunks = change === 'added' ? compareFiles('', text) : compareFiles(text, '');
+  return { path, change, form: 'exact', hunks };
+}
+
+/** Returns the two diffs of a file that is moved, and changed by `text`. */
+export function moveFile(from: string, path: string, text: DiffText): FileDiff[] {
+  return [
+    { path: from, change: 'deleted', form: 'unlisted', hunks: [] },
+    { path, change: 'added', from, form: text.form, hunks: text.hunks },
+  ];
 }
 
 /**
  * Returns the files of a patch from `*** Begin Patch` to `*** End Patch`, as models of OpenAI write
- * it. A file that moves is deleted in one place, and added in another.
+ * it.
  */
 export function parseFilePatch(patch: string): FileDiff[] {
   return patch.split(/\r?\n(?=\*\*\* \w+ File: )/).flatMap((section): FileDiff[] => {
     const [heading = '', ...lines] = section.split(/\r?\n/);
     const { action = '', path } = FILE_HEADING.exec(heading.trim())?.groups ?? {};
     if (path === undefined) return [];
+    if (action === 'Delete') return [{ path, change: 'deleted', form: 'unlisted', hunks: [] }];
 
     const end = lines.findIndex((line) => line.startsWith('*** End Patch'));
-    const hunks = parseHunks(end < 0 ? lines : lines.slice(0, end));
-    const change = CHANGES[action] ?? 'modified';
-    if (change === 'added') {
-      return [{ path, change, hunks: hunks.map((hunk) => ({ ...hunk, newStart: 1 })) }];
+    // The tool ignores line numbers, so those that a model writes can be wrong.
+    const hunks = parseHunks(end < 0 ? lines : lines.slice(0, end)).map((hunk) => ({
+      oldStart: null,
+      newStart: action === 'Add' ? 1 : null,
+      lines: hunk.lines,
+    }));
+    if (action === 'Add') return [{ path, change: 'added', form: 'exact', hunks }];
+    if (lines[0]?.startsWith(MOVE_HEADING) !== true) {
+      return [{ path, change: 'modified', form: 'patch', hunks }];
     }
-    if (lines[0]?.startsWith(MOVE_HEADING) !== true) return [{ path, change, hunks }];
-    return [
-      { path, change: 'deleted', hunks: [] },
-      { path: lines[0].slice(MOVE_HEADING.length).trim(), change: 'added', hunks },
-    ];
+    const form = hunks.length === 0 ? 'exact' : 'patch';
+    return moveFile(path, lines[0].slice(MOVE_HEADING.length).trim(), { form, hunks });
   });
 }
 
-/** Writes hunks as a unified diff for {@link parseUnifiedDiff}. An unknown line number is 0. */
-export function formatHunks(hunks: readonly Hunk[]): string {
-  return hunks
-    .flatMap(({ oldStart, newStart, lines }) => [
-      `@@ -${oldStart ?? 0} +${newStart ?? 0} @@`,
-      ...lines,
-    ])
-    .join('\n');
+/**
+ * Writes hunks as the lines of a unified diff. A side without lines starts at 0, as in Git, and so
+ * does a side whose numbers are unknown.
+ */
+export function formatHunks(hunks: readonly Hunk[]): string[] {
+  return hunks.flatMap((hunk) => {
+    const [oldLines, newLines] = measure(hunk);
+    const heading = `@@ -${hunk.oldStart ?? 0},${oldLines} +${hunk.newStart ?? 0},${newLines} @@`;
+    return [heading, ...hunk.lines];
+  });
 }
 
-/** Returns the hunks in the unified diff of one file. */
-export function parseUnifiedDiff(diff: string): Hunk[] {
-  const lines = splitLines(diff);
+/** Reads the unified diff of one file. It is `cut` if a hunk isn't as long as its heading says. */
+export function parseUnifiedDiff(diff: string): DiffText {
+  const lines = diff.replace(/\r?\n$/, '').split(/\r?\n/);
   const first = lines.findIndex((line) => HUNK_HEADING.test(line));
-  return first < 0 ? [] : parseHunks(lines.slice(first));
+  const hunks = first < 0 ? [] : parseHunks(lines.slice(first));
+  const stated = lines.flatMap((line) => {
+    const [heading, , oldLines = 1, , newLines = 1] = HUNK_HEADING.exec(line) ?? [];
+    return heading === undefined ? [] : [oldLines, newLines];
+  });
+  return { form: stated.join() === hunks.flatMap(measure).join() ? 'exact' : 'cut', hunks };
+}
+
+/** Returns how many lines a hunk covers in the old file, and in the new one. */
+function measure({ lines }: Hunk): [oldLines: number, newLines: number] {
+  const count = (sign: RegExp): number => lines.filter((line) => sign.test(line)).length;
+  return [count(/^[- ]/), count(/^[+ ]/)];
 }
 
 function parseHunks(lines: readonly string[]): Hunk[] {
@@ -98,21 +256,14 @@ function parseHunks(lines: readonly string[]): Hunk[] {
     } else if (/^[+\- ]|^$/.test(line)) {
       // Models leave out the space before an empty line.
       hunk.lines.push(line === '' ? ' ' : line);
+    } else if (line === NO_NEWLINE) {
+      hunk.lines.push(line);
     }
   }
   return hunks.filter((each) => each.lines.length > 0);
 }
 
 function startHunk(heading: string): Hunk & { readonly lines: string[] } {
-  const { before, after } = HUNK_HEADING.exec(heading)?.groups ?? {};
-  // 0 means that the file has no lines on that side.
+  const [, before, , after] = HUNK_HEADING.exec(heading) ?? [];
   return { oldStart: Number(before) || null, newStart: Number(after) || null, lines: [] };
-}
-
-function splitLines(text: string): string[] {
-  return text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/);
-}
-
-function withSign(sign: string, lines: readonly string[]): string[] {
-  return lines.map((line) => sign + line);
 }

@@ -244,11 +244,16 @@ export interface Edit {
   readonly call: number;
   /** Index of the file among those of its call. */
   readonly part: number;
-  readonly time: number;
+  /** When its call ended. Until then, when it started. */
+  time: number;
   /** Id of the Event that has the input of the call. */
   readonly event: string;
+  /** Id of the `x.*.tool.diffs` that has its diff. Null if the call's own Events have it. */
+  diffEvent: string | null;
   /** Absolute, if the folder of the session is known. */
-  readonly path: string;
+  path: string;
+  /** Where an `added` file was moved from. The row before has that path, as `deleted`. */
+  movedFrom: string | null;
   change: 'added' | 'modified' | 'deleted';
   linesAdded: number;
   linesRemoved: number;

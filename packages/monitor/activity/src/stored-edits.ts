@@ -1,23 +1,21 @@
-// Entry `@aepkit/activity/stored-edits`: what the level `redacted` keeps of calls that work on
-// files. Agents repeat an edit in several fields, and nothing says that a bare `old_string` is a
-// password. So the edit is stored once, as a diff in the result, with the lines around it.
+// Entry `@aepkit/activity/stored-edits`: the form in which adapters report edits, and what the
+// level `redacted` keeps of calls that work on files. Agents repeat an edit in several fields, and
+// nothing says that a bare `old_string` is a password. So the edit is stored once, as a diff in the
+// result, with the lines around it.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { cutText, isObject } from '@aepkit/utils';
+import { cutText, defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
-import {
-  countLines,
-  EDIT_MEMBERS,
-  findFileDiffs,
-  findPatch,
-  findPath,
-  SHELL_DIFF,
-} from './file-diffs.js';
-import { type FileDiff, formatHunks } from './patches.js';
+import { EDIT_MEMBERS, findFileDiffs, findPatch, findPath, readSharedDiffs } from './file-diffs.js';
+import { countLines, type FileDiff, formatHunks } from './patches.js';
 import { findResultText } from './payloads.js';
+import { SHELL_DIFF } from './result-diffs.js';
 import { FILE_MEMBERS, OMITTED_FILE } from './texts.js';
 import { findToolAction } from './tools.js';
 
-export { OMITTED_FILE };
+export { findFileDiffs, OMITTED_FILE };
+export { indentHunks } from './net-diff.js';
+export { compareFiles, moveFile, parseUnifiedDiff, wholeFile } from './patches.js';
+export type { DiffText, FileDiff, Hunk } from './patches.js';
 
 /** Files that exist to hold secrets. Patterns can't be trusted to find all of those. */
 const SECRET_FILES = [
@@ -76,9 +74,8 @@ export interface EndedCall {
 
 /**
  * Returns the result to store for a call. That of a read is {@link OMITTED_FILE}. That of an edit
- * has `message`, the first line of what the agent said, and `diffs`, each with `path`, `change`,
- * `added`, `removed` and, unless the file is secret, `diff`. A command that reports its changes
- * gets such `diffs` beside its output. Any other result is returned as is.
+ * has `message`, the first line of what the agent said, and `diffs`: see {@link shareDiffs}. A
+ * command that reports its changes gets `diffs` beside its output. Any other result stays as is.
  */
 export function toStoredResult(
   tool: string,
@@ -97,10 +94,9 @@ export function toStoredResult(
   const text = isSecret || findPath(result) !== undefined ? '' : findResultText(result);
   if (hasFailed) return isSecret ? OMITTED_FILE : text;
   const [line = ''] = text.split('\n', 1);
-  const diffs = findFileDiffs(tool, input, result);
   return {
     ...(line !== '' && { message: cutText(line, MAX_MESSAGE_CHARS) }),
-    diffs: diffs.map((diff, index) => toStoredDiff(diff, diffs.slice(index - 1, index))),
+    diffs: withoutSecretLines(shareDiffs(findFileDiffs(tool, input, result))),
   };
 }
 
@@ -110,20 +106,46 @@ function withStoredShellDiffs(
   input: JsonValue,
   result: JsonValue | undefined,
 ): JsonValue | undefined {
-  if (!isObject(result) || !(SHELL_DIFF in result)) return result;
+  const hasDiffs = own(result, SHELL_DIFF) !== undefined || readSharedDiffs(result).length > 0;
+  if (!isObject(result) || !hasDiffs || findToolAction(tool) !== 'command') return result;
   const { [SHELL_DIFF]: _shellDiff, ...output } = result;
-  const diffs = findFileDiffs(tool, input, result);
-  const secrets = diffs.filter(({ path }) => isSecretFile(path));
-  return { ...output, diffs: diffs.map((diff) => toStoredDiff(diff, secrets)) };
+  return { ...output, diffs: withoutSecretLines(shareDiffs(findFileDiffs(tool, input, result))) };
 }
 
-/** @param origins the files whose lines this one may have, if it is new */
-function toStoredDiff({ path, change, hunks }: FileDiff, origins: readonly FileDiff[]): JsonObject {
-  const { linesAdded: added, linesRemoved: removed } = countLines(hunks);
-  // A file that moves is deleted under its old name, and its lines follow under the new one.
-  const wasSecret = origins.some((file) => file.change === 'deleted' && isSecretFile(file.path));
-  const isSecret = isSecretFile(path) || (change === 'added' && wasSecret);
-  return { path, change, added, removed, ...(!isSecret && { diff: formatHunks(hunks) }) };
+/**
+ * Returns a result in the shared form: the agent's text as `content`, and the `diffs` of
+ * {@link shareDiffs}. Without diffs, that is just the text, and the input serves as the fallback.
+ */
+export function withDiffs<Text extends JsonValue | undefined>(
+  text: Text,
+  diffs: readonly FileDiff[],
+): Text | JsonObject {
+  return diffs.length === 0 ? text : defined({ content: text, diffs: shareDiffs(diffs) });
+}
+
+/**
+ * Returns diffs as Events have them. Each has `path`, `change`, `form`, the counts `added` and
+ * `removed`, and `diff`, a unified diff without file names. `from` and `old_length` are optional.
+ * An empty `path` stands for the file that the input names.
+ */
+export function shareDiffs(diffs: readonly FileDiff[]): JsonObject[] {
+  return diffs.map(({ path, change, from, form, hunks, linesBefore }) => {
+    const { linesAdded: added, linesRemoved: removed } = countLines(hunks);
+    const diff = formatHunks(hunks).reduce((text, line) => `${text}${line}\n`, '');
+    return defined({ path, change, from, form, added, removed, old_length: linesBefore, diff });
+  });
+}
+
+/** Returns shared diffs without the member `diff` of files such as `.env`. */
+export function withoutSecretLines(list: JsonValue | undefined): JsonObject[] {
+  const diffs = elementsOf(list).filter(isObject);
+  const isSecret = (diff: JsonObject): boolean => isSecretFile(ownString(diff, 'path') ?? '');
+  // A new file may be a secret one that was moved.
+  const mayBeMoved = diffs.some((diff) => diff.change === 'deleted' && isSecret(diff));
+  return diffs.map((diff) => {
+    const { diff: _lines, ...rest } = diff;
+    return isSecret(diff) || (mayBeMoved && diff.change === 'added') ? rest : diff;
+  });
 }
 
 /** Returns the lines of a patch that name its files. They are a valid patch themselves. */

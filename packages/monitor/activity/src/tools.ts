@@ -20,7 +20,7 @@ const NAMES: Readonly<Record<Exclude<ToolAction, 'other'>, string>> = {
     'grep glob ls find list listdirectory grepsearch searchfilecontent searchcodebase listdir filesearch semanticsearch',
   command: 'bash shell powershell runshellcommand runcommands execcommand runinterminal',
   web: 'webfetch websearch googlewebsearch fetchwebcontent fetchwebpage fetchurl',
-  edit: 'edit multiedit notebookedit editor write writefile replace applypatch patch strreplace createfile replacestringinfile',
+  edit: 'edit multiedit notebookedit editor write writefile replace applypatch patch strreplace createfile replacestringinfile delete',
   todo: 'todowrite todolist writetodos updatetodo updateplan taskcreate taskupdate managetodolist',
   plan: 'exitplanmode',
   question: 'askuserquestion askuser askquestion question requestuserinput vscodeaskquestions',

@@ -1,5 +1,6 @@
 // The Event types that aepkit adds to AEP-0002, for what coding agents do and the taxonomy can't
 // say. Each is sent as `x.{agent}.{name}`. The README has the same table for other readers.
+import type { JsonObject } from '@aepkit/envelope';
 
 type Text = string | undefined;
 type Count = number | undefined;
@@ -75,6 +76,8 @@ export interface VendorData {
   'tool.unfinished': { readonly tool: Tool };
   /** The outcome of a call that hooks left out: `success`, `error` or `denied`. */
   'tool.status': { readonly tool: Tool; readonly status: string; readonly reason?: Text };
+  /** What a call did to its files, where hooks only had its input. */
+  'tool.diffs': { readonly tool: Tool; readonly diffs: readonly JsonObject[] };
 }
 
 /** A vendor type without its prefix `x.{agent}.`. */
@@ -99,6 +102,7 @@ export const VENDOR_NAMES = Object.keys({
   'message.replied': true,
   'tool.unfinished': true,
   'tool.status': true,
+  'tool.diffs': true,
 } satisfies Record<VendorName, true>) as readonly VendorName[];
 
 /**

@@ -9,6 +9,7 @@ import {
   type Moment,
 } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
+import { sumLines } from './patches.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
 const MAX_FILES = 200;
@@ -30,7 +31,7 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
 
   for (const edit of edits) {
     const { path } = edit;
-    if (SCRATCH.test(path) && root !== null && !isWithin(path, root)) continue;
+    if (isScratch(path, root)) continue;
     const known = ledger.files.filter((file) => file.path === path);
     const ofTurn = known.find((file) => file.turn === call.turn);
     count(activity, edit, known.length === 0);
@@ -46,6 +47,29 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
     if (ledger.files.length > MAX_FILES) forgetFile(ledger.files);
   }
   sumUp(step, turn);
+}
+
+/** Replaces the line counts of edits that {@link addChanges} has added. */
+export function recountChanges(
+  step: Step,
+  turnNumber: number | null,
+  { before, after }: Readonly<Record<'before' | 'after', readonly Edit[]>>,
+): void {
+  const { activity } = step;
+  const turn = findTurn(activity, turnNumber);
+  const sum = (edits: readonly Edit[]) =>
+    sumLines(edits.filter(({ path }) => !isScratch(path, findRoot(activity))));
+  const old = sum(before);
+  const now = sum(after);
+  for (const work of turn === undefined ? [activity] : [activity, turn]) {
+    work.linesAdded += now.linesAdded - old.linesAdded;
+    work.linesRemoved += now.linesRemoved - old.linesRemoved;
+  }
+  sumUp(step, turn);
+}
+
+function isScratch(path: string, root: string | null): boolean {
+  return SCRATCH.test(path) && root !== null && !isWithin(path, root);
 }
 
 function count(work: Work, { linesAdded, linesRemoved }: Edit, isFirst: boolean): void {

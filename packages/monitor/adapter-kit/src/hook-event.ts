@@ -1,5 +1,6 @@
 // The Events of a hook call before they have ids and positions. To lower an Event means to remove
 // content above its capture level.
+import { withoutSecretLines } from '@aepkit/activity/stored-edits';
 import { vendorName } from '@aepkit/activity/vendor-events';
 import {
   type Capture,
@@ -262,6 +263,7 @@ function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerO
   const { type, data } = input;
   const level = ceilingOf(options.ceilings, type);
   if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
+  if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
   return isContent === true
     ? lowerContent(data, level, options)
     : lowerPayload(input, level, options);
@@ -373,6 +375,22 @@ export function lowerMessage(
   return text === undefined
     ? { capture: lowered.capture }
     : { capture: lowered.capture, data: { ...data, text } };
+}
+
+/** Like {@link lowerMessage}, for `x.*.tool.diffs`, which is treated as a call's result is. */
+export function lowerDiffs({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
+  const type = 'tool.completed';
+  const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
+  const result = defined({ diffs: level === 'full' ? data.diffs : withoutSecretLines(data.diffs) });
+  const lowered = lowerPayload(
+    { type, data: defined({ tool: data.tool, result }) },
+    level,
+    options,
+  );
+  const diffs = own(lowered.data?.result ?? lowered.data?.result_redacted, 'diffs');
+  return diffs === undefined
+    ? { capture: lowered.capture }
+    : { capture: lowered.capture, data: defined({ tool: lowered.data?.tool, diffs }) };
 }
 
 function withoutUndefined(value: unknown): unknown {

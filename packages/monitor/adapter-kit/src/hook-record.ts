@@ -12,6 +12,7 @@ import { MAX_FORM_ITEMS } from './forms.js';
 import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
   lowerContent,
+  lowerDiffs,
   type LowerInput,
   lowerMessage,
   type LowerOptions,
@@ -222,6 +223,7 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
   if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
+  if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
   // A vendor type has no schema that says which members are content. So above `metadata`, all of
   // them count as content.

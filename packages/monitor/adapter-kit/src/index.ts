@@ -1,9 +1,22 @@
 // For adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
+export {
+  compareFiles,
+  type DiffText,
+  type FileDiff,
+  findFileDiffs,
+  type Hunk,
+  indentHunks,
+  moveFile,
+  parseUnifiedDiff,
+  wholeFile,
+  withDiffs,
+} from '@aepkit/activity/stored-edits';
 export { vendorEvent, vendorType } from '@aepkit/activity/vendor-events';
 export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
 export { AdapterError } from './errors.js';
 export { branchEvent, projectEvent, toRemoteName } from './git-events.js';
 export { defineAdapter } from './define-adapter.js';
+export { diffsEvent } from './diffs.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken, toJsonValue } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';

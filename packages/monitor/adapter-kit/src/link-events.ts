@@ -24,6 +24,8 @@ import { BACKGROUND, CRASHED, UNANNOUNCED } from './run-events.js';
 
 /** A prompt that an agent carries into a new session is up to this much older than its start. */
 const FIRST_PROMPT_LEAD_MS = 10_000;
+/** Without their content, Events of these types say nothing. */
+const ONLY_CONTENT = new Set<VendorName | undefined>(['message.replied', 'tool.diffs']);
 
 /**
  * Makes the Events of a hook call: links them to what is open in the session, and closes what they
@@ -66,8 +68,7 @@ export class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
-    // Without its text, a message says nothing.
-    if (vendorName(type) === 'message.replied' && event.data === undefined) return;
+    if (ONLY_CONTENT.has(vendorName(type)) && event.data === undefined) return;
     if (this.#revealsRun(event)) this.#inferRun();
 
     if (type === 'run.started') this.#takePrompt(event);

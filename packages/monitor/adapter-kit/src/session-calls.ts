@@ -226,6 +226,11 @@ export class SessionCalls {
     return this.#calls.has(id);
   }
 
+  /** Returns the input of an open tool call. */
+  inputOf(id: string | undefined): JsonValue | undefined {
+    return this.#calls.get(id ?? '')?.tool_input;
+  }
+
   /**
    * Reports a hook call about an open tool call. Returns false, and reports nothing, if there is no
    * such call.

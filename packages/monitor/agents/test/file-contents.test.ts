@@ -110,7 +110,7 @@ describe.each<[string, string, (path: string) => JsonObject, JsonValue]>([
     async (path) => {
       const { stored, rows, diffs } = await edit(agent, tool, input(path), result);
       expect(stored).not.toMatch(/before|after|digest/);
-      expect(diffs).toMatchObject([{ path, hunks: [], isSecret: true }]);
+      expect(diffs).toMatchObject([{ path, hunks: [], form: 'secret' }]);
       expect(rows).toMatchObject(counted);
     },
   );

@@ -14,6 +14,14 @@ export {
   ignoreNotFound,
   toApiError,
 } from './client/client.js';
+export { readChanges } from './client/changes.js';
+export {
+  countMissingLines,
+  describeDiff,
+  describeSequence,
+  formatChange,
+  SHELL_EDITS_NOTE,
+} from './client/diff-text.js';
 export { readConversation } from './client/conversation.js';
 export { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from './page-size.js';
 export { describeEnding, describeFold, describeItem, type LineStyle } from './client/item-text.js';

@@ -8,7 +8,13 @@ export {
   TODO,
   type Todo,
 } from './routes/conversation.js';
-export { type ChangedFile, type ChangedFiles, type Edit } from './routes/edits.js';
+export {
+  type ChangedFile,
+  type ChangedFiles,
+  type Diff,
+  type Edit,
+  type EditedFile,
+} from './routes/edits.js';
 export { type AgentLimits, LIMITS, type Limits, type SessionGauges } from './routes/limits.js';
 export { type Seen } from './routes/marks.js';
 export { type SessionFilter } from './routes/parameters.js';

@@ -254,7 +254,8 @@ const DERIVED_TABLES = `
 
   CREATE TABLE edits (
     sessionId INTEGER NOT NULL, number INTEGER NOT NULL, call INTEGER NOT NULL, part INTEGER NOT NULL, time INTEGER NOT NULL,
-    event TEXT NOT NULL, path TEXT NOT NULL, change TEXT NOT NULL, linesAdded INTEGER NOT NULL, linesRemoved INTEGER NOT NULL,
+    event TEXT NOT NULL, diffEvent TEXT, path TEXT NOT NULL, movedFrom TEXT, change TEXT NOT NULL,
+    linesAdded INTEGER NOT NULL, linesRemoved INTEGER NOT NULL,
     PRIMARY KEY (sessionId, number)
   ) WITHOUT ROWID;
 

@@ -8,9 +8,11 @@ import { ALL_PROJECTS, selectProject } from './project.js';
 import { toResult } from './results.js';
 import type { Scope } from './scope.js';
 import {
+  CHANGES_INPUT,
   LIST_INPUT,
   listRecentSessions,
   READ_INPUT,
+  readChanges,
   readSession,
   SEARCH_INPUT,
   searchHistory,
@@ -34,8 +36,9 @@ const INSTRUCTIONS =
 const annotations = { readOnlyHint: true, openWorldHint: false };
 
 /**
- * Creates an MCP server with the tools `search_history`, `list_sessions`, `read_session` and
- * `get_insights`. If the client rejects, the tool returns its message as an error.
+ * Creates an MCP server with the tools `search_history`, `list_sessions`, `read_session`,
+ * `read_changes` and `get_insights`. If the client rejects, the tool returns its message as an
+ * error.
  */
 export function createHistoryServer(options: HistoryServerOptions): McpServer {
   const { client, folder, readScope, version } = options;
@@ -83,6 +86,17 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
       annotations,
     },
     handle(readSession),
+  );
+  server.registerTool(
+    'read_changes',
+    {
+      title: 'Read the changes of an earlier session',
+      description:
+        'Returns the net diff of each file that a session or one of its turns changed. To continue, pass `nextFrom` as `from`.',
+      inputSchema: CHANGES_INPUT,
+      annotations,
+    },
+    handle(readChanges),
   );
   server.registerTool(
     'get_insights',

@@ -1,8 +1,17 @@
-// The three tools. Each gets the sessions that it may return, and makes only GET requests.
+// The tools. Each gets the sessions that it may return, and makes only GET requests.
 import { describeWork, findListState } from '@aepkit/activity';
 import type { SearchResult, Session } from '@aepkit/api';
-import { type Client, findSessions, PLACES, SESSION_SORTS, waitForCalls } from '@aepkit/api/client';
+import {
+  type Client,
+  findSessions,
+  formatChange,
+  PLACES,
+  SESSION_SORTS,
+  SHELL_EDITS_NOTE,
+  waitForCalls,
+} from '@aepkit/api/client';
 import { describePending } from '@aepkit/api/import-text';
+import { cutText } from '@aepkit/utils';
 import * as z from 'zod';
 
 import { FILTER_INPUT, toFilter } from './filter.js';
@@ -163,6 +172,38 @@ export async function readSession(
   return { ...nameSession(session), total, from, items, nextFrom: end < total ? end : undefined };
 }
 
+/** Input of {@link readChanges}. */
+export const CHANGES_INPUT = z.strictObject({
+  session: READ_INPUT.shape.session,
+  turn: z.int().min(1).optional().describe('Only what this turn changed'),
+  path: z.string().min(1).max(1000).optional().describe('Only this file'),
+  from: z.int().min(0).default(0).describe('Index of the first file'),
+  lines: count(2000, 200).describe('Maximum number of diff lines for each file'),
+});
+
+/** Returns the net diffs of the files that a session changed. */
+export async function readChanges(
+  context: ToolContext,
+  { session: name, ...query }: z.output<typeof CHANGES_INPUT>,
+): Promise<object> {
+  const session = await findSession(context, name);
+  const { total, mayMissShellEdits, ...page } = await context.client.call(
+    'GET /api/sessions/{sessionId}/files',
+    { sessionId: session.sessionId, count: 100, ...query },
+  );
+  const views = page.files.map((file) => {
+    const { name: path, change, linesAdded, linesRemoved, isUncommitted } = file;
+    const whole = formatChange(file).join('\n');
+    const diff = cutText(whole, MAX_WINDOW_CHARS);
+    const wholeLength = diff === whole ? undefined : whole.length;
+    return { path, change, linesAdded, linesRemoved, isUncommitted, diff, wholeLength };
+  });
+  const files = takeWithin(views, MAX_WINDOW_CHARS);
+  const end = query.from + files.length;
+  const note = mayMissShellEdits ? SHELL_EDITS_NOTE : undefined;
+  return { ...nameSession(session), note, total, files, nextFrom: end < total ? end : undefined };
+}
+
 async function findSession({ client, selection }: ToolContext, name: string): Promise<Session> {
   // Sessions of other projects must not even decide which of ours a name means.
   const list = async (route: 'GET /api/sessions', query: object) => {
@@ -173,8 +214,9 @@ async function findSession({ client, selection }: ToolContext, name: string): Pr
   const [latest] = sessions;
   // A session of another project gets the same error as one that does not exist.
   if (latest === undefined) throw new Error(`found no such session in ${selection.description}`);
-  if (sessions.every(({ session }) => session === latest.session))
+  if (sessions.every(({ session }) => session === latest.session)) {
     return await waitForCalls(client, latest);
+  }
   // Errors lack the warning about untrusted text, so they quote no title.
   const numbers = sessions.slice(0, MAX_SUGGESTIONS).map(({ sessionId }) => sessionId);
   throw new Error(`several sessions match. Use one of their numbers: ${numbers.join(', ')}`);

@@ -50,7 +50,7 @@ export interface Hunk {
   /** Numbers of its first line in the old and the new file, from 1. Null if they are unknown. */
   readonly oldStart: number | null;
   readonly newStart: number | null;
-  /** Each begins with `+`, `-` or a space. */
+  /** Each begins with `+`, `-` or a space, or is the remark `\ No newline at end of file`. */
   readonly lines: readonly string[];
 }
 
@@ -67,7 +67,12 @@ export function hunksToLines(hunks: readonly Hunk[]): Line[] {
 
     let nextOld = oldStart ?? undefined;
     next = newStart ?? undefined;
-    for (const line of lines.map(parsePatchLine)) {
+    for (const given of lines) {
+      if (given.startsWith('\\')) {
+        result.push({ type: 'hunk', text: given.slice(2) });
+        continue;
+      }
+      const line = parsePatchLine(given);
       const oldNumber = line.type === 'added' || nextOld === undefined ? undefined : nextOld++;
       const number = line.type === 'removed' || next === undefined ? undefined : next++;
       const redaction = line.text.includes('[REDACTED:') ? ({ isRedacted: true } as const) : {};

@@ -1,9 +1,11 @@
+import { type FileDiff, moveFile, parseUnifiedDiff, wholeFile } from '@aepkit/adapter-kit';
+
 /** The change of one file, as Codex reports it. */
 export interface FileChange {
   readonly path: string;
   /** `add`, `delete` or `update`. */
   readonly type: string | undefined;
-  /** The content of a new file, or else a unified diff. */
+  /** The content of a new or deleted file, or else a unified diff. */
   readonly text: string;
   readonly movedTo: string | undefined;
 }
@@ -21,4 +23,16 @@ function formatChange({ path, type, text, movedTo }: FileChange): readonly strin
   // Leaves out remarks such as "\ No newline at end of file".
   const hunks = lines.filter((line) => /^[-+ @]/.test(line));
   return [`*** Update File: ${path}`, ...move, ...hunks];
+}
+
+/** Returns what changes have done. Codex says `add` even if the patch has overwritten a file. */
+export function toDiffs(changes: readonly FileChange[]): FileDiff[] {
+  return changes.flatMap(({ path, type, text, movedTo }): FileDiff[] => {
+    if (type === 'add') return [wholeFile(path, 'added', text)];
+    if (type === 'delete') return [wholeFile(path, 'deleted', text)];
+    const diff = parseUnifiedDiff(text);
+    return movedTo === undefined
+      ? [{ path, change: 'modified', ...diff }]
+      : moveFile(path, movedTo, diff);
+  });
 }

@@ -1,5 +1,7 @@
 // Follows the tool calls in a Codex transcript, from their start to their result.
 import {
+  diffsEvent,
+  type FileDiff,
   type HookEvent,
   own,
   ownCount,
@@ -9,12 +11,13 @@ import {
   type ToolCall,
   type TranscriptStep,
   vendorType,
+  withDiffs,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
-import { parseItem } from './transcript-items.js';
+import { parseItem, readDiffs } from './transcript-items.js';
 import {
   type CallOutcome,
   isRejection,
@@ -50,13 +53,16 @@ interface Result {
   readonly status: string;
   readonly output: JsonValue;
   readonly ms?: number | undefined;
+  readonly diffs?: readonly FileDiff[] | undefined;
 }
 
 /** The tool calls of one thread. */
 export class ToolCalls {
   readonly scripts: Scripts = new Scripts();
   readonly #caller: Caller;
-  readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
+  readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome & Pick<Result, 'diffs'> }>(
+    MAX_OPEN,
+  );
   /** Ids of the commands whose result has left open how they end. */
   readonly #unclear = new BoundedMap<true>(MAX_OPEN);
 
@@ -88,18 +94,18 @@ export class ToolCalls {
   readItem(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const item = own(event, 'item');
     const id = ownString(item, 'id') ?? '';
-    const outcome = parseOutcome(item);
+    const outcome = { ...parseOutcome(item), diffs: readDiffs(item) };
     const inner = id.startsWith(INNER_CALL) ? parseItem(item) : undefined;
     if (inner === undefined) return this.#noteOutcome(id, outcome, time);
 
-    const { status = 'unknown', ms } = outcome;
+    const { status = 'unknown', ms, diffs } = outcome;
     const isAwaited = this.scripts.noteItem(inner.call, status);
     const call = withId(id, inner.call);
     const stated = ownCount(event, 'started_at_ms');
     const startedAt = stated > 0 ? Math.min(time, stated) : time - (ms ?? 0);
     return [
       this.#reportStart(call, Math.max(0, startedAt)),
-      ...this.#reportEnd(call, { status, ms, output: inner.output }, time),
+      ...this.#reportEnd(call, { status, ms, diffs, output: inner.output }, time),
       // No hook reports the end of a command that has outlasted its script, or Esc.
       ...(status === 'success' && !isAwaited && !hasOutcome(call.tool)
         ? [this.#reportStatus(call, status, time)]
@@ -117,7 +123,7 @@ export class ToolCalls {
     this.#open.delete(id);
     const status = isRejection(output) ? 'declined' : (use.ended?.status ?? parseStatus(output));
     if (status === 'unknown' && use.name === 'Bash') this.#unclear.set(id, true);
-    return this.#reportEnd(withId(id, use), { status, output, ms: use.ended?.ms }, time);
+    return this.#reportEnd(withId(id, use), { ...use.ended, status, output }, time);
   }
 
   /**
@@ -147,7 +153,8 @@ export class ToolCalls {
     return this.#caller.step('PreToolUse', { id: `call ${this.#name(key)}`, time, members, event });
   }
 
-  #reportEnd(call: Call, { status, output, ms }: Result, time: number): readonly TranscriptStep[] {
+  #reportEnd(call: Call, end: Result, time: number): readonly TranscriptStep[] {
+    const { status, output, ms, diffs = [] } = end;
     const { tool } = call;
     const runAndCall = this.#name(call.key);
     if (status === 'declined') {
@@ -159,12 +166,19 @@ export class ToolCalls {
       id: `result ${runAndCall}`,
       time,
       members: { ...this.#describe(tool), tool_response: output },
-      event: { type: 'tool.completed', tool, data: { result: output, status, duration_ms: ms } },
+      event: {
+        type: 'tool.completed',
+        tool,
+        data: { result: withDiffs(output, diffs), status, duration_ms: ms },
+      },
     });
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
-    // the failure needs a step of its own.
+    // the failure needs a step of its own. So do line numbers, and the lines of a deleted file.
     const isNews = status === 'error' || (status === 'success' && hasOutcome(tool));
-    return isNews ? [result, this.#reportStatus(call, status, time)] : [result];
+    const steps = isNews ? [result, this.#reportStatus(call, status, time)] : [result];
+    if (diffs.every(({ change }) => change === 'added')) return steps;
+    const event = diffsEvent(AGENT, { name: tool.name, call_id: call.key }, diffs);
+    return [...steps, this.#caller.step('Diffs', { id: `diffs ${runAndCall}`, time, event })];
   }
 
   #reportStatus({ key, tool }: Call, status: string, time: number): TranscriptStep {

@@ -1,10 +1,10 @@
 // Reads the items that Codex writes when a call has ended. In code mode, they are the only lines
 // about the calls of a script.
-import { own, ownString } from '@aepkit/adapter-kit';
+import { type FileDiff, own, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
-import { type FileChange, formatPatch } from './patches.js';
+import { type FileChange, formatPatch, toDiffs } from './patches.js';
 import { type ToolUse, unwrapCommand } from './transcript-line.js';
 
 /** Returns whether Codex writes an item for each call of a tool that has run. */
@@ -37,6 +37,12 @@ export function parseItem(
     default:
       return undefined;
   }
+}
+
+/** Returns what the patch of an item has done. Other items, and a failed patch, have no diffs. */
+export function readDiffs(item: JsonValue | undefined): readonly FileDiff[] {
+  const isApplied = own(item, 'type') === 'FileChange' && own(item, 'status') === 'completed';
+  return isApplied ? toDiffs(readChanges(own(item, 'changes'))) : [];
 }
 
 /** Returns the item that later versions write in place of the event `patch_apply_end`. */

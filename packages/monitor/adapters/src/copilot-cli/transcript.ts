@@ -9,11 +9,13 @@ import {
   type SessionHeader,
   sessionReader,
   type TranscriptFormat,
+  withDiffs,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { AGENT, commandError } from './adapter.js';
+import { readDiffs } from './diffs.js';
 import { TokenCounter } from './transcript-tokens.js';
 
 /** Names that tools have in hooks, by their names in transcripts. */
@@ -160,7 +162,8 @@ const READERS: Readonly<Record<string, DataReader>> = {
         ? (ownString(own(data, 'error'), 'message') ?? '')
         : commandError(result);
     const call = ownString(data, 'toolCallId');
-    if (error === undefined) calls.endCall(call, 'completed', result);
+    const diffs = readDiffs(calls.inputOf(call), own(data, 'result'));
+    if (error === undefined) calls.endCall(call, 'completed', withDiffs(result, diffs));
     else calls.endCall(call, 'failed', error);
   },
   // In autopilot, the agent ends its work with a call instead of an answer.

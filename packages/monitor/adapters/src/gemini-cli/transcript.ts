@@ -27,6 +27,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
+import { readDisplay } from './diffs.js';
 
 /**
  * Maximum number of records that a reader remembers to skip duplicates. A forgotten record repeats
@@ -336,7 +337,11 @@ class Reader implements TranscriptReader {
         time: endedAt,
         members: {
           ...tool,
-          tool_response: { llmContent: own(response, 'output') ?? null, ...error },
+          tool_response: {
+            llmContent: own(response, 'output') ?? null,
+            ...readDisplay(call),
+            ...error,
+          },
         },
       }),
     ];

@@ -1,6 +1,8 @@
 import {
   addedPromptEvent,
   type AgentMessage,
+  diffsEvent,
+  type FileDiff,
   hasText,
   type HookEvent,
   isToken,
@@ -21,6 +23,8 @@ import {
   type TranscriptTurn,
   usageEvent,
   vendorEvent,
+  wholeFile,
+  withDiffs,
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
@@ -76,6 +80,8 @@ class WireReader implements TranscriptReader {
   #model: string | undefined;
   #isWorking = false;
   #isCancelled = false;
+  /** The file that an open call is about to create. */
+  #newFile: string | undefined;
   #hasStarted = false;
   #said: Said | undefined;
 
@@ -110,6 +116,7 @@ class WireReader implements TranscriptReader {
       const decision = ownString(own(line, 'result'), 'decision');
       this.#decisions.set(ownString(line, 'toolCallId') ?? '', decision === 'approved');
     },
+    'file_history.tracked': (line) => this.#noteNewFile(line),
     'tool.call': (event) => this.#startCall(event),
     'tool.result': (event) =>
       this.#endCall(ownString(event, 'toolCallId') ?? '', own(event, 'result')),
@@ -251,6 +258,22 @@ class WireReader implements TranscriptReader {
     this.#add('PreToolUse', { id, event: { type: 'tool.requested', tool } });
   }
 
+  /** Kimi Code backs up a file before a turn first changes it. A missing file has no backup. */
+  #noteNewFile(line: unknown): void {
+    const isMissing = own(own(line, 'entry'), 'key') === null;
+    this.#newFile = isMissing ? ownString(line, 'path') : undefined;
+  }
+
+  /** Returns the diff of a call that has created a file. Its result doesn't say so. */
+  #takeCreation(input: unknown): readonly FileDiff[] {
+    const path = ownString(input, 'path') ?? '';
+    const content = ownString(input, 'content');
+    if (this.#newFile === undefined || content === undefined) return [];
+    if (!`/${path}`.replaceAll('\\', '/').endsWith(`/${this.#newFile}`)) return [];
+    this.#newFile = undefined;
+    return [wholeFile(path, 'added', content)];
+  }
+
   #endCall(id: string, result: unknown): void {
     const call = this.#calls.get(id);
     const isDenied = this.#decisions.get(id) === false;
@@ -260,7 +283,10 @@ class WireReader implements TranscriptReader {
 
     const output = messageText(own(result, 'output')) ?? '';
     if (own(result, 'isError') !== true) {
-      this.#add('PostToolUse', { id, members: { ...call, tool_output: output } });
+      const diffs = this.#takeCreation(own(call, 'tool_input'));
+      this.#add('PostToolUse', { id, members: { ...call, tool_output: withDiffs(output, diffs) } });
+      const event = diffsEvent(AGENT, { name: 'Write', call_id: id }, diffs);
+      if (diffs.length > 0) this.#add('Diffs', { id, event });
     } else if (this.#isCancelled) {
       // The call ends with its turn, as unfinished.
     } else if (isDenied) {

@@ -6,7 +6,10 @@ import {
   ownNumber,
   type ResponseTokens,
   type SessionCalls,
+  withDiffs,
 } from '@aepkit/adapter-kit';
+
+import { readDiffs } from './diffs.js';
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
 const ABORTED =
@@ -32,7 +35,7 @@ export function endCall(calls: SessionCalls, id: string | undefined, result: Too
   // missing for other tools.
   const exit = own(metadata, 'exit');
   if (!isError && (exit === undefined || exit === 0)) {
-    calls.endCall(id, 'completed', text);
+    calls.endCall(id, 'completed', withDiffs(text, readDiffs(metadata, calls.inputOf(id))));
   } else if (typeof exit === 'number') {
     calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
   } else if (isAborted(text)) {

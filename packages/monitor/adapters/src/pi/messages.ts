@@ -8,7 +8,10 @@ import {
   ownString,
   type SessionCalls,
   thinkingText,
+  withDiffs,
 } from '@aepkit/adapter-kit';
+
+import { readDiffs } from './diffs.js';
 
 /**
  * Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript
@@ -23,11 +26,10 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   if (role === 'assistant') readResponse(calls, message, id);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
-    calls.endCall(
-      ownString(message, 'toolCallId'),
-      own(message, 'isError') === true ? failure : 'completed',
-      text,
-    );
+    const call = ownString(message, 'toolCallId');
+    const diffs = own(message, 'toolName') === 'edit' ? readDiffs(own(message, 'details')) : [];
+    if (own(message, 'isError') === true) calls.endCall(call, failure, text);
+    else calls.endCall(call, 'completed', withDiffs(text, diffs));
   }
 }
 

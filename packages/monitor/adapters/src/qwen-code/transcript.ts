@@ -14,6 +14,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
+import { readDisplay } from '../gemini-cli/diffs.js';
 import { AGENT } from './adapter.js';
 
 /**
@@ -57,7 +58,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       return true;
     case 'tool_result':
       for (const { functionResponse } of parts) {
-        readResult(calls, functionResponse, ownString(own(line, 'toolCallResult'), 'status'));
+        readResult(calls, functionResponse, own(line, 'toolCallResult'));
       }
       return true;
     case 'system':
@@ -96,15 +97,18 @@ function readResponse(calls: SessionCalls, id: string, parts: readonly JsonObjec
   calls.endTurn();
 }
 
-function readResult(calls: SessionCalls, result: unknown, status: string | undefined): void {
+function readResult(calls: SessionCalls, result: unknown, details: unknown): void {
   const id = ownString(result, 'id');
   const response = own(result, 'response');
   const error = ownString(response, 'error');
-  if (status === 'cancelled') {
+  if (ownString(details, 'status') === 'cancelled') {
     calls.endCall(id, 'unfinished');
   } else if (error === undefined) {
     // The output gets the name that it has in a real hook call of Qwen Code: `llmContent`.
-    calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
+    calls.endCall(id, 'completed', {
+      llmContent: own(response, 'output') ?? null,
+      ...readDisplay(details),
+    });
   } else {
     calls.endCall(id, 'failed', error);
   }

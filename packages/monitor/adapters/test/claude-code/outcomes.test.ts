@@ -225,8 +225,8 @@ describe.each(['redacted', 'full'] as const)('at the level %s, a command', (ceil
     const session = runCommand({
       files: [
         file('/a.js', '-7', '+19'),
-        { ...file('/.env', '-FRUIT=medlar', '-'), deleted: true },
-        { ...file('/moved', '+FRUIT=medlar'), created: true },
+        { ...file('/.env', '-FRUIT=medlar'), deleted: true },
+        { ...file('/moved', '+FRUIT=medlar!'), created: true },
       ],
       changedFiles: ['/a.js', '/.env', '/moved', '/large.txt'],
     });

@@ -12,7 +12,7 @@ import {
   NUMBER_OR_NULL,
   withDefault,
 } from '../schema.js';
-import { CHANGED_FILE } from './edits.js';
+import { EDITED_FILE } from './edits.js';
 import { integer, SESSION_ID, string } from './parameters.js';
 import { CALL, CALLS_PENDING, OUTCOME, REQUEST, TEXT_STATE, WORK } from './rows.js';
 
@@ -50,7 +50,7 @@ const CONVERSATION_ITEM = Type.Union(
     }),
     item('edits', {
       count: NUMBER,
-      files: Type.Array(CHANGED_FILE),
+      files: Type.Array(EDITED_FILE),
       fileCount: NUMBER,
       linesAdded: NUMBER,
       linesRemoved: NUMBER,
@@ -146,7 +146,7 @@ export const CONVERSATION_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/markdown', {
-    summary: 'the conversation as a Markdown document, without thinking and without output',
+    summary: 'the conversation and its changes as Markdown, without thinking and without output',
     scope: 'observe',
     parameters: { sessionId: SESSION_ID, turn: integer('`number` of the only turn') },
     response: Type.Object({ markdown: CONTENT }),

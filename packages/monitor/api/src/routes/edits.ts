@@ -3,49 +3,39 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { MAX_PAGE_ROWS } from '../page-size.js';
-import { CONTENT, type Data, nullable, NUMBER, NUMBER_OR_NULL, withDefault } from '../schema.js';
+import {
+  CONTENT,
+  type Data,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+  withDefault,
+} from '../schema.js';
 import { integer, SESSION_ID, string } from './parameters.js';
 import { CALLS_PENDING, TEXT_STATE } from './rows.js';
 
 const FILE = {
   path: CONTENT,
   name: CONTENT,
-  change: Type.Enum(['added', 'modified', 'deleted']),
+  oldName: CONTENT,
+  change: Type.Enum(['added', 'modified', 'deleted', 'renamed']),
   linesAdded: NUMBER,
   linesRemoved: NUMBER,
 };
 const ORIGIN = { time: NUMBER, turn: NUMBER_OR_NULL, call: NUMBER };
 
-/** Schema of {@link ChangedFile}. */
-export const CHANGED_FILE = Type.Object({ ...FILE, edits: NUMBER }, { title: 'ChangedFile' });
+/** Schema of {@link EditedFile}. */
+export const EDITED_FILE = Type.Object({ ...FILE, edits: NUMBER }, { title: 'EditedFile' });
 /**
- * A file that the agent changed, with the sums of its `edits`. `path` is absolute if the folder of
- * the session is known. `name` is the path relative to that folder, if the file is in it.
+ * A file with the sums of some `edits`. `path` is absolute if the folder of the session is known.
+ * `name` is the path relative to that folder, if the file is in it. `oldName` is the name that a
+ * `renamed` file had.
  */
-export type ChangedFile = Data<typeof CHANGED_FILE>;
+export type EditedFile = Data<typeof EDITED_FILE>;
 
-const CHANGED_FILES = Type.Object({
-  ...CALLS_PENDING,
-  total: NUMBER,
-  linesAdded: NUMBER,
-  linesRemoved: NUMBER,
-  files: Type.Array(CHANGED_FILE),
-  commits: Type.Array(Type.Object({ ...ORIGIN, hash: CONTENT, branch: CONTENT, title: CONTENT })),
-  pullRequests: Type.Array(Type.Object({ ...ORIGIN, url: CONTENT, title: CONTENT })),
-  textState: TEXT_STATE,
-});
-/**
- * The `total` files of a session or turn, sorted by `name`, and the commits and pull requests that
- * the agent made. Edits that failed or were denied are left out. So are the effects of commands.
- */
-export type ChangedFiles = Data<typeof CHANGED_FILES>;
-
-const EDIT = Type.Object(
+const DIFF = Type.Object(
   {
-    number: NUMBER,
-    ...ORIGIN,
-    ...FILE,
-    prompt: CONTENT,
     hunks: Type.Array(
       Type.Object({
         oldStart: NUMBER_OR_NULL,
@@ -55,17 +45,69 @@ const EDIT = Type.Object(
     ),
     lines: NUMBER,
     noDiff: nullable(Type.Enum(['binary', 'not-reported', 'secret-file'])),
+    caveat: nullable(
+      Type.Enum(['overwritten', 'excerpt', 'every-match', 'dedented', 'incomplete']),
+    ),
+    isRedacted: Type.Boolean(),
   },
-  { title: 'Edit' },
+  { title: 'Diff' },
 );
 /**
- * What one call did to one file, as a unified diff.
- * - Each line of a hunk begins with `+`, `-` or a space. A line is cut after 10,000 characters.
- * - `oldStart` and `newStart` count from 1. They are null if the agent did not report them.
+ * A unified diff.
+ * - Each line of a hunk begins with `+`, `-` or a space, or is Git's `\ No newline at end of file`.
+ *   Lines have no line endings, and are cut after 10,000 characters.
+ * - `oldStart` and `newStart` count from 1. They are null if the agent did not report them, or if
+ *   the hunk has no lines on that side.
  * - `lines` is the number of lines in the whole diff. The hunks may have fewer.
- * - `prompt` is the beginning of the prompt of its turn.
- * - `noDiff` says why there are no hunks.
+ * - `noDiff` says why there are no hunks, and `caveat` how they differ from what Git would show.
+ *   `describeDiff` of `@aepkit/api/client` puts both into words.
+ * - `isRedacted` says that placeholders such as `[REDACTED:secret]` hide parts of lines.
  */
+export type Diff = Data<typeof DIFF>;
+
+const CHANGED_FILE = Type.Object(
+  {
+    ...EDITED_FILE.properties,
+    isNet: Type.Boolean(),
+    byCommand: Type.Boolean(),
+    isUncommitted: nullable(Type.Boolean()),
+    diffs: Type.Array(DIFF),
+  },
+  { title: 'ChangedFile' },
+);
+/**
+ * What a session or turn has done to a file. With `isNet`, `diffs` has one diff, from before the
+ * first edit to after the last, and the counts are its own. Otherwise the edits can't be combined
+ * exactly: `diffs` has each in order, and the counts are their sums. `byCommand` says that a shell
+ * command made at least one of the edits. `isUncommitted` is null if that's unclear.
+ */
+export type ChangedFile = Data<typeof CHANGED_FILE>;
+
+const CHANGED_FILES = Type.Object({
+  ...CALLS_PENDING,
+  total: NUMBER,
+  linesAdded: NUMBER,
+  linesRemoved: NUMBER,
+  files: Type.Array(CHANGED_FILE),
+  lastEdit: nullable(METADATA),
+  mayMissShellEdits: Type.Boolean(),
+  commits: Type.Array(Type.Object({ ...ORIGIN, hash: CONTENT, branch: CONTENT, title: CONTENT })),
+  pullRequests: Type.Array(Type.Object({ ...ORIGIN, url: CONTENT, title: CONTENT })),
+  textState: TEXT_STATE,
+});
+/**
+ * The `total` files of a session or turn, sorted by `name`, and the commits and pull requests that
+ * the agent made. Edits that failed or were denied are left out, and so are files that ended up as
+ * they began. Pass `lastEdit` as `after` to get only later changes. `mayMissShellEdits` is true if
+ * the agent ran commands whose changes it may not have reported.
+ */
+export type ChangedFiles = Data<typeof CHANGED_FILES>;
+
+const EDIT = Type.Object(
+  { number: NUMBER, ...ORIGIN, ...FILE, prompt: CONTENT, ...DIFF.properties },
+  { title: 'Edit' },
+);
+/** What one call did to one file, as a {@link Diff}. `prompt` is the start of its turn's prompt. */
 export type Edit = Data<typeof EDIT>;
 
 const TURN = integer('`number` of a turn');
@@ -73,11 +115,16 @@ const TURN = integer('`number` of a turn');
 /** Routes for the changes that a session made. */
 export const EDIT_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/files', {
-    summary: 'files that a session or a turn changed, with its commits and pull requests',
+    summary:
+      'net changes of a session or a turn by file, with its commits and pull requests. ' +
+      'With very long diffs, a response has fewer files than `count`',
     scope: 'observe',
     parameters: {
       sessionId: SESSION_ID,
       turn: TURN,
+      after: string('`lastEdit` of an earlier response: only what has changed since'),
+      path: string('`path` or `name` of a file; needs a token'),
+      lines: withDefault(integer('maximum number of diff lines for each file', 0, 100_000), 0),
       from: withDefault(integer('index of the first file'), 0),
       count: withDefault(integer('maximum number of files in the response', 1, 5000), 1000),
     },

@@ -1,7 +1,13 @@
 // A conversation as lines for a terminal.
 import { formatCallDuration, formatCost, isTrouble } from '@aepkit/activity';
 import type { Call, ChangedFiles, ConversationItem, Cost, Todo, Turn } from '@aepkit/api';
-import { describeFold, describeItem, type LineStyle } from '@aepkit/api/client';
+import {
+  describeFold,
+  describeItem,
+  formatChange,
+  type LineStyle,
+  SHELL_EDITS_NOTE,
+} from '@aepkit/api/client';
 import { clip, column, escapeText, formatTime, oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
@@ -90,15 +96,33 @@ export function callLines(call: Call): string[] {
 /** Returns the changed files, the commits and the pull requests. Nothing if there are none. */
 export function changeLines({ files, total, commits, pullRequests }: ChangedFiles): string[] {
   const lines = [
-    ...files.map(({ name, change, linesAdded, linesRemoved }) => {
+    ...files.map(({ name, oldName, change, linesAdded, linesRemoved }) => {
+      const names = [oldName, name].filter((each) => each !== null).join(' → ');
       const counts = `+${linesAdded} −${linesRemoved}`;
-      return `  ${column(change, 8)}  ${oneLine(name ?? '')}  ${paint.dim(counts)}`;
+      return `  ${column(change, 8)}  ${oneLine(names)}  ${paint.dim(counts)}`;
     }),
     ...(total > files.length ? [`  and ${formatCount(total - files.length, 'more file')}`] : []),
     ...commits.map(({ hash, title }) => `  commit    ${oneLine(`${hash ?? ''} ${title ?? ''}`)}`),
     ...pullRequests.map(({ url }) => `  pull request  ${oneLine(url ?? '')}`),
   ];
   return lines.length === 0 ? [] : ['', paint.bold('Changes'), ...lines];
+}
+
+/** Returns the net diffs of all files. Without notes inside a file, `git apply` accepts them. */
+export function diffLines({ files, callsPending, mayMissShellEdits }: ChangedFiles): string[] {
+  const notes = [
+    ...(files.length === 0 && callsPending !== true ? ['# No changes.'] : []),
+    ...(mayMissShellEdits ? [`# ${SHELL_EDITS_NOTE}`] : []),
+  ];
+  return [...notes, ...files.flatMap(formatChange)].map((line) => paintDiff(escapeLines(line)));
+}
+
+function paintDiff(line: string): string {
+  if (/^(?:diff |--- [a/"]|\+\+\+ [b/"])/.test(line)) return paint.bold(line);
+  if (line.startsWith('@@')) return paint.cyan(line);
+  if (line.startsWith('+')) return paint.green(line);
+  if (line.startsWith('-')) return paint.red(line);
+  return line.startsWith(' ') ? line : paint.dim(line);
 }
 
 /** Returns a text of several lines that is safe for a terminal. Line feeds and tabs stay. */

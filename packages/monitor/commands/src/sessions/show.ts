@@ -1,5 +1,5 @@
-import type { ConversationItem, Session, Turn } from '@aepkit/api';
-import { MAX_PAGE_ROWS, readConversation, waitForCalls } from '@aepkit/api/client';
+import type { ChangedFiles, ConversationItem, Session, Turn } from '@aepkit/api';
+import { MAX_PAGE_ROWS, readChanges, readConversation, waitForCalls } from '@aepkit/api/client';
 import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
 import {
   clientCommand,
@@ -18,6 +18,7 @@ import type { MonitorContext } from '../context.js';
 import {
   callLines,
   changeLines,
+  diffLines,
   escapeLines,
   foldLines,
   itemLines,
@@ -31,7 +32,7 @@ import { sessionLines } from './session-text.js';
 /** `aep show`. */
 export function showCommand(context: MonitorContext) {
   const command = clientCommand('show')
-    .description('Show the conversation of a session, and the files that it changed.')
+    .description('Print a conversation, or its changes with --diff.')
     .argument('[session...]', `${SESSION_HELP} (default: this project's latest)`)
     .option('--turn <n>', 'Show only the turn with this number', positive)
     .option(
@@ -39,6 +40,13 @@ export function showCommand(context: MonitorContext) {
       'List every call. Without this, reads and edits share lines, and long stretches fold',
     )
     .option('--thinking', 'Show all thinking, not only its first words')
+    .addOption(
+      new Option('--diff', 'Print the net diff of each changed file, as git diff does').conflicts([
+        'format',
+        'calls',
+        'thinking',
+      ]),
+    )
     .addOption(
       new Option(
         '--format <format>',
@@ -50,7 +58,7 @@ export function showCommand(context: MonitorContext) {
     )
     .addHelpText(
       'after',
-      '\nExamples: aep show 1281\n          aep show cart totals --format markdown > session.md',
+      '\nExamples: aep show 1281\n          aep show --diff\n          aep show cart totals --format markdown > session.md',
     );
   command.action((words, flags) => show(context, words, flags));
   return command;
@@ -73,6 +81,11 @@ async function show(
   const query = { sessionId: session.sessionId, turn: flags.turn };
   const turns = await loadTurns(history, query);
 
+  if (flags.diff === true) {
+    await printDiff(context, await readChanges(history, query), flags);
+    return;
+  }
+
   if (flags.format === 'markdown') {
     const { markdown } = await history.call('GET /api/sessions/{sessionId}/markdown', query);
     await context.print(escapeLines(markdown ?? '').trimEnd());
@@ -84,6 +97,16 @@ async function show(
     return;
   }
 
+  await printConversation(context, history, { session, turns }, flags);
+}
+
+async function printConversation(
+  context: MonitorContext,
+  history: HistoryClient,
+  { session, turns }: { readonly session: Session; readonly turns: readonly Turn[] },
+  flags: Flags,
+): Promise<void> {
+  const query = { sessionId: session.sessionId, turn: flags.turn };
   // The route returns at most 1,000 rows. Turns beyond that are shown without a cost.
   const { rows: usage } = await history.call('GET /api/usage', {
     by: 'turn',
@@ -107,7 +130,7 @@ async function show(
   // Without text, the calls are all that there is to see.
   const listsCalls = flags.calls === true || changes.textState !== 'shown';
   for await (const item of items) {
-    const turn = 'startsTurn' in item && item.startsTurn ? findTurn(turns, item) : undefined;
+    const turn = findStartedTurn(turns, item);
     const cost = usage.find((row) => row.turn === item.turn)?.cost;
     if (turn !== undefined) await context.print(['', turnHeading(turn, cost)]);
     const isFolded = item.fold !== undefined && !listsCalls && flags.thinking !== true;
@@ -118,8 +141,18 @@ async function show(
   await context.print(changes.textState === 'not-stored' ? noTextLines() : changeLines(changes));
 }
 
-function findTurn(turns: readonly Turn[], { turn }: ConversationItem): Turn | undefined {
-  return turns.find(({ number }) => number === turn);
+async function printDiff(
+  context: MonitorContext,
+  changes: ChangedFiles,
+  flags: Flags,
+): Promise<void> {
+  if (flags.json === true) await context.print(JSON.stringify(changes));
+  else await context.print(changes.textState === 'not-stored' ? noTextLines() : diffLines(changes));
+}
+
+function findStartedTurn(turns: readonly Turn[], item: ConversationItem): Turn | undefined {
+  const startsTurn = 'startsTurn' in item && item.startsTurn;
+  return startsTurn ? turns.find(({ number }) => number === item.turn) : undefined;
 }
 
 /** Returns the turns by time, or the only one. Throws CliError if the session lacks that. */

@@ -8,10 +8,21 @@ const aep = aepIn(home.path);
 const collector = await startCollector(aep);
 afterAll(() => collector.close().then(home.remove));
 
+function edit(run: string, ...lines: string[]) {
+  const tool = { name: 'Edit', call_id: run };
+  const result = { structuredPatch: [{ oldStart: 4, newStart: 4, lines }] };
+  return [
+    { type: 'tool.requested', run, data: { tool, args_redacted: { file_path: 'a.ts' } } },
+    { type: 'tool.completed', run, data: { tool, result_redacted: result } },
+  ];
+}
+
 await postEvents(collector, [
   { type: 'run.started', run: 'r1', data: { prompt: 'Count the <b>apples</b>' } },
+  ...edit('r1', '-1', '+2'),
   { type: 'run.finished', run: 'r1', data: {} },
   { type: 'run.started', run: 'r2', data: { prompt: 'Count the pears' } },
+  ...edit('r2', '-2', '+3\u001b[2J'),
   { type: 'run.finished', run: 'r2', data: {} },
   // The heading shows the latest prompt, whichever turn is selected.
   { type: 'run.started', run: 'r3', data: { prompt: 'Thanks' } },
@@ -40,6 +51,14 @@ it.each(['text', 'markdown', 'html'])(
     expect([stdout.includes('apples'), stdout.includes('pears')]).toEqual([true, false]);
   },
 );
+
+it('show --diff prints the net diff of a session or a turn, safe for a terminal', async () => {
+  const head = 'diff --git a/a.ts b/a.ts\n--- a/a.ts\n+++ b/a.ts\n@@ -4,1 +4,1 @@\n';
+  expect((await show('--diff')).stdout).toBe(`${head}-1\n+3\\x1b[2J\n`);
+  expect((await show('--diff', '--turn', '1')).stdout).toBe(`${head}-1\n+2\n`);
+  expect((await show('--diff', '--turn', '3')).stdout).toBe('# No changes.\n');
+  expect(JSON.parse((await show('--diff', '--json')).stdout)).toMatchObject({ linesAdded: 1 });
+});
 
 it('show says how many turns there are if --turn is too large', async () => {
   expect(await show('--turn', '4')).toEqual({

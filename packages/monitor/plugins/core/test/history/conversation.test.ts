@@ -1,4 +1,10 @@
-import { type Client, createClient, describeFold, describeItem } from '@aepkit/api/client';
+import {
+  type Client,
+  createClient,
+  describeFold,
+  describeItem,
+  formatChange,
+} from '@aepkit/api/client';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import { buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
@@ -124,7 +130,7 @@ it('a conversation folds calls between texts, and puts a late message at its tim
 
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
   expect(markdown).toMatch(
-    /\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read `a`[^]* {2}> Two faults\.[^]*## Tasks\n\n- \[ \] Test\n$/,
+    /\*\*You:\*\*\n\n> Mend it\n\n\*\*Agent:\*\*\n\n> I look\.\n\n- Read `a`[^]* {2}> Two faults\.[^]*## Tasks\n\n- \[ \] Test\n\n## Changes\n/,
   );
   expect(markdown).not.toContain('Hm.');
 });
@@ -264,6 +270,93 @@ it('the changes have only edits that happened, and no lines of a binary file', a
   expect((await api.call('GET /api/find', { changed: './src' })).hits).toMatchObject([
     { sessionId, call: { text: 'src/b.ts' } },
   ]);
+});
+
+const FILES = 'GET /api/sessions/{sessionId}/files';
+const patch = (...lines: string[]) => ({ command: ['*** Begin Patch', ...lines].join('\n') });
+const edit = (path: string, oldStart: number, ...lines: string[]) =>
+  use('Edit', { file_path: path }, { structuredPatch: [{ oldStart, newStart: oldStart, lines }] });
+
+it('the changes are net, for a session, a turn, and since an edit', async () => {
+  const { sessionId, add } = await startSession('net');
+  await add(...edit('a', 5, '-1', '+2'), ...edit('same', 1, '-x', '+y'));
+  const { lastEdit } = await api.call(FILES, { sessionId });
+  const later = [
+    ['run.started', { prompt: 'Again' }] as const,
+    ...edit('a', 5, '-2', '+3'),
+    ...edit('same', 1, '-y', '+x'),
+    ...use('apply_patch', patch('*** Update File: a', '*** Move to: b')),
+  ];
+  await add(...later.map(([type, data]): Step => [type, data, { run: 'r2' }]));
+
+  const read = async (query: object) =>
+    (await api.call(FILES, { sessionId, lines: 9, ...query })).files
+      .flatMap(formatChange)
+      .join('\n');
+  const renamed =
+    'diff --git a/a b/b\nrename from a\nrename to b\n--- a/a\n+++ b/b\n@@ -5,1 +5,1 @@';
+  expect(await read({})).toBe(`${renamed}\n-1\n+3`);
+  expect(await read({ turn: 1, path: 'a' })).toMatch(/@@\n-1\n\+2$/);
+  expect(await read({ after: lastEdit })).toMatch(/\n-2\n\+3\ndiff[^]*\n-y\n\+x$/);
+  await expect(read({ after: 'other' })).rejects.toMatchObject({ code: 'unknown-edit' });
+
+  const all = await api.call(FILES, { sessionId });
+  expect(all).toMatchObject({ total: 1, linesAdded: 1, mayMissShellEdits: false });
+  expect(await api.call(FILES, { sessionId, after: all.lastEdit! })).toMatchObject({
+    total: 0,
+    lastEdit: all.lastEdit,
+  });
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  expect(markdown).toContain(`## Changes\n\n\`\`\`diff\n${renamed}\n-1\n+3\n\`\`\``);
+
+  // The owner's counts are in memory now, and a guest must get neither them nor any line.
+  const guest = createClient({ url: collector.url });
+  const hidden = await guest.call(FILES, { sessionId, lines: 9 });
+  expect(hidden.files.flatMap(({ diffs }) => diffs.flatMap(({ hunks }) => hunks))).toEqual([]);
+  expect(hidden.total).toBe(2);
+  await expect(guest.call(FILES, { sessionId, path: 'b' })).rejects.toMatchObject({
+    code: 'key-needed',
+  });
+});
+
+it('an edit that waited for a person counts as later than one that overtook it', async () => {
+  const { sessionId, add } = await startSession('overtaken');
+  await add(ask('Write', { file_path: 'slow', content: 'x' }), ...edit('fast', 1, '-1', '+2'));
+  const { lastEdit } = await api.call(FILES, { sessionId });
+  await add(done('Write'));
+  const { files } = await api.call(FILES, { sessionId, after: lastEdit! });
+  expect(files).toMatchObject([{ name: 'slow' }]);
+});
+
+it("edits that can't be combined come in order, until a transcript has their diffs", async () => {
+  const { sessionId, add } = await startSession('late');
+  await add(
+    ...edit('a', 5, '-1', '+key [REDACTED:secret]'),
+    ...use('apply_patch', patch('*** Update File: a', '-x', '+y', '*** Delete File: b')),
+    ...use('Bash', { command: 'make' }),
+  );
+  const read = () => api.call(FILES, { sessionId, lines: 9 });
+  const before = await read();
+  expect(before).toMatchObject({
+    mayMissShellEdits: true,
+    files: [
+      { isNet: false, diffs: [{ isRedacted: true }, { hunks: [{ oldStart: null }] }] },
+      { change: 'deleted', diffs: [{ noDiff: 'not-reported' }] },
+    ],
+  });
+  expect(formatChange(before.files[0]!).join('\n')).toMatch(/can't be combined[^]*\n@@\n-x\n\+y$/);
+
+  const diffs = [
+    { path: '/shop/b', change: 'deleted', added: 0, removed: 1, diff: '@@ -1 +0,0 @@\n-b\n' },
+    { path: '/shop/a', change: 'modified', added: 1, removed: 1, diff: '@@ -6 +6 @@\n-x\n+y\n' },
+  ].map((diff) => ({ ...diff, form: 'exact' }));
+  await add(['x.a.tool.diffs', { tool: { name: 'apply_patch', call_id: 'apply_patch' }, diffs }]);
+  expect((await read()).files).toMatchObject([
+    { isNet: true, diffs: [{ hunks: [{ oldStart: 5 }], lines: 4 }] },
+    { linesRemoved: 1, diffs: [{ hunks: [{ lines: ['-b'] }] }] },
+  ]);
+  const { session } = await api.call('GET /api/sessions/{sessionId}', { sessionId });
+  expect(session).toMatchObject({ linesAdded: 2, linesRemoved: 3 });
 });
 
 it('a caller without a key gets the shape of a conversation, and nothing of its text', async () => {

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 
-import type { Session } from '@aepkit/api';
+import type { ChangedFiles, Session } from '@aepkit/api';
 import { expect, it } from 'vitest';
 
 import { toMarkdown } from '../../src/history/conversation/markdown.js';
@@ -12,7 +12,8 @@ const SESSION = { ...FACTS, ...WORK, name: 'Shop', startedAt: 0 } as Session;
 /** Returns the document for one item, without its heading. */
 async function render(kind: string, text: string): Promise<string> {
   const items = Readable.from([{ kind, id: 'item-1', time: 0, turn: 1, text, request: null }]);
-  const markdown = await toMarkdown(SESSION, items, { textState: 'shown', todos: [] });
+  const changes = { textState: 'shown', total: 0 } as ChangedFiles;
+  const markdown = await toMarkdown(SESSION, items, { changes, todos: [] });
   return markdown.replace(/^[^]*? UTC\n\n/, '');
 }
 

@@ -43,6 +43,7 @@ const UNREPORTED = new Set<VendorName | undefined>([
   'run.answer',
   'run.error',
   'tool.status',
+  'tool.diffs',
   'message.submitted',
   'message.replied',
   'session.branch',

@@ -282,7 +282,7 @@ export class StoredSession {
   }
 
   #isLeftOut(event: AepEvent): boolean {
-    const { id, type, run, data } = event;
+    const { id, type, run } = event;
     // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
     // even to a turn that has ended.
     if (vendorName(type) === 'run.error') return false;
@@ -293,11 +293,7 @@ export class StoredSession {
 
     const meaning = toMeaning(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
-    // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
-    // no result, the transcript's own result shows it.
-    if (vendorName(type) === 'tool.status' && data?.status !== 'denied') {
-      return reported === undefined;
-    }
+    if (addsToResult(event)) return reported === undefined;
     if (reported !== undefined) {
       this.#same.set(id, reported);
       return true;
@@ -339,6 +335,15 @@ export class StoredSession {
     else calls.splice(at, 1);
     return at >= 0;
   }
+}
+
+/**
+ * Whether an Event has an outcome or diffs that the result from a hook does not show. If hooks
+ * reported no result, the transcript's own result shows them.
+ */
+function addsToResult({ type, data }: AepEvent): boolean {
+  const name = vendorName(type);
+  return name === 'tool.diffs' || (name === 'tool.status' && data?.status !== 'denied');
 }
 
 /** Returns a start for the session of an Event. Nothing is known about it but the time. */

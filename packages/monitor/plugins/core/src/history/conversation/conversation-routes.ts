@@ -6,7 +6,7 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { findTarget } from '../turn-rows.js';
 import { requireContentRight, unknownCall, unknownSession, viewSessions } from '../views.js';
-import { editRoutes } from './edit-routes.js';
+import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';
 import { readItems, viewOwnCall, viewTodos } from './items.js';
 import { toMarkdown } from './markdown.js';
@@ -15,11 +15,14 @@ import { readTodos } from './todo-lists.js';
 
 /** A window ends with the item at which its texts reach this many characters. */
 const MAX_WINDOW_CHARS = 8_000_000;
+/** A document has the start of each diff, so that a lockfile doesn't bury the rest. */
+const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
 
 /** Adds the routes for the conversation of a session, and for its changes. */
 export function conversationRoutes(api: AddRoute, history: HistoryReader): void {
   const open = createSessionOpener(history);
-  editRoutes(api, history, open);
+  const readChanges = createChangesReader(history);
+  editRoutes(api, open, readChanges);
 
   api(ROUTES['GET /api/sessions/{sessionId}/conversation'], async (input, caller) => {
     const { sessionId, at, count } = input;
@@ -65,7 +68,8 @@ export function conversationRoutes(api: AddRoute, history: HistoryReader): void 
     if (turn !== undefined && entries.length === 0) throw unknownTurn();
     const items = readItems(session, entries, WHOLE_TEXT_CHARS);
     const todos = turn === undefined ? viewTodos(await readTodos(session)) : [];
-    return { markdown: await toMarkdown(about, items, { textState: session.textState, todos }) };
+    const changes = await readChanges(session, { turn, ...EXPORTED_CHANGES });
+    return { markdown: await toMarkdown(about, items, { changes, todos }) };
   });
 }
 

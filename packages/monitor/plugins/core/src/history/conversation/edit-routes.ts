@@ -1,45 +1,86 @@
-import { type FileDiff, findFileDiffs, type Hunk, shortenPaths } from '@aepkit/activity';
-import { type Edit, ROUTES } from '@aepkit/api';
+import {
+  type FileHistory,
+  findToolAction,
+  groupByFile,
+  isUncommitted,
+  shortenPaths,
+  sumLines,
+} from '@aepkit/activity';
+import { type ChangedFile, type ChangedFiles, type Edit, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
+import { digest } from '@aepkit/envelope';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
-import { Slices } from '@aepkit/utils/slices';
+import { BoundedMap } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
 
 import { readAll } from '../read-rows.js';
 import { requireContentRight } from '../views.js';
-import { sumByFile, sumLines } from './changed-files.js';
+import { countChars, DiffReader, type NetChange, sumFile, viewDiff } from './changed-files.js';
 import { findTurn } from './entries.js';
 import type { SessionRows } from './session-rows.js';
 import type { OpenSession, SessionOpener } from './sessions.js';
 
-/** Maximum length of a line of a diff. */
-const MAX_LINE_CHARS = 10_000;
 /** A response ends with the edit at which its lines reach this many characters. */
 const MAX_RESPONSE_CHARS = 4_000_000;
 /** A response has the latest commits and pull requests, up to this many together. */
 const MAX_COMMITS = 1000;
-/** Text files have neither U+0000 nor many bytes that are not UTF-8. */
-const BINARY = /\0|\uFFFD.?\uFFFD.?\uFFFD/;
+/** Number of files whose net counts stay in memory. */
+const MAX_KNOWN_FILES = 20_000;
 
 /** A row with the turn of its call. */
 type InTurn<Row> = Row & { readonly turn: number | null };
 
-/** Adds the routes for the files that a session has changed. */
-export function editRoutes(api: AddRoute, history: HistoryReader, open: SessionOpener): void {
-  api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
-    const { sessionId, turn, from, count } = input;
-    const { rows, textState } = await open(sessionId, caller);
-    const edits = listEdits(rows, turn);
-    const files = sumByFile(edits, rows.activity.folder);
-    // For a caller without the right to content, the order would say something about the names.
-    if (textState === 'shown') files.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
+type EditRow = InTurn<StoredRow<'edits'>>;
 
-    const made = inTurn(rows, await readAll(history, 'commits', { sessionId }), turn);
+/** The parameters of `GET /api/sessions/{sessionId}/files`. */
+interface ChangesQuery {
+  readonly turn?: number | undefined;
+  readonly after?: string | undefined;
+  readonly path?: string | undefined;
+  readonly lines: number;
+  readonly from: number;
+  readonly count: number;
+}
+
+type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<ChangedFiles>;
+
+/** Creates the function that returns the net changes of a session. It has its own cache. */
+export function createChangesReader(history: HistoryReader): ChangesReader {
+  const known: KnownFiles = new BoundedMap(MAX_KNOWN_FILES);
+
+  return async (session, { turn, after, path, lines, from, count }) => {
+    const { rows, textState } = session;
+    const all = listEdits(rows);
+    const start = findStart(all, after);
+    const edits = all.slice(start).filter((edit) => (turn ?? edit.turn) === edit.turn);
+    const isWanted = ({ file }: NetFile) =>
+      path === undefined || [file.path, file.name].includes(path);
+
+    const changed = await combineFiles(session, edits, known);
+    const files = changed.filter(isWanted);
+    // For a caller without the right to content, the order would say something about the names.
+    if (textState === 'shown') {
+      files.sort((a, b) => ((a.file.name ?? '') < (b.file.name ?? '') ? -1 : 1));
+    }
+
+    const reportsShellEdits = changed.some(({ file }) => file.byCommand);
+    const since = all[start - 1]?.time ?? -Infinity;
+    const isInScope = (row: InTurn<{ time: number }>) =>
+      row.time >= since && (turn ?? row.turn) === row.turn;
+    const made = withTurns(
+      rows,
+      await readAll(history, 'commits', { sessionId: rows.sessionId }),
+    ).filter(isInScope);
     const ofKind = (wanted: string) =>
       made.slice(-MAX_COMMITS).filter(({ kind }) => kind === wanted);
     return {
       total: files.length,
-      ...sumLines(edits),
-      files: files.slice(from, from + count),
+      ...sumLines(files.map(({ file }) => file)),
+      files: await addDiffs(session, files.slice(from, from + count), lines),
+      lastEdit: edits.at(-1)?.event ?? after ?? null,
+      mayMissShellEdits: listCommands(rows)
+        .filter(isInScope)
+        .some(({ isCompleted }) => !(isCompleted && reportsShellEdits)),
       commits: ofKind('commit').map((row) => ({
         ...viewCommit(row),
         hash: row.ref,
@@ -48,15 +89,26 @@ export function editRoutes(api: AddRoute, history: HistoryReader, open: SessionO
       pullRequests: ofKind('pull-request').map((row) => ({ ...viewCommit(row), url: row.ref })),
       textState,
     };
+  };
+}
+
+/** Adds the routes for the files that a session has changed. */
+export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: ChangesReader): void {
+  api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
+    if (input.path !== undefined) requireContentRight(caller);
+    return readChanges(await open(input.sessionId, caller), input);
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/edits'], async (input, caller) => {
     const { sessionId, path, call, number, from, count } = input;
     if (path !== undefined) requireContentRight(caller);
     const session = await open(sessionId, caller);
-    const all = listEdits(session.rows, input.turn).filter(
-      (edit) =>
-        (path ?? edit.path) === edit.path &&
+    const done = listEdits(session.rows).filter(({ turn }) => (input.turn ?? turn) === turn);
+    const ofFile = groupByFile(done).find((file) => file.path === path)?.edits ?? [];
+    // A move is one edit here, though it has a row for each of its paths.
+    const all = (path === undefined ? done : ofFile).filter(
+      (edit, index, list) =>
+        !(edit.change === 'deleted' && list[index + 1]?.movedFrom === edit.path) &&
         (call ?? edit.call) === edit.call &&
         (number ?? edit.number) === edit.number,
     );
@@ -69,81 +121,127 @@ function viewCommit({ time, turn, call, title }: InTurn<StoredRow<'commits'>>) {
   return { time, turn, call, title };
 }
 
-/** Returns the edits that have happened, by time. */
-function listEdits(rows: SessionRows, turn: number | undefined): InTurn<StoredRow<'edits'>>[] {
+/** Returns the edits that have happened, in the order in which their calls ended. */
+function listEdits(rows: SessionRows): EditRow[] {
   const done = [...rows.edits.values()].filter(
     ({ call }) => rows.calls.get(call)?.outcome === 'completed',
   );
-  return inTurn(rows, done, turn);
+  return withTurns(rows, done);
 }
 
-/** Returns the rows of one turn, or of all, by time. */
-function inTurn<Row extends { readonly call: number; readonly time: number }>(
+/** Returns the commands that have run. One that fails can change files, but never reports it. */
+function listCommands(rows: SessionRows): InTurn<{ time: number; isCompleted: boolean }>[] {
+  const commands = [...rows.calls.values()].filter(
+    ({ tool, outcome }) => outcome !== 'denied' && findToolAction(tool) === 'command',
+  );
+  return withTurns(
+    rows,
+    commands.map(({ number, startedAt, outcome }) => ({
+      call: number,
+      time: startedAt,
+      isCompleted: outcome === 'completed',
+    })),
+  );
+}
+
+/** Returns rows with their turns, by time. */
+function withTurns<Row extends { readonly call: number; readonly time: number }>(
   { calls, turns }: SessionRows,
   rows: readonly Row[],
-  wanted: number | undefined,
 ): InTurn<Row>[] {
   return rows
     .map((row) => {
       const turn = findTurn(turns, { turn: calls.get(row.call)?.turn ?? null, time: row.time });
       return { ...row, turn };
     })
-    .filter(({ turn }) => wanted === undefined || turn === wanted)
-    .sort((a, b) => a.time - b.time);
+    .sort((a, b) => a.time - b.time || a.call - b.call);
+}
+
+/** An Event names the place, because a row's number changes when the session is read again. */
+function findStart(edits: readonly EditRow[], after: string | undefined): number {
+  if (after === undefined) return 0;
+  const index = edits.findLastIndex(({ event }) => event === after);
+  if (index >= 0) return index + 1;
+  throw new RouteError(404, 'unknown-edit', 'this session has no such edit. Leave out `after`');
+}
+
+/** A file's net change, without its diffs. */
+interface NetFile {
+  readonly file: ChangedFile;
+  readonly history: FileHistory<EditRow>;
+}
+
+/** Changes without their diffs, by the digest of a file's edits. Null if those cancel out. */
+type KnownFiles = BoundedMap<NetChange | null>;
+
+/** The page asks again after every Event, so only files with new edits are read and combined. */
+async function combineFiles(
+  session: OpenSession,
+  edits: readonly EditRow[],
+  known: KnownFiles,
+): Promise<NetFile[]> {
+  const reader = new DiffReader(session);
+  const { activity } = session.rows;
+  const files: NetFile[] = [];
+  for (const history of groupByFile(edits)) {
+    const key = digest(JSON.stringify([session.textState, history]));
+    if (!known.has(key)) known.set(key, await reader.combine(history, 0));
+    const net = known.get(key) ?? null;
+    if (net === null) continue;
+    const file = { ...sumFile(history, activity.folder), ...net };
+    files.push({
+      history,
+      file: { ...file, isUncommitted: isUncommitted(activity, history.path) },
+    });
+  }
+  return files;
+}
+
+async function addDiffs(
+  session: OpenSession,
+  wanted: readonly NetFile[],
+  maxLines: number,
+): Promise<ChangedFile[]> {
+  if (maxLines === 0) return wanted.map(({ file }) => file);
+  const reader = new DiffReader(session);
+  const files: ChangedFile[] = [];
+  let chars = 0;
+  for (const { file, history } of wanted) {
+    const diffs = (await reader.combine(history, maxLines))?.diffs ?? [];
+    files.push({ ...file, diffs });
+    chars += diffs.reduce((sum, diff) => sum + countChars(diff), 0);
+    if (chars >= MAX_RESPONSE_CHARS) break;
+  }
+  return files;
 }
 
 async function readEdits(
   session: OpenSession,
-  rows: readonly InTurn<StoredRow<'edits'>>[],
+  rows: readonly EditRow[],
   maxLines: number,
 ): Promise<Edit[]> {
-  const calls = await session.readRows(
-    'calls',
-    rows.map(({ call }) => call),
-  );
   const turns = await session.readRows(
     'turns',
     rows.flatMap(({ turn }) => turn ?? []),
   );
-  const slices = new Slices();
+  const { folder } = session.rows.activity;
+  const reader = new DiffReader(session);
 
   const edits: Edit[] = [];
   let chars = 0;
-  for (const [number, ofCall] of Map.groupBy(rows, ({ call }) => call)) {
-    const call = calls.get(number);
-    const payload = call && (await session.readPayload(call));
-    const diffs = findFileDiffs(call?.tool ?? '', payload?.input, payload?.result);
-    for (const { sessionId: _sessionId, event: _event, part, ...row } of ofCall) {
-      const diff = viewDiff(diffs[part], maxLines);
-      const name = shortenPaths(row.path, session.rows.activity.folder);
-      edits.push({ ...row, name, prompt: turns.get(row.turn ?? 0)?.prompt ?? null, ...diff });
-      chars += diff.hunks.flatMap(({ lines }) => lines).join('').length;
-      if (chars >= MAX_RESPONSE_CHARS) return edits;
-    }
-    await slices.next();
+  for (const row of rows) {
+    const { number, time, turn, call, path, movedFrom, linesAdded, linesRemoved } = row;
+    const diff = viewDiff(await reader.read(row), maxLines);
+    edits.push({
+      ...{ number, time, turn, call, path, linesAdded, linesRemoved },
+      name: shortenPaths(path, folder),
+      oldName: movedFrom && shortenPaths(movedFrom, folder),
+      change: movedFrom === null ? row.change : 'renamed',
+      prompt: turns.get(turn ?? 0)?.prompt ?? null,
+      ...diff,
+    });
+    chars += countChars(diff);
+    if (chars >= MAX_RESPONSE_CHARS) break;
   }
   return edits;
-}
-
-function viewDiff(
-  diff: FileDiff | undefined,
-  maxLines: number,
-): Pick<Edit, 'hunks' | 'lines' | 'noDiff'> {
-  if (diff?.isSecret === true) return { hunks: [], lines: 0, noDiff: 'secret-file' };
-  if (diff === undefined || diff.hunks.length === 0) {
-    return { hunks: [], lines: 0, noDiff: 'not-reported' };
-  }
-  const lines = diff.hunks.flatMap((hunk) => hunk.lines);
-  if (lines.some((line) => BINARY.test(line))) return { hunks: [], lines: 0, noDiff: 'binary' };
-
-  const hunks: Hunk[] = [];
-  let left = maxLines;
-  for (const hunk of diff.hunks) {
-    const shown = hunk.lines
-      .slice(0, left)
-      .map((line) => line.slice(0, MAX_LINE_CHARS).toWellFormed());
-    if (shown.length > 0) hunks.push({ ...hunk, lines: shown });
-    left -= shown.length;
-  }
-  return { hunks, lines: lines.length, noDiff: null };
 }

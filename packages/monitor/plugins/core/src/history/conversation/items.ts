@@ -7,6 +7,7 @@ import {
   findToolAction,
   pickWork,
   shortenPaths,
+  sumLines,
   type Todo,
   toOutcome,
   viewCall,
@@ -19,7 +20,7 @@ import { Slices } from '@aepkit/utils/slices';
 
 import { unknownWork } from '../outlines.js';
 import { viewRequest } from '../views.js';
-import { sumByFile, sumLines } from './changed-files.js';
+import { sumByFile } from './changed-files.js';
 import type { CallsEntry, Entry } from './entries.js';
 import type { CallRow, TurnRow } from './session-rows.js';
 import type { OpenSession } from './sessions.js';

@@ -1,9 +1,10 @@
 // A conversation as a Markdown document, for people and for other agents. It leaves out thinking
 // and the output of calls.
 import { describeWork, OUTCOME_NAMES } from '@aepkit/activity';
-import type { Conversation, ConversationItem, Session, Todo } from '@aepkit/api';
-import { describeFold, describeItem } from '@aepkit/api/client';
+import type { ChangedFile, ChangedFiles, ConversationItem, Session, Todo } from '@aepkit/api';
+import { describeFold, describeItem, formatChange, SHELL_EDITS_NOTE } from '@aepkit/api/client';
 import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
+import { formatCount } from '@aepkit/utils';
 
 /** A longer document ends with a note. */
 const MAX_CHARS = 32_000_000;
@@ -19,9 +20,10 @@ const LINE_BREAK = /\r\n|[\n\v\f\r\u0085\u2028\u2029]/;
 export async function toMarkdown(
   session: Session,
   items: AsyncIterable<ConversationItem>,
-  { textState, todos }: Pick<Conversation, 'textState' | 'todos'>,
+  { changes, todos }: { readonly changes: ChangedFiles; readonly todos: readonly Todo[] },
 ): Promise<string> {
   let document = toHeading(session);
+  const { textState } = changes;
   if (textState === 'not-stored') document += '\n\nThe text of this session was not stored.';
   if (session.callsPending === true) document += `\n\n${CALLS_PENDING_NOTE}`;
 
@@ -39,7 +41,23 @@ export async function toMarkdown(
     wasStep = isStep;
   }
   if (todos.length > 0) document += `\n\n## Tasks\n\n${todos.map(toCheckbox).join('\n')}`;
-  return `${document}\n`;
+  return `${[document, ...toChanges(changes)].join('\n\n')}\n`;
+}
+
+function toChanges({ files, total, mayMissShellEdits }: ChangedFiles): string[] {
+  if (total === 0) return [];
+  const rest = total - files.length;
+  return [
+    '## Changes',
+    ...(mayMissShellEdits ? [SHELL_EDITS_NOTE] : []),
+    ...files.map((file) => toCodeBlock(toDiffLines(file).join('\n'), 'diff')),
+    ...(rest > 0 ? [`And ${formatCount(rest, 'more file')}.`] : []),
+  ];
+}
+
+/** Every line has to begin with its sign, so that none can pass for a heading. */
+function toDiffLines(file: ChangedFile): string[] {
+  return formatChange(file).map((line) => line.split(LINE_BREAK).join(' '));
 }
 
 function toHeading(about: Session): string {
@@ -87,9 +105,9 @@ function quote(text: string, indent = ''): string {
     .join('\n');
 }
 
-function toCodeBlock(text: string): string {
+function toCodeBlock(text: string, language = 'text'): string {
   const fence = '`'.repeat(Math.max(3, countTicks(text) + 1));
-  return `${fence}text\n${text}\n${fence}`;
+  return `${fence}${language}\n${text}\n${fence}`;
 }
 
 function toCode(text: string): string {

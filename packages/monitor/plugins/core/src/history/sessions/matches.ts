@@ -10,7 +10,7 @@ const PAGE_HITS = 500;
 const SHOWN_HITS = 3;
 
 /** An agent's search of the history has the words in its call, and copies of hits in its output. */
-const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session|get_insights)$/;
+const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session|read_changes|get_insights)$/;
 const OWN_COMMAND = /(?:^|[\s;&|(])aep (?:search|sessions|show|insights)\b/;
 
 type Match = Omit<SearchResult['hits'][number], 'matches'>;

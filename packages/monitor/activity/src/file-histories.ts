@@ -1,0 +1,85 @@
+// Follows files through their edits, across moves.
+import type { Edit } from './rows.js';
+
+type FileEdit = Pick<Edit, 'path' | 'change' | 'movedFrom'>;
+
+/** What some edits have done to one file, all in all. */
+export interface FileHistory<Row> {
+  /** Its last path. For a deleted file, the one that it had at first. */
+  readonly path: string;
+  /** Its first path, if it is `renamed`. */
+  readonly oldPath: string | null;
+  readonly change: 'added' | 'modified' | 'deleted' | 'renamed';
+  /** In their order. Of the two rows of a move, only the second is here. */
+  readonly edits: readonly Row[];
+  /** Whether the edits are of different files that had this path, so they can't be combined. */
+  readonly isMixed: boolean;
+}
+
+interface Track<Row> {
+  /** Null if the edits have created the file. */
+  readonly first: string | null;
+  /** Null while it is deleted. */
+  path: string | null;
+  readonly edits: Row[];
+}
+
+/**
+ * Groups edits by their file, in the order of their first edits. A file that they create and then
+ * delete is left out. No two results have the same `path`.
+ *
+ * @param edits in the order in which they happened
+ */
+export function groupByFile<Row extends FileEdit>(edits: readonly Row[]): FileHistory<Row>[] {
+  const histories = follow(edits).flatMap(toHistory);
+  const order = new Map(edits.map((edit, index) => [edit, index]));
+  return [...Map.groupBy(histories, ({ path }) => path)].flatMap(([path, same]) => {
+    if (same.length === 1) return same;
+    const all = same.flatMap((history) => history.edits);
+    all.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
+    const oldPath = same.find((history) => history.oldPath !== null)?.oldPath ?? null;
+    const change = oldPath === null ? 'modified' : 'renamed';
+    return { path, oldPath, change, edits: all, isMixed: true };
+  });
+}
+
+function follow<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
+  const tracks: Track<Row>[] = [];
+  const byPath = new Map<string, Track<Row>>();
+
+  for (const [index, edit] of edits.entries()) {
+    if (isMovedAway(edit, edits[index + 1])) continue;
+
+    const source = edit.movedFrom ?? edit.path;
+    const isNew = edit.change === 'added' && edit.movedFrom === null;
+    const track = byPath.get(source) ?? { first: isNew ? null : source, path: source, edits: [] };
+    if (track.edits.length === 0) tracks.push(track);
+    track.edits.push(edit);
+    byPath.delete(source);
+
+    const overwritten = byPath.get(edit.path);
+    if (overwritten !== undefined) overwritten.path = null;
+    track.path = edit.change === 'deleted' ? null : edit.path;
+    // A deleted file waits at its first path, where a new file would be its next version.
+    const place = track.path ?? track.first;
+    if (place !== null && (track.path !== null || !byPath.has(place))) byPath.set(place, track);
+  }
+  return tracks;
+}
+
+function isMovedAway({ change, path }: FileEdit, next: FileEdit | undefined): boolean {
+  return change === 'deleted' && next?.movedFrom === path;
+}
+
+function toHistory<Row extends FileEdit>({ first, path, edits }: Track<Row>): FileHistory<Row>[] {
+  const file = { oldPath: null, edits, isMixed: false };
+  if (first === null) return path === null ? [] : [{ ...file, path, change: 'added' }];
+  if (path === null) {
+    // If a move has overwritten the file, no edit says what became of its lines.
+    return [
+      { ...file, path: first, change: 'deleted', isMixed: edits.at(-1)?.change !== 'deleted' },
+    ];
+  }
+  if (path === first) return [{ ...file, path, change: 'modified' }];
+  return [{ ...file, path, oldPath: first, change: 'renamed' }];
+}

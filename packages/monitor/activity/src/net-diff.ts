@@ -1,0 +1,279 @@
+// Combines the edits of a file into one diff. We never have the file, so the edits are replayed on
+// what they reveal of it. Whatever contradicts that, or can't be placed in it, ends the attempt.
+import {
+  compareLines,
+  type DiffText,
+  type FileDiff,
+  type Hunk,
+  joinFile,
+  readLines,
+  REDACTED,
+  splitFile,
+  toHunks,
+} from './patches.js';
+
+/** Edits beyond this line aren't combined. */
+const MAX_LINES = 200_000;
+/** Limits the work for one file: the sum of its lengths after each edit. */
+const MAX_REPLAYED_LINES = 20_000_000;
+
+/** One line of the file. While no edit changes it, all versions share the same object. */
+interface Line {
+  /** Undefined until an edit shows it. */
+  text?: string;
+  /** Whether it differs from other lines with the same text, as in its line ending. */
+  readonly isUnique?: boolean;
+}
+
+/**
+ * Returns the net diff of consecutive edits of one file, or undefined if they can't be combined
+ * exactly. It has no hunks if they cancel out. Its form is `write` if the file was overwritten and
+ * its old content is unknown.
+ */
+export function combineDiffs(diffs: readonly FileDiff[]): DiffText | undefined {
+  const [first] = diffs;
+  if (first === undefined || diffs.length === 1) return first;
+  const replay = new Replay(isCreation(first));
+  for (const diff of diffs) replay.apply(diff);
+  const net = replay.compare();
+  const isGone = diffs.at(-1)?.change === 'deleted';
+  return isGone && net?.form === 'write' ? { form: 'unlisted', hunks: [] } : net;
+}
+
+function isCreation({ change, from }: FileDiff): boolean {
+  return change === 'added' && from === undefined;
+}
+
+class Replay {
+  /** The file before the first edit, as far as the edits have reached into it. */
+  readonly #before: Line[] = [];
+  /** The file now, to the same point. Undefined after an edit that could not be placed. */
+  #now: Line[] | undefined = [];
+  /** Whether these lists reach the end of their file. */
+  #hasOldEnd: boolean;
+  #hasEnd: boolean;
+  /** Whether the file was deleted or overwritten, which also removes its unknown lines. */
+  #isReplaced = false;
+  #isDedented = false;
+  #replayedLines = 0;
+  /** The lines that edits have added. */
+  readonly #added = new Set<string>();
+
+  constructor(isNew: boolean) {
+    this.#hasOldEnd = isNew;
+    this.#hasEnd = isNew;
+  }
+
+  apply(diff: FileDiff): void {
+    this.#replayedLines += this.#now?.length ?? 0;
+    if (diff.change === 'deleted') this.#delete(diff);
+    else if (diff.form === 'write' || isCreation(diff)) this.#write(diff);
+    else this.#now = this.#edit(diff);
+  }
+
+  compare(): DiffText | undefined {
+    const now = this.#now;
+    if (now === undefined) return undefined;
+    const before = this.#before;
+    if (this.#isReplaced && !(this.#hasOldEnd && before.every(isKnown))) {
+      return { form: 'write', hunks: compareVersions([], now) };
+    }
+    return { form: this.#isDedented ? 'dedented' : 'exact', hunks: compareVersions(before, now) };
+  }
+
+  /** A deletion that lists the content also reveals the rest of the old file. */
+  #delete(diff: FileDiff): void {
+    const isEmptied = diff.hunks.length > 0 && this.#edit(diff)?.length === 0;
+    if (isEmptied && !this.#hasEnd) this.#hasOldEnd = true;
+    this.#replace([]);
+  }
+
+  #write({ form, hunks }: FileDiff): void {
+    const lines = hunks.flatMap(readLines);
+    const isWhole = form === 'write' || form === 'exact';
+    const isUsable = isWhole && lines.every((line) => line.startsWith('+'));
+    this.#replace(isUsable ? lines.map((line) => ({ text: line.slice(1) })) : undefined);
+  }
+
+  #replace(lines: Line[] | undefined): void {
+    this.#now = lines;
+    this.#hasEnd = true;
+    this.#isReplaced = true;
+  }
+
+  /** Returns the file after an edit, or undefined if the edit doesn't fit. */
+  #edit({ form, hunks, linesBefore }: FileDiff): Line[] | undefined {
+    const now = this.#now;
+    if (now === undefined || this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
+    if (linesBefore !== undefined && !this.#setLength(now, linesBefore)) return undefined;
+    if (form === 'exact') return this.#applyHunks(now, hunks);
+    if (form === 'dedented') return this.#applyHunks(now, this.#indent(now, hunks));
+    if (form !== 'patch' && form !== 'replace' && form !== 'replace-all') return undefined;
+
+    // Without numbers, an edit can only be placed in a file that is known in full.
+    if (!this.#hasEnd || !now.every(isKnown)) return undefined;
+    this.#replayedLines += now.length * hunks.length;
+    if (this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
+    const lines = now.map(textOf);
+    const text = hunks.reduce<string | undefined>(
+      (file, hunk) => (file === undefined ? undefined : replaceText(file, hunk, form)),
+      joinFile(lines),
+    );
+    if (text === undefined) return undefined;
+    return this.#applyHunks(now, toHunks(compareLines(lines, splitFile(text), String)));
+  }
+
+  #setLength(now: Line[], length: number): boolean {
+    if (!this.#reach(now, length) || now.length !== length) return false;
+    this.#hasOldEnd ||= !this.#hasEnd;
+    this.#hasEnd = true;
+    return true;
+  }
+
+  /** Adds unknown lines to both versions. Returns false if the file can't be that long. */
+  #reach(now: Line[], length: number): boolean {
+    if (length > now.length && (this.#hasEnd || length > MAX_LINES)) return false;
+    while (now.length < length) {
+      const line = {};
+      now.push(line);
+      this.#before.push(line);
+    }
+    return true;
+  }
+
+  /** Restores the indentation that an agent has removed, from a line that is known. */
+  #indent(now: readonly Line[], hunks: readonly Hunk[]): readonly Hunk[] {
+    const [indent] = hunks.flatMap((hunk) =>
+      sideOf(readLines(hunk), '-').flatMap((text, index) => {
+        const known = now[(hunk.oldStart ?? 1) - 1 + index]?.text ?? '';
+        return text.trim() !== '' && known.endsWith(text) ? known.slice(0, -text.length) : [];
+      }),
+    );
+    if (indent === undefined || indent.trim() !== '') this.#isDedented = true;
+    return indent === undefined || this.#isDedented ? hunks : indentHunks(hunks, indent);
+  }
+
+  #applyHunks(now: Line[], hunks: readonly Hunk[]): Line[] | undefined {
+    const parts: Line[][] = [];
+    let done = 0;
+    let growth = 0;
+    for (const hunk of hunks) {
+      const lines = readLines(hunk);
+      const start = (hunk.oldStart ?? 1) - 1;
+      const end = start + sideOf(lines, '-').length;
+      // Agents show context, so a hunk without old lines belongs to an empty file.
+      const fits = end === start ? this.#setLength(now, 0) : this.#reach(now, end);
+      const isInStep = hunk.newStart === null || hunk.newStart - 1 === start + growth;
+      if (!fits || start < done || !(isInStep || sideOf(lines, '+').length === 0)) return undefined;
+
+      const changed = this.#applyLines(now.slice(start, end), lines);
+      if (changed === undefined) return undefined;
+      parts.push(now.slice(done, start), changed);
+      growth += changed.length - (end - start);
+      done = end;
+    }
+    for (const { lines } of hunks) {
+      for (const line of lines) if (/^\+.*\w/.test(line)) this.#added.add(line.slice(1));
+    }
+    return [...parts, now.slice(done)].flat();
+  }
+
+  #applyLines(old: readonly Line[], lines: readonly string[]): Line[] | undefined {
+    const result: Line[] = [];
+    const removed = new Set<string>();
+    let next = 0;
+    for (const signed of lines) {
+      const text = signed.slice(1);
+      if (signed.startsWith('+')) {
+        result.push({ text, isUnique: removed.has(text) });
+        continue;
+      }
+      const line = old[next] ?? {};
+      next += 1;
+      if ((line.text ?? text) !== text) return undefined;
+      // An edit added this text elsewhere. Probably it's the same line, and something has moved it.
+      if (line.text === undefined && signed.startsWith('-') && this.#added.has(text)) {
+        return undefined;
+      }
+      line.text = text;
+      if (signed.startsWith('-')) {
+        removed.add(text);
+      } else {
+        removed.clear();
+        result.push(line);
+      }
+    }
+    return result;
+  }
+}
+
+/** Returns hunks with more indentation. Empty lines stay empty. */
+export function indentHunks(hunks: readonly Hunk[], indent: string): Hunk[] {
+  return hunks.map((hunk) => ({
+    ...hunk,
+    lines: hunk.lines.map((line) => line.replace(/^[+\- ](?=[^])/, (sign) => sign + indent)),
+  }));
+}
+
+function isKnown(line: Line): boolean {
+  return line.text !== undefined;
+}
+
+function textOf(line: Line): string {
+  return line.text ?? '';
+}
+
+/** Returns the texts of the old (`-`) or the new (`+`) side of a hunk. */
+function sideOf(lines: readonly string[], sign: '-' | '+'): string[] {
+  const isOnSide = (line: string): boolean => line.startsWith(sign) || line.startsWith(' ');
+  return lines.filter(isOnSide).map((line) => line.slice(1));
+}
+
+/** Applies a hunk without numbers. Returns undefined unless its place is certain. */
+function replaceText(
+  file: string,
+  { lines }: Hunk,
+  form: 'patch' | 'replace' | 'replace-all',
+): string | undefined {
+  // A patch has whole lines, so it matches only between two line feeds.
+  const edge = form === 'patch' ? '\n' : '';
+  const [from = '', to = ''] = (['-', '+'] as const).map((sign) =>
+    form === 'patch' ? `\n${joinFile(sideOf(lines, sign))}` : sideOf(lines, sign).join('\n'),
+  );
+  if (from === edge || (from + to).includes(REDACTED)) return undefined;
+  const text = edge + file;
+  const at = text.indexOf(from);
+  if (at < 0 || (form !== 'replace-all' && text.includes(from, at + 1))) return undefined;
+  const parts = text.split(from);
+  const isHuge = parts.length * to.length > MAX_REPLAYED_LINES;
+  return isHuge ? undefined : parts.join(to).slice(edge.length);
+}
+
+/** Compares each stretch of known lines. Both versions have the same unknown lines between them. */
+function compareVersions(before: readonly Line[], now: readonly Line[]): Hunk[] {
+  // What redaction hides may differ, so such a line only equals itself.
+  const toKey = (line: Line): Line | string =>
+    line.isUnique === true || textOf(line).includes(REDACTED) ? line : textOf(line);
+  const toText = (key: Line | string): string => (typeof key === 'string' ? key : textOf(key));
+
+  const hunks: Hunk[][] = [];
+  let oldAt = 0;
+  let newAt = 0;
+  while (oldAt < before.length || newAt < now.length) {
+    const old = takeKnown(before, oldAt);
+    const current = takeKnown(now, newAt);
+    if (old.length + current.length > 0) {
+      const lines = compareLines(old.map(toKey), current.map(toKey), toText);
+      hunks.push(toHunks(lines, oldAt + 1, newAt + 1));
+    }
+    oldAt += old.length + 1;
+    newAt += current.length + 1;
+  }
+  return hunks.flat();
+}
+
+function takeKnown(lines: readonly Line[], start: number): Line[] {
+  let end = start;
+  while (lines[end]?.text !== undefined) end += 1;
+  return lines.slice(start, end);
+}

@@ -1,0 +1,24 @@
+import { type FileDiff, type Hunk, ownString } from '@aepkit/adapter-kit';
+
+/** A sign, a number and a text. An added line has its new number, any other its old one. */
+const LINE = /^([+\- ]) *(\d{1,9}) (.*)$/s;
+
+/** Returns the diff in the `details` of an edit's result. It has no path, so the input's counts. */
+export function readDiffs(details: unknown): readonly FileDiff[] {
+  const hunks: (Hunk & { readonly lines: string[] })[] = [];
+  let growth = 0;
+  let isOpen = false;
+  for (const line of ownString(details, 'diff')?.split('\n') ?? []) {
+    const [, sign, number, text = ''] = LINE.exec(line) ?? [];
+    if (sign !== undefined && !isOpen) {
+      const oldStart = Number(number) - (sign === '+' ? growth : 0);
+      hunks.push({ oldStart, newStart: oldStart + growth, lines: [] });
+    }
+    // `...` stands for unchanged lines.
+    isOpen = sign !== undefined;
+    if (sign !== undefined) hunks.at(-1)?.lines.push(sign + text);
+    if (sign === '+') growth += 1;
+    if (sign === '-') growth -= 1;
+  }
+  return hunks.length === 0 ? [] : [{ path: '', change: 'modified', form: 'exact', hunks }];
+}
