@@ -92,6 +92,7 @@ export const SESSION = Type.Object(
     waitedMs: NUMBER,
     projectName: Type.Optional(CONTENT),
     cost: Type.Optional(COST),
+    conflict: Type.Optional(Type.Object({ sessionId: NUMBER, name: CONTENT, path: CONTENT })),
   },
   { title: 'Session' },
 );
@@ -111,6 +112,7 @@ export const SESSION = Type.Object(
  *   arrival.
  * - It has a `phase` while its turn is asked to stop or pause. Only `paused` is confirmed.
  * - The list, search, `/api/changes` and the session's own route add `cost` and `projectName`.
+ *   They add `conflict` if another live session had changed one of its uncommitted files before.
  * - `usualMs` is how long the last call with the same input took.
  */
 export type Session = Data<typeof SESSION>;

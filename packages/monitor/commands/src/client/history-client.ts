@@ -125,6 +125,11 @@ export class HistoryClient {
     const { sessions, by } = await findSessions(this, name).catch(rethrowForPeople);
     const [first, ...others] = await this.#choose(name, sessions, { by, guess });
     if (first === undefined) {
+      if ((await this.list({ limit: 1 })).rebuilding !== undefined) {
+        throw new CliError(
+          `${quoteWord(name)} isn't listed yet, because older sessions are still being updated. Try again in a moment`,
+        );
+      }
       throw new CliError(
         `no session has the number, id or title ${quoteWord(name)}. List them with: aep sessions`,
       );

@@ -30,7 +30,7 @@ const MAX_NAME_COLUMNS = 22;
 const READING = 'reading…';
 
 const SQUEEZES: readonly Squeeze[] = [
-  ['TITLE', 40],
+  ['TITLE', 28],
   ['BRANCH', 0],
   ['AGENT', 0],
   ['MACHINE', 0],

@@ -91,10 +91,20 @@ export function groupLines(
 
   const more = paint.dim(`… and ${hidden.size} more. To clear them, run: aep status --seen`);
   return [...groups].flatMap(([group, members]) => {
-    const rows = lines.splice(0, members.filter((session) => !hidden.has(session)).length);
+    const rows = members
+      .filter((session) => !hidden.has(session))
+      .flatMap((session) => [lines[shown.indexOf(session)] ?? '', ...conflictLines(session)]);
     if (group === 'your-turn' && hidden.size > 0) rows.push(more);
     return [paint.bold(HEADINGS[group]), ...rows.map((row) => INDENT + row)];
   });
+}
+
+function conflictLines({ conflict, folder }: Session): string[] {
+  if (conflict === undefined) return [];
+  const path = oneLine(shortenPaths(conflict.path ?? 'one of its files', folder));
+  return [
+    `${INDENT}${paint.red('Possible conflict')} · ${conflict.sessionId} also changed ${path}`,
+  ];
 }
 
 /** Returns since when a session has the status that its line names, such as "Paused". */

@@ -65,7 +65,7 @@ it('a list says that it has been cut', async () => {
 
 it('a narrow terminal loses BRANCH, then AGENT, and then the end of titles', async () => {
   const headings = [];
-  for (const width of [135, 120, 100, 60, 30]) {
+  for (const width of [120, 105, 90, 60, 30]) {
     const table = lines((await run('sessions', { COLUMNS: String(width) })).stdout).slice(0, -1);
     expect(Math.max(...table.map((line) => line.length))).toBeLessThanOrEqual(width);
     headings.push(table[0]?.match(/BRANCH|AGENT/g)?.join() ?? '');

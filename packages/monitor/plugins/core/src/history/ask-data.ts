@@ -11,7 +11,7 @@ import { addLimitedRoutes } from './limited-history.js';
 import { readingRoutes } from './plugin.js';
 import { createPrices } from './prices.js';
 import { sendersRoute } from './sender-routes.js';
-import { SessionCatalog } from './sessions/catalog.js';
+import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
 
 /**
  * Longest wait for the search index and the rebuilds that a collector has not finished, in
@@ -41,7 +41,12 @@ export async function askData(
   const readPeople = () => new Map(tokens.map(({ name, person }) => [name, person]));
   const store = openData(folder);
   const prices = createPrices(ownPrices);
-  const history = { ...store, catalog: new SessionCatalog(store, prices) };
+  const history: CatalogReader = {
+    ...store,
+    catalog: new SessionCatalog(store, prices),
+    // No collector rebuilds the older sessions in the background.
+    caughtUp: (part) => store.caughtUp(part === 'recent' ? 'rows' : part),
+  };
   const app = createApp(mapHistoryError);
   const api: AddRoute = (contract, handler) => {
     const handle = createRouteHandler(contract, handler);
@@ -56,6 +61,6 @@ export async function askData(
   try {
     return await app.request(path);
   } finally {
-    history.close();
+    store.close();
   }
 }

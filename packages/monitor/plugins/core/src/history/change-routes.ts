@@ -8,7 +8,8 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { limitHistory, type People, selectSenders } from './limited-history.js';
 import type { CatalogReader } from './sessions/catalog.js';
-import { viewRows } from './sessions/rows.js';
+import { findWriters } from './sessions/conflicts.js';
+import { findInConflict, viewRows } from './sessions/rows.js';
 
 /** Shortest time between two updates of one client, in milliseconds. */
 const UPDATE_MS = 250;
@@ -87,6 +88,9 @@ async function* updates(
   signal: AbortSignal,
 ): AsyncGenerator<StreamMessage<Changes>> {
   let revision = subscription.after;
+  // The client may know an earlier conflict of any session that could have one.
+  const writers = findWriters(await history.catalog.entries(), Date.now());
+  const conflicts = new Set(writers.map(({ sessionId }) => sessionId));
   yield { comment: 'open' };
 
   while (!signal.aborted) {
@@ -96,7 +100,7 @@ async function* updates(
       continue;
     }
 
-    const changes = await readChanges(history, { ...subscription, after: revision });
+    const changes = await readChanges(history, { ...subscription, after: revision }, conflicts);
     revision = changes.revision;
     yield { id: revision, data: changes };
     await delay(systemTimers, UPDATE_MS, signal);
@@ -114,15 +118,26 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
   }
 }
 
+/** `reported` has the sessions whose conflict the client may know, and is updated. */
 async function readChanges(
   history: CatalogReader,
   { after, sessionId, caller }: Subscription,
+  reported: Set<number>,
 ): Promise<Changes> {
   const isWanted = (id: number): boolean => sessionId === undefined || id === sessionId;
   const now = Date.now();
   const changes = await history.changes(after, MAX_SESSIONS);
 
-  const wanted = changes.sessions.filter((summary) => isWanted(summary.sessionId));
+  // A conflict also begins and ends by a change of the other session.
+  const current = await findInConflict(history);
+  const unchanged = new Set([...reported, ...current]);
+  for (const summary of changes.sessions) unchanged.delete(summary.sessionId);
+  reported.clear();
+  for (const id of current) reported.add(id);
+  const sessionIds = [...unchanged];
+  const affected = sessionIds.length === 0 ? [] : await history.sessions({ sessionIds });
+
+  const wanted = [...changes.sessions, ...affected].filter((each) => isWanted(each.sessionId));
   const sessions = await viewRows(history, wanted, caller);
   return { now, revision: changes.revision, sessions, deleted: changes.deleted.filter(isWanted) };
 }

@@ -43,6 +43,13 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   expect(await (await askData(dir.path, '/api/sessions')).json()).toMatchObject({
     sessions: [{ calls: 2, failedCalls: 1 }],
   });
+  // This is how an upgrade leaves a session from long ago.
+  const upgraded = new DatabaseSync(historyFile(dir.path));
+  upgraded.exec('DELETE FROM activities; INSERT INTO outdated VALUES (1, 0)');
+  upgraded.close();
+  expect(await (await askData(dir.path, '/api/sessions')).json()).toMatchObject({
+    sessions: [{ calls: 2 }],
+  });
   expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({
     hits: [{ place: 'prompt' }],
   });

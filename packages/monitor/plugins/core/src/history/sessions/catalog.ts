@@ -19,6 +19,7 @@ import { serial } from '@aepkit/utils';
 import { shorten } from '../parameters.js';
 import type { Prices } from '../prices.js';
 import { findCost, UsageAdder } from '../usage-table.js';
+import { findOpenFiles, type OpenFiles } from './conflicts.js';
 
 /** Changed sessions to read at once. Other requests are served between two pages. */
 const PAGE_SESSIONS = 250;
@@ -42,6 +43,7 @@ export interface Entry extends Pick<
   /** The earliest time of its Events. */
   readonly firstTime: number;
   readonly state: ListState | null;
+  readonly openFiles: OpenFiles | undefined;
 }
 
 /** The sessions that a caller may see. */
@@ -202,6 +204,7 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     turns,
     changedLines: activity.linesAdded + activity.linesRemoved,
     state: null,
+    openFiles: findOpenFiles(activity, sender),
   };
 }
 

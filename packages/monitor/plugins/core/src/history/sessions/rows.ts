@@ -1,4 +1,4 @@
-// Sessions as lists show them: with their cost, and the name of their project.
+// Sessions as lists show them: with their cost, the name of their project, and any conflict.
 import type { Principal } from '@aepkit/access';
 import { nameProjects } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
@@ -7,6 +7,7 @@ import { SearchWords, type SessionSummary } from '@aepkit/history';
 
 import { viewSession } from '../views.js';
 import type { CatalogReader, Entry } from './catalog.js';
+import { findConflict, findWriters } from './conflicts.js';
 
 /** Returns the name of each project, by its path. Names don't depend on a filter. */
 export function findProjectNames(all: readonly Entry[]): ReadonlyMap<string, string> {
@@ -28,12 +29,20 @@ export async function viewRows(
   const projects = new Map(entries.map(({ sessionId, project }) => [sessionId, project]));
 
   const now = Date.now();
+  const writers = findWriters(all, now);
   return summaries.flatMap((summary) => {
     const session = viewSession(summary, now, caller);
     if (session === undefined) return [];
     const projectName = names.get(projects.get(session.sessionId) ?? '') ?? null;
-    return { ...session, projectName, cost: costs.get(session.sessionId) };
+    const conflict = findConflict(session.sessionId, writers);
+    return { ...session, projectName, cost: costs.get(session.sessionId), conflict };
   });
+}
+
+/** Returns the ids of the sessions whose row has a conflict. */
+export async function findInConflict({ catalog }: CatalogReader): Promise<number[]> {
+  const writers = findWriters(await catalog.entries(), Date.now());
+  return writers.map(({ sessionId }) => sessionId).filter((id) => findConflict(id, writers));
 }
 
 /** Returns the rows of entries, in the same order. */

@@ -1,0 +1,50 @@
+// Two agents that change one file in the same worktree can undo each other's work.
+import { isUncommitted, QUIET_AFTER_MS, type SessionActivity } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import { withTilde } from '@aepkit/config/folders';
+
+/** The uncommitted files of a session that hasn't ended. */
+export interface OpenFiles {
+  /** The same for sessions that share their files. */
+  readonly machine: string;
+  /** When the session last changed each file, by its absolute path. */
+  readonly times: ReadonlyMap<string, number>;
+}
+
+interface Writer {
+  readonly sessionId: number;
+  readonly title: string;
+  readonly lastAt: number;
+  readonly openFiles: OpenFiles | undefined;
+}
+
+/** Returns the files of a session that could be in a conflict. Undefined if there are none. */
+export function findOpenFiles(activity: SessionActivity, sender: string): OpenFiles | undefined {
+  const { endedAt, lastAt, ledger, source } = activity;
+  if (endedAt !== null || Date.now() - lastAt >= QUIET_AFTER_MS) return undefined;
+  const files = ledger.files.filter(({ path }) => isUncommitted(activity, path) === true);
+  if (files.length === 0) return undefined;
+  const oldestFirst = files.toSorted((a, b) => a.time - b.time);
+  return {
+    machine: `${sender} ${URL.parse(source)?.hostname ?? ''}`,
+    times: new Map(oldestFirst.map(({ path, time }) => [withTilde(path), time])),
+  };
+}
+
+/** Returns the live sessions that have uncommitted files. */
+export function findWriters<Each extends Writer>(all: readonly Each[], now: number): Each[] {
+  return all.filter(({ openFiles, lastAt }) => openFiles && now - lastAt < QUIET_AFTER_MS);
+}
+
+/** Returns a file that another live session changed before this one did. */
+export function findConflict(sessionId: number, writers: readonly Writer[]): Session['conflict'] {
+  const own = writers.find((writer) => writer.sessionId === sessionId)?.openFiles;
+  for (const other of writers) {
+    if (own === undefined || other.openFiles?.machine !== own.machine) continue;
+    for (const [path, time] of other.openFiles.times) {
+      const isLater = (own.times.get(path) ?? -Infinity) > time;
+      if (isLater) return { sessionId: other.sessionId, name: other.title, path };
+    }
+  }
+  return undefined;
+}
