@@ -58,7 +58,6 @@ export async function sessions(
     'source = ?': escaped(wanted.source),
     'name_key = ?': digestName(wanted.session),
     'sender = ANY (?)': wanted.senders,
-    'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.sessionId,
     'session = ANY (?)': wanted.sessionIds,
     'calls_pending = ?': wanted.callsPending,

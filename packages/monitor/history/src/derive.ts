@@ -29,7 +29,8 @@ import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schem
  */
 export type Derived = 'recent' | 'rows' | 'search';
 
-const RECENT_MS = 24 * 3_600_000;
+/** How far back `recent` reaches, in milliseconds. */
+export const RECENT_MS: number = 24 * 3_600_000;
 
 /**
  * A step checks the clock after each page. A page has this many Events, or this many characters for

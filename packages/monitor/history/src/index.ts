@@ -1,4 +1,5 @@
 export { backupHistory, restoreHistory } from './backup.js';
+export { RECENT_MS } from './derive.js';
 export { HistoryError } from './errors.js';
 export { openHistory } from './open-history.js';
 export { readHistory } from './read-history.js';

@@ -78,8 +78,6 @@ export interface SessionQuery {
   readonly sessionIds?: readonly number[] | undefined;
   /** Only sessions that belong to one of these senders. */
   readonly senders?: readonly string[] | undefined;
-  /** Beginning of the name of the session. */
-  readonly prefix?: string | undefined;
   /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
   readonly since?: number | undefined;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
@@ -153,8 +151,6 @@ export function sessions(
     'calls_pending = ?': wanted.callsPending && 1,
     'name = ?': wanted.session,
     [`sender ${IN_LIST}`]: wanted.senders,
-    // A range up to the last character of Unicode. Unlike LIKE, it uses the index.
-    'name >= ? AND name < ? || char(1114111)': wanted.prefix,
     'first_time >= ?': wanted.since,
     'last_time < ?': wanted.until,
   });

@@ -49,7 +49,7 @@ it('no query scans all Events or sessions to find a few', async () => {
     );
   }
   const history = createQueries(new Reader('unused', db));
-  for (const query of [{}, { sessionId: 1 }, { session: 's1' }, { prefix: 's' }]) {
+  for (const query of [{}, { sessionId: 1 }, { session: 's1' }, { sessionIds: [1, 2] }]) {
     await history.sessions(query);
   }
   for (const query of [

@@ -21,7 +21,7 @@ import {
 import { loadSomeSettings } from '@aepkit/config';
 import { expandPath, isInFolder } from '@aepkit/config/folders';
 import { historyFile } from '@aepkit/storage/data-folder';
-import { quoteWord } from '@aepkit/utils';
+import { delay, quoteWord, systemTimers } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { pickSession } from '../sessions/pick-session.js';
@@ -32,6 +32,8 @@ import { limitClient } from './scoped-client.js';
 
 /** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
+const MAX_CATCH_UP_MS = 300_000;
+const RETRY_MS = 200;
 
 /** Returns the note that a response comes from the data folder. */
 export function describeOffline(context: MonitorContext): string {
@@ -65,6 +67,21 @@ export class HistoryClient {
    * gets only the sessions that `aep mcp` would give it.
    */
   readonly call: Client['call'] = async (name, ...rest) => {
+    const deadline = performance.now() + MAX_CATCH_UP_MS;
+    for (;;) {
+      try {
+        return await this.#callInScope(name, ...rest);
+      } catch (error) {
+        // The list waits only for a moment, and `status --watch` retries it by itself.
+        const isWorthWaiting = name !== 'GET /api/sessions' && performance.now() < deadline;
+        if (!isWorthWaiting || !isCatchingUp(error)) throw error;
+        this.#context.sayOnce('The history is catching up after an import or an upgrade. Waiting…');
+        await delay(systemTimers, RETRY_MS);
+      }
+    }
+  };
+
+  readonly #callInScope: Client['call'] = async (name, ...rest) => {
     const selection = await findSelection(this.#context);
     if (selection === undefined || (await this.#isPublic())) {
       return await this.unlimited.call(name, ...rest);
@@ -209,6 +226,11 @@ export class HistoryClient {
     const isOwn = (this.#flags.url ?? this.#context.variable('AEP_URL')) === undefined;
     return isOwn && store === undefined && !isCreatedToken(token) && existsSync(historyFile(data));
   }
+}
+
+/** Returns whether a collector has asked to try again, because it's still deriving its history. */
+export function isCatchingUp(error: unknown): boolean {
+  return error instanceof RequestError && error.cause.code === 'catching-up';
 }
 
 function isUnreachable(error: unknown): boolean {

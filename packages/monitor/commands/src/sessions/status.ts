@@ -13,8 +13,8 @@ import {
 import { hookFolder } from '@aepkit/config/folders';
 import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
-import { connect, RequestError } from '../client/api.js';
-import { describeOffline, HistoryClient } from '../client/history-client.js';
+import { connect } from '../client/api.js';
+import { describeOffline, HistoryClient, isCatchingUp } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { listCommand, toSessionFilter } from './filter.js';
 import { findGauges, limitHintLines, summarizeLimits } from './limit-text.js';
@@ -65,8 +65,8 @@ async function watch(
       await context.print(lines);
     } catch (error) {
       // After an upgrade or many Events, the collector needs a while.
-      if (!(error instanceof RequestError && error.cause.code === 'catching-up')) throw error;
-      context.say(error.message);
+      if (!isCatchingUp(error)) throw error;
+      context.say((error as Error).message);
     }
   } while (await delay(systemTimers, REFRESH_MS, signal));
 }
@@ -101,7 +101,7 @@ async function loadLines(
   ];
 }
 
-/** Totals wait for the end of an upgrade, and the status is still useful without them. */
+/** The status is still useful without the cost. */
 async function costToday(history: HistoryClient, filter: SessionFilter): Promise<string[]> {
   const query = { ...filter, by: 'agent', since: pastTime('today') } as const;
   const usage = await history.call('GET /api/usage', query).catch(() => undefined);

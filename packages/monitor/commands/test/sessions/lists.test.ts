@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
 import { tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
@@ -139,4 +142,19 @@ it('in a terminal, a person picks among the sessions that match', async () => {
   await terminal.output(/Fix the logout[^]*Fix the login/);
   terminal.stdin.write('\u001b[B\r');
   expect((await terminal.exit).stdout).toMatch(/You +Fix the login\s+1 hit in 1 session/);
+});
+
+it('a search waits while the collector catches up', async () => {
+  const empty = JSON.stringify({ results: [], total: {} });
+  const responses = [[503, '{"error":"catching-up"}'] as const, [200, empty] as const];
+  await using server = createServer((_request, response) => {
+    const [status, body] = responses.shift() ?? [500, ''];
+    response.writeHead(status, { connection: 'close' }).end(body);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await run(`search fix --json --url http://127.0.0.1:${port}`)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('catching up') as string,
+  });
 });

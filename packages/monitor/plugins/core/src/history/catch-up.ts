@@ -1,5 +1,5 @@
 import type { AddRoute } from '@aepkit/api/server';
-import { type Derived, HistoryError, type HistoryReader } from '@aepkit/history';
+import { type Derived, HistoryError, type HistoryReader, RECENT_MS } from '@aepkit/history';
 import { backgroundTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
@@ -35,10 +35,13 @@ export function afterCatchingUp(
 
 /**
  * An upgrade rebuilds old sessions last. What agents are doing now doesn't wait for that, and
- * neither does a session that has been rebuilt. Searches and totals do, or they would be wrong.
+ * neither does a session that has been rebuilt. Searches and older totals do, or they'd be wrong.
  */
 async function neededPart(history: HistoryReader, path: string, input: object): Promise<Derived> {
   if ('text' in input) return 'search';
+  if ('finding' in input) return 'rows';
+  const { since = 0 } = input as { readonly since?: number };
+  if (path === '/api/usage' && since > Date.now() - RECENT_MS) return 'recent';
   if (/^\/api\/(?:sessions$|facets$|projects$|seen$|requests)/.test(path)) return 'recent';
   if (!('sessionId' in input) || typeof input.sessionId !== 'number') return 'rows';
   const [summary] = await history.sessions({ sessionId: input.sessionId });

@@ -27,3 +27,25 @@ it('a route responds with the rows that are there if the history cannot be writt
     await respondAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full'))),
   ).toEqual({ uplink: null });
 });
+
+it.each([
+  ['GET /api/sessions', {}, 'recent'],
+  ['GET /api/sessions/{sessionId}', { sessionId: 1 }, 'recent'],
+  ['GET /api/sessions/{sessionId}', { sessionId: 2 }, 'rows'],
+  ['GET /api/usage', { since: Number.MAX_SAFE_INTEGER }, 'recent'],
+  ['GET /api/usage', { since: 0 }, 'rows'],
+  ['GET /api/search', { text: 'a' }, 'search'],
+] as const)('during an upgrade, %s with %j waits for the part %s', async (name, input, part) => {
+  const waited = new Promise((resolve) => {
+    const sessions = ({ sessionId }: { sessionId: number }) => [
+      { activity: sessionId === 1 ? {} : undefined },
+    ];
+    const api = afterCatchingUp(
+      (_contract, handler) => void handler(input as never, {} as never, {} as never),
+      { caughtUp: resolve, sessions } as unknown as HistoryReader,
+      1000,
+    );
+    api(ROUTES[name], () => ({}) as never);
+  });
+  expect(await waited).toBe(part);
+});
