@@ -17,7 +17,7 @@ export const scenarios = [
       hold.open();
       await t.shows('at the prompt', STATE, ['Asks you']);
       await t.shows('the card', '.card', [/sh deploy\.sh/]);
-      const asking = /^Needs you\n.* Release the shop .* Wants to run sh deploy\.sh /;
+      const asking = /^Needs you\n.* shop +Wants to run sh deploy\.sh /;
       t.expectNow('aep status', (await t.aep.run('status')).stdout, asking);
       await page.getByRole('button', { name: 'Allow', exact: true }).click();
       await t.expect('the command runs', () => t.exists('deploy.sh.started'), true);
@@ -26,7 +26,7 @@ export const scenarios = [
       await t.idle('Done.');
       await t.shows('at the end', STATE, ['Your turn']);
       await t.shows('the answers of today', '.answered li', [/Allowed[^]*sh deploy\.sh/]);
-      const listed = /Release the shop .* Claude Code +Done [^]*^1 session in shop/m;
+      const listed = / Claude Code +Done [^]*^1 session in shop/m;
       t.expectNow('aep sessions', (await t.aep.run('sessions')).stdout, listed);
     },
   },

@@ -4,6 +4,7 @@ import { historyFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { listRoute } from '../../src/history/sessions/list-route.js';
 import { askData } from '../../src/index.js';
 import { ndjson, post, startHistory } from '../support.js';
 
@@ -53,4 +54,24 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({
     hits: [{ place: 'prompt' }],
   });
+});
+
+it('the list says how many sessions an upgrade has yet to add', async () => {
+  let listed: readonly object[] = [];
+  const history = {
+    revision: () => 0,
+    sessions: () => [],
+    senders: () => [{ sessions: 2 }],
+    catalog: { entries: () => listed, costs: () => new Map() },
+  };
+  const handlers: ((input: object, caller: object) => Promise<object>)[] = [];
+  listRoute(
+    (_contract, handler) => handlers.push(handler as never),
+    history as never,
+    undefined as never,
+  );
+  const list = () => handlers[0]!({ sort: 'latest', limit: 1 }, {});
+  expect(await list()).toMatchObject({ rebuilding: 2 });
+  listed = [{ session: 'a' }, { session: 'b' }];
+  expect(await list()).toMatchObject({ rebuilding: undefined });
 });

@@ -29,6 +29,7 @@ const SORT_VALUES: Readonly<
 
 /** Adds `GET /api/sessions`. */
 export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
+  const countRebuilding = createRebuildCounter(history);
   api(ROUTES['GET /api/sessions'], async (input, caller) => {
     const { sort, pinnedFirst, perProject, skip = 0, limit } = input;
     if (sort === 'title' || perProject !== undefined) requireContentRight(caller);
@@ -57,7 +58,7 @@ export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices)
       revision,
       sessions: await readRows(history, page, caller),
       total: { sessions: entries.length, projects: projects.size, cost: totalCost(entries, costs) },
-      rebuilding: await countRebuilding(history),
+      rebuilding: await countRebuilding(),
       next: last && formatCursor(sort, [last.key]),
     };
   });
@@ -111,9 +112,14 @@ function limitPerProject(max: number): (entry: Entry) => boolean {
   };
 }
 
-/** Returns how many stored sessions the catalog lacks. Undefined if it has them all. */
-async function countRebuilding(history: CatalogReader): Promise<number | undefined> {
-  const stored = (await history.senders()).reduce((sum, { sessions }) => sum + sessions, 0);
-  const missing = stored - (await history.catalog.entries()).length;
-  return missing > 0 ? missing : undefined;
+/** Counts the stored sessions that the catalog lacks. Once it has them all, an upgrade is over. */
+function createRebuildCounter(history: CatalogReader): () => Promise<number | undefined> {
+  let isOver = false;
+  return async () => {
+    if (isOver) return undefined;
+    const stored = (await history.senders()).reduce((sum, { sessions }) => sum + sessions, 0);
+    const missing = stored - (await history.catalog.entries()).length;
+    isOver = missing <= 0;
+    return isOver ? undefined : missing;
+  };
 }
