@@ -11,7 +11,7 @@ function clientWith(...responses: readonly Response[]) {
 
 it('the client puts its input into path, query and body', async () => {
   const { api, fetch } = clientWith(Response.json({}), Response.json({}));
-  await api.call('GET /api/sessions', { folder: ['/a b', '/c'], text: undefined, limit: 5 });
+  await api.call('GET /api/sessions', { folder: ['/a b', '/c'], title: undefined, limit: 5 });
   await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', {
     sessionId: 3,
     event: 'a/$&',
@@ -101,7 +101,7 @@ it.each([
   ['???', []],
 ])('the name "%s" can mean the sessions %j', async (name, expected) => {
   const call = (_route: string, { title = '' }) => {
-    const isCandidate = (each: { name?: string }) => title !== '导出' || each.name?.includes(title);
+    const isCandidate = (each: (typeof NAMED)[number]) => title !== '导出' || each.name?.includes(title);
     return Promise.resolve({ sessions: NAMED.filter(isCandidate) });
   };
   const { sessions } = await findSessions({ call } as never, name);
