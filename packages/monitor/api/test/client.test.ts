@@ -101,7 +101,8 @@ it.each([
   ['???', []],
 ])('the name "%s" can mean the sessions %j', async (name, expected) => {
   const call = (_route: string, { title = '' }) => {
-    const isCandidate = (each: (typeof NAMED)[number]) => title !== '导出' || each.name?.includes(title);
+    const isCandidate = (each: (typeof NAMED)[number]) =>
+      title !== '导出' || each.name?.includes(title);
     return Promise.resolve({ sessions: NAMED.filter(isCandidate) });
   };
   const { sessions } = await findSessions({ call } as never, name);
