@@ -218,7 +218,7 @@ export async function applyUpdate(update: Changes): Promise<void> {
 }
 
 function setSessions(
-  list: SessionList,
+  list: Pick<SessionList, 'now' | 'revision' | 'sessions'>,
   known: readonly Session[],
   deleted = new Set<number>(),
 ): void {

@@ -29,11 +29,12 @@ export function Trends() {
   const { searchParams } = address.value;
   const days = RANGES.find(([count]) => String(count) === searchParams.get('days'))?.[0] ?? 7;
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const agent = readChoice('agent');
   const folder = readChoice('folder');
   const query = {
     since: midnight(days - 1),
     zone,
-    agent: readChoice('agent'),
+    agent: agent === undefined ? undefined : [agent],
     folder: folder === undefined ? undefined : [folder],
   };
   // This number grows by one in each `RELOAD_MS` that the page is open.
@@ -84,7 +85,7 @@ export function Trends() {
         />
         <Panel title="Where does the time go?" name="time" loaded={tools} show={toolTimeContent} />
         <Panel title="What fails?" name="fails" loaded={tools} show={failuresContent} />
-        <Allowed query={query} revision={revision} />
+        <Allowed query={{ ...query, agent }} revision={revision} />
       </div>
     </main>
   );

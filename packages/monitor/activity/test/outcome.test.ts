@@ -60,7 +60,7 @@ it("a title is the person's, else the agent's, else the first prompt, else the f
   expect(findTitle(activityOf(prompt('yes')))).toBe('s');
 });
 
-it.each<Given>([
+it.for<Given>([
   ...[
     'Yes, please.',
     'ok do it',
@@ -83,7 +83,7 @@ it.each<Given>([
   ['x.codex.session.named', { name: 'continue' }],
   ['x.codex.session.named', { name: '/init' }],
   ['x.codex.session.named', { name: '<system-reminder>cut off' }],
-])('%s with %j gives no title', (...event) => {
+])('%s with %j gives no title', (event) => {
   expect(findTitle(activityOf(event, prompt('Fix the cart')))).toBe('Fix the cart');
 });
 

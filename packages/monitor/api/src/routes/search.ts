@@ -79,7 +79,7 @@ const HIT = Type.Object({
   sessionId: Type.Optional(NUMBER),
   turn: Type.Optional(TURN),
   call: Type.Optional(CALL),
-  place: Type.Optional(Type.Enum([...PLACES])),
+  place: Type.Optional(Type.Enum([...EVENT_PLACES])),
   text: Type.Optional(Type.String()),
   matches: Type.Optional(RANGES),
 });
