@@ -93,7 +93,7 @@ async function readUsage(collector, sessions) {
   return (await collector.ask(`api/usage?since=${since}`)).total;
 }
 
-/** Waits for the end of the first stage, and checks that it has made the oldest answer searchable. */
+/** Waits for the first stage to end, and checks that it has made the oldest answer searchable. */
 async function awaitOutlines(collector, sessions) {
   for (;;) {
     const progress = (await collector.ask('api/import')).import;

@@ -65,7 +65,7 @@ function createCall(random, folder, subject) {
 }
 
 /** Returns the Events of one session, about 60 on average. */
-export function generateSession(index, startedAt) {
+function generateSession(index, startedAt) {
   const random = createRandom(index);
   const pick = (list) => list[random(list.length)];
   const [agent, model] = pick(AGENTS);

@@ -5,7 +5,7 @@ import type { TestResult } from './rows.js';
 import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 
 /** A command line that runs tests or Git, while its call is open or its exit status unknown. */
-export interface OpenCommand {
+interface OpenCommand {
   readonly call: number;
   readonly tests: TestPlan | undefined;
   readonly git: readonly GitPlan[];

@@ -121,8 +121,9 @@ async function findProjectPaths(
     const problem = `${named.length} projects are named ${quoteWord(given)}`;
     throw new CliError(oneLine(`${problem}. Use one of: ${suggest(names)}`), EXIT.usage);
   }
-  if (named.length === 0 && existsSync(history.resolvePath(given)))
-    {return await findProjectAround(history.resolvePath(given));}
+  if (named.length === 0 && existsSync(history.resolvePath(given))) {
+    return await findProjectAround(history.resolvePath(given));
+  }
   if (named.length === 1 || projects.length === 0) return [given];
   throw unknown(
     'project',

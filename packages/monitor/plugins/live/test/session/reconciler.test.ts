@@ -332,12 +332,19 @@ describe('the reconciler, with /proc of Linux', () => {
     const path = dir.file('codex', 'sessions', `rollout-${live.session}.jsonl`);
     const turn = { turn_id: 't1', transcript_path: path };
     const patch = '*** Begin Patch\n*** Delete File: absent.js\n*** End Patch';
-    const call = { tool_name: 'apply_patch', tool_input: { command: patch }, tool_use_id: 'exec-1' };
+    const call = {
+      tool_name: 'apply_patch',
+      tool_input: { command: patch },
+      tool_use_id: 'exec-1',
+    };
     await live.hook(process.name, 'UserPromptSubmit', turn);
     await live.hook(process.name, 'PreToolUse', { ...turn, ...call });
 
     const input = `await tools.apply_patch(${JSON.stringify(patch)})`;
-    const output = ['Script failed\nWall time 0.1 seconds\nOutput:\n', 'Script error:\napply_patch verification failed'];
+    const output = [
+      'Script failed\nWall time 0.1 seconds\nOutput:\n',
+      'Script error:\napply_patch verification failed',
+    ];
     const lines = [
       ['session_meta', { id: live.session, history_mode: 'paginated' }],
       ['event_msg', { type: 'task_started', turn_id: 't1' }],
@@ -345,7 +352,11 @@ describe('the reconciler, with /proc of Linux', () => {
       ['response_item', { type: 'custom_tool_call', call_id: 'c1', name: 'exec', input }],
       [
         'response_item',
-        { type: 'custom_tool_call_output', call_id: 'c1', output: output.map((text) => ({ text })) },
+        {
+          type: 'custom_tool_call_output',
+          call_id: 'c1',
+          output: output.map((text) => ({ text })),
+        },
       ],
     ].map(([type, payload]) => `${JSON.stringify({ timestamp: new Date(), type, payload })}\n`);
     mkdirSync(dirname(path), { recursive: true });

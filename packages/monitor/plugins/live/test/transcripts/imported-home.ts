@@ -44,7 +44,7 @@ export function useImports(): void {
   });
 }
 
-export function toText(lines: Lines): string {
+function toText(lines: Lines): string {
   return Array.isArray(lines) ? lines.map(toText).join('') : `${JSON.stringify(lines)}\n`;
 }
 

@@ -294,7 +294,11 @@ it('a damaged file costs only its damaged lines, and is named once', async () =>
     const damage = (id: string): string => `${turn(id)}\0\0garbage\n${turn(id, { id: `${id}2` })}`;
     writeDays(past, { a: turn('a'), b: damage('b'), c: damage('c') });
     const { damagedFiles, ...progress } = await importAll(imports);
-    expect(progress).toMatchObject({ turns: 5, calls: 5, leftOut: [{ reason: 'damaged', count: 2 }] });
+    expect(progress).toMatchObject({
+      turns: 5,
+      calls: 5,
+      leftOut: [{ reason: 'damaged', count: 2 }],
+    });
     expect(damagedFiles.map((path) => basename(path!))).toEqual(['b.jsonl', 'c.jsonl']);
   });
 });
