@@ -195,13 +195,9 @@ function CardHeader({
   /** Follows the name, unless the question is a permission prompt. */
   verb?: string;
 }) {
-  const { sessionId, name, tool } = question;
+  const { sessionId, name } = question;
   const session = sessions.value.get(sessionId);
-  // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in
-  // view.
-  const wants = isNameShared(name) ? 'wants' : 'wants to use';
-  const usage = tool === null ? 'asks for permission' : `${wants} ${visible(tool)}`;
-  const action = describeAction(blocks) ?? usage;
+  const action = describeAction(blocks) ?? describeToolUse(question);
   const project = projectName(session ?? {});
   return (
     <>
@@ -225,6 +221,14 @@ function CardHeader({
       )}
     </>
   );
+}
+
+function describeToolUse({ name, tool }: Question): string {
+  if (tool === null) return 'asks for permission';
+  // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in
+  // view.
+  const wants = isNameShared(name) ? 'wants' : 'wants to use';
+  return `${wants} ${visible(tool)}`;
 }
 
 function Reason({ text }: { text: string }) {

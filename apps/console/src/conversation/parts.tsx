@@ -211,9 +211,8 @@ export function splitPath(path: string): { readonly folder: string; readonly bas
 }
 
 function CallWords({ item, hasDecision }: { item: Item<'call'>; hasDecision: boolean }) {
-  const { tool, text, outcome, tests, errorLine } = item.call;
+  const { tool, text, outcome, errorLine } = item.call;
   const error = outcome === 'denied' ? item.call.error : errorLine;
-  const result = describeTests(item.call) ?? (outcome === 'failed' ? outcome : undefined);
   const isCommand = text !== null && findToolAction(tool) === 'command';
   const times = item.count > 1 ? ` ${item.count} times` : '';
   return (
@@ -222,17 +221,25 @@ function CallWords({ item, hasDecision }: { item: Item<'call'>; hasDecision: boo
         {!isCommand && visible(tool)} {text !== null && <code>{visible(text)}</code>}
       </span>
       {outcome === 'running' && !hasDecision && <small class="runs">runs</small>}
-      {result !== undefined && (
-        <small class={tests === 'passed' ? undefined : 'fail'}>
-          {result}
-          {tests !== null && times && ','}
-          {times}
-        </small>
-      )}
+      <CallResult call={item.call} times={times} />
       {outcome === 'denied' && !hasDecision && <small>denied{times}</small>}
       {error !== null && <span class="grow cut desktop">{visible(error)}</span>}
       {outcome === 'unfinished' && <small>no end reported</small>}
     </>
+  );
+}
+
+/** The result of a test run, or that a call has failed. */
+function CallResult({ call, times }: { call: Item<'call'>['call']; times: string }) {
+  const { outcome, tests } = call;
+  const result = describeTests(call) ?? (outcome === 'failed' ? outcome : undefined);
+  if (result === undefined) return null;
+  return (
+    <small class={tests === 'passed' ? undefined : 'fail'}>
+      {result}
+      {tests !== null && times && ','}
+      {times}
+    </small>
   );
 }
 

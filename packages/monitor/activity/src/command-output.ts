@@ -9,7 +9,6 @@ import { findResult, findResultText } from './payloads.js';
 const MAX_CHARS = 64_000;
 const MAX_LINE_CHARS = 2000;
 
-// eslint-disable-next-line no-control-regex -- the escape sequences of terminals
 const COLOR = /\u001b\[[\d;?]{0,30}[A-Za-z]/g;
 /** Turborepo, pnpm and Docker Compose name the origin of each line. */
 const ORIGIN = /^(?:[\w@/.-]{1,60}[: ]test[\w:-]{0,30}: |[\w.-]{1,60}-\d+ {1,20}\| )/;

@@ -149,7 +149,7 @@ class Replay {
         return text.trim() !== '' && known.endsWith(text) ? known.slice(0, -text.length) : [];
       }),
     );
-    if (indent === undefined || indent.trim() !== '') this.#isDedented = true;
+    if (indent?.trim() !== '') this.#isDedented = true;
     return indent === undefined || this.#isDedented ? hunks : indentHunks(hunks, indent);
   }
 

@@ -75,7 +75,8 @@ const CONVERSATION_ITEM = Type.Union(
  * that a person got for the call.
  *
  * After eight steps in a row, further ones have a `fold`: show one line, "12 more steps", in place
- * of the items that share it. Its `id` is that of the first. Tests, failures and commits never fold.
+ * of the items that share it. Its `id` is that of the first. Tests, failures and commits never
+ * fold.
  *
  * | `kind`     | Meaning                                                                       |
  * | ---------- | ----------------------------------------------------------------------------- |

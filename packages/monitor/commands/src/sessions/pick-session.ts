@@ -13,7 +13,7 @@ const TITLE_COLUMNS = 40;
 
 /** Returns whether a person can answer a question. Output may be captured, as by `$(…)`. */
 export function canPick({ stdin, stdout }: MonitorContext): boolean {
-  return stdin.isTTY === true && stdout.isTTY === true;
+  return stdin.isTTY && stdout.isTTY;
 }
 
 /** Lets a person pick a session. In a script, it throws CliError with the choices. */

@@ -100,12 +100,14 @@ async function search(
   const found = await loadResults(history, query, flags);
 
   if (found.pendingSessions !== undefined) context.say(describePending(found.pendingSessions));
-  if (flags.json === true) return await context.print(found.results.map(exactJson));
-  if (found.results.length === 0) {
+  if (flags.json === true) {
+    await context.print(found.results.map(exactJson));
+  } else if (found.results.length === 0) {
     const advice = hasFilter(flags) ? adviseOnFilter(history, filter) : adviseOnNoResults(history);
-    return context.say(`No results. ${await advice}`);
+    context.say(`No results. ${await advice}`);
+  } else {
+    await context.print([...(await resultLines(context, found)), paint.dim(describeTotal(found))]);
   }
-  await context.print([...(await resultLines(context, found)), paint.dim(describeTotal(found))]);
 }
 
 /** Reads pages until there are enough results. */

@@ -89,9 +89,7 @@ export async function composeMessage(
   const session = values['notify-text']
     ? shortenName(hide(findTitle(activity, name)))
     : withoutPrompt;
-  const [project] = [
-    ...nameProjects(activity.project === null ? [] : [activity.project]).values(),
-  ].map((each) => shortenName(hide(each)));
+  const project = nameProject(activity.project, hide);
   const place = project === undefined || project === session ? '' : ` in ${project}`;
   const {
     titleEnd,
@@ -104,12 +102,7 @@ export async function composeMessage(
   } = await readDetails(history, trigger);
 
   const whole = values['notify-text'] ? content : '';
-  const beginning = cutText(hide(cutText(whole, MAX_SEARCHED_CHARS)), MAX_CHARS);
-  const mark = reason === 'asks-you' ? toMarkedString : visibleText;
-  // Codes for invisible characters make the text longer again.
-  const visible = mark(beginning);
-  const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
-  const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
+  const { shown, isCut } = fitContent(whole, { reason, hide, isPartial });
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
   const summary = `${agent}${place}${describeSender(trigger.sender)} ${action}.`;
@@ -133,6 +126,27 @@ export async function composeMessage(
     // A part of a call can look harmless, so only a message with all of it gets an Allow button.
     options: isWhole ? options : options.filter((option) => option === 'deny'),
   };
+}
+
+type Hide = (text: string) => string;
+
+function nameProject(project: string | null, hide: Hide): string | undefined {
+  const [name] = project === null ? [] : nameProjects([project]).values();
+  return name === undefined ? undefined : shortenName(hide(name));
+}
+
+/** Returns the part of the content that a notification shows, and whether there is more. */
+function fitContent(
+  whole: string,
+  { reason, hide, isPartial }: { reason: Trigger['reason']; hide: Hide; isPartial: boolean },
+) {
+  const beginning = cutText(hide(cutText(whole, MAX_SEARCHED_CHARS)), MAX_CHARS);
+  const mark = reason === 'asks-you' ? toMarkedString : visibleText;
+  // Codes for invisible characters make the text longer again.
+  const visible = mark(beginning);
+  const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
+  return { shown, isCut };
 }
 
 /** Any sender can call itself Claude Code, so a message says when it isn't from your own agent. */

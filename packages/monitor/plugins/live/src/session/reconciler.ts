@@ -16,8 +16,8 @@ import type { Agent } from '@aepkit/agents';
 import { createObserver } from '@aepkit/agents/observe';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
-import type { WireEvent } from '@aepkit/envelope';
 import { expandPath, isInFolder } from '@aepkit/config/folders';
+import type { WireEvent } from '@aepkit/envelope';
 import type { Log, State, StateStore } from '@aepkit/plugin';
 import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/utils';
 

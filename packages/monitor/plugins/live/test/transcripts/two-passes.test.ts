@@ -102,8 +102,9 @@ it.for([...CAPTURES, undefined])(
   async (ceiling) => {
     await using home = await tempDir();
     stubHome(home.path);
-    for (const { hookSettings } of AGENTS)
+    for (const { hookSettings } of AGENTS) {
       vi.stubEnv(hookSettings.folderVariable ?? '_', undefined);
+    }
     for (const name of ['XDG_DATA_HOME', 'XDG_CONFIG_HOME']) vi.stubEnv(name, undefined);
     await using one = await openCollector(home.file('one'), resolveCeilings({ ceiling }));
     await using two = await openCollector(home.file('two'), resolveCeilings({ ceiling }));
