@@ -420,9 +420,12 @@ describe('a data folder in a bad state', () => {
     const history = await openHistory({ path: folder.file('history.sqlite') });
     await history.caughtUp();
     await history.close();
+    // Only a page of Events is damaged, since the collector reads other tables when it starts.
     const file = await open(folder.file('history.sqlite'), 'r+');
-    const firstEvent = (await file.readFile()).indexOf('x'.repeat(500));
-    await file.write(Buffer.alloc(100_000), 0, undefined, firstEvent + 300_000);
+    const bytes = await file.readFile();
+    const pageBytes = bytes.readUInt16BE(16);
+    const event = bytes.indexOf('x'.repeat(500), bytes.indexOf('x'.repeat(500)) + 300_000);
+    await file.write(Buffer.alloc(pageBytes), 0, undefined, event - (event % pageBytes));
     await file.close();
     const damaged = await startCollector({ port: 0, data: folder.path });
     expect((await fetch(`${damaged.url}/healthz`)).status).toBe(200);
