@@ -204,12 +204,12 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     expect(requests).toEqual([expect.stringContaining('collector.invalid')]);
   });
 
-  it('bash completes commands, flags, choices and the ids of sessions, but no id that would run a command', async () => {
+  it('bash completes commands, flags, choices and sessions by number, since an id could run a command', async () => {
     const script = `
       aep() { "${process.execPath}" "${bin}" "$@"; }
       eval "$(aep completion bash)"
       tab() { COMP_WORDS=(aep "$@"); COMP_CWORD=$#; _aep aep "\${!#}"; echo "[\${COMPREPLY[*]}]"; }
-      tab doc; tab agents connect --dry; tab agents connect --hold 5 clau; tab show 3; tab search x --session ''; tab history backup ''`;
+      tab doc; tab agents connect --dry; tab agents connect --hold 5 clau; tab show 1; tab search x --session ''; tab history backup ''`;
     const { stdout } = await launch('bash', {
       args: ['-c', script],
       input: '',
@@ -219,8 +219,8 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
       '[doctor]',
       '[--dry-run]',
       '[claude-code]',
-      '[3f2a-first]',
-      '[3f2a-first]',
+      '[1]',
+      '[2 1]',
       '[]',
     ]);
   });

@@ -17,7 +17,7 @@ export interface Rule {
 }
 
 const FILTER = 'type session agent source severity filter';
-const LIST = 'url json project branch agent outcome person folder since until';
+const LIST = 'url json project branch agent outcome person folder since';
 const MESSAGE: Rule = { flags: 'topic content-type timeout', args: ['socket', 'text'] };
 
 /** Settings that an agent may choose for its user's collector, by flag, variable or file. */
@@ -34,15 +34,15 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
     // These read the history, within the scope of `aep mcp`.
     status: { flags: `${LIST} watch`, isHarmless: true },
-    sessions: { flags: `${LIST} finding sort limit all`, isHarmless: true },
+    sessions: { flags: `${LIST} until finding sort limit all`, isHarmless: true },
     show: { flags: 'url json turn calls thinking diff format', args: ['text'], isHarmless: true },
     search: {
-      flags: `${LIST} session changed tool place sort limit`,
+      flags: `${LIST} until session changed tool place sort limit`,
       args: ['text'],
       isHarmless: true,
     },
-    usage: { flags: `${LIST} by limit explain`, isHarmless: true },
-    insights: { flags: `${LIST} limit`, isHarmless: true },
+    usage: { flags: `${LIST} until by limit explain`, isHarmless: true },
+    insights: { flags: `${LIST} until limit`, isHarmless: true },
     tail: {
       flags: `${FILTER} url json capture live from-start lines no-follow no-resume delivery count`,
       args: ['log'],
