@@ -2,7 +2,7 @@ import { HistoryError } from '@aepkit/history';
 
 import type { Query } from './database.js';
 import { NEEDS_ADMINISTRATOR, WRONG_ENCODING } from './errors.js';
-import { REBUILD, SCHEMA } from './schema.js';
+import { COMMIT, REBUILD, SCHEMA } from './schema.js';
 
 /** Changes a schema from one version to a later one. */
 export interface Migration {
@@ -28,6 +28,7 @@ export const MIGRATIONS: readonly Migration[] = [
     to: 7,
     sql: `ALTER TABLE state RENAME worker TO holder;
       ALTER TABLE sessions ADD calls_pending boolean NOT NULL DEFAULT false;
+      ${COMMIT}
       ${REBUILD}`,
     isBreaking: true,
   },

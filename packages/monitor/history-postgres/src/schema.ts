@@ -102,8 +102,8 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * Events in `s`.
  */
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
-const COMMIT: string = `
-  CREATE FUNCTION aep_commit(
+export const COMMIT: string = `
+  CREATE OR REPLACE FUNCTION aep_commit(
     buffer bigint, arrival bigint, written_keys uuid[], written_senders text[], written_adopts boolean[],
     id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
     epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], senders text[],
@@ -179,10 +179,13 @@ const COMMIT: string = `
     FOR sums IN
       WITH added AS MATERIALIZED (SELECT pos, session, kind, time, type, octet_length(json) AS size FROM events WHERE pos > h.pos)
       SELECT session, count(*), sum(size) AS size, min(time), max(time), max(pos) AS pos, (array_agg(type ORDER BY pos DESC))[1] AS type,
-        bool_or(type = 'session.ended') AS ends FROM added WHERE kind = 0 GROUP BY session
+        bool_or(type = 'session.ended') AS ends,
+        -- Finding the project of an old session must not restart its retention.
+        bool_or(type NOT LIKE 'x.%.session.project') AS is_used FROM added WHERE kind = 0 GROUP BY session
     LOOP
       UPDATE sessions SET events = events + sums.count, bytes = bytes + sums.size, first_time = least(first_time, sums.min),
-        last_time = least(greatest(last_time, sums.max), arrival + ${MAX_CLOCK_SKEW_MS}), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends, arrived_at = arrival
+        last_time = least(greatest(last_time, sums.max), arrival + ${MAX_CLOCK_SKEW_MS}), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends,
+        arrived_at = CASE WHEN sums.is_used THEN arrival ELSE arrived_at END
       WHERE session = sums.session;
     END LOOP;
     UPDATE head SET pos = pos + total, events = events + stored, room = h.room;
