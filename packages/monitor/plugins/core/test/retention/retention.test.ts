@@ -26,7 +26,7 @@ it('deletes sessions that are older than the settings allow, but no pinned ones'
   expect(await send('POST /api/prune', {})).toEqual({ sessions: 1, events: 1 });
   await expect
     .poll(() => send('GET /api/sessions'))
-    .toMatchObject({ sessions: [{ session: 'new' }, { session: 'pinned' }] });
+    .toMatchObject({ sessions: [{ session: 'pinned' }, { session: 'new' }] });
 });
 
 it('a new limit needs no restart, and deletes nothing before it is applied', async () => {
