@@ -240,7 +240,7 @@ export function recordOmittedEvent(
 }
 
 /**
- * Finds every secret that {@link lowerCall} would, since later text may repeat one. `learn` alone
+ * Finds every secret that {@link recordEvent} would, since later text may repeat one. `learn` alone
  * isn't enough: it only skims, and misses a password in a table, for example.
  */
 function learnSecrets(
@@ -253,10 +253,13 @@ function learnSecrets(
   const isRedacted = ceilingOf({ ceiling, ceilings }, type) === 'redacted';
   const kept = isRedacted && tool !== undefined ? withoutFiles(type, data, tool) : data;
   if (!isRedacted || kept !== data) redactor.learn?.(data);
+  if (![ceiling, ...Object.values(ceilings)].includes('redacted')) return;
 
   // `args_redacted` is a part of `args`, and the others are ids.
   const { tool: _tool, message_id: _id, args_redacted: _args, ...content } = kept;
-  if ([ceiling, ...Object.values(ceilings)].includes('redacted')) redactor.value(content);
+  redactor.value(content);
+  // The start of the call may be missing, or have had another input.
+  if (tool !== undefined && type !== 'tool.requested') mayHaveSecret(tool.input, redactor);
 }
 
 function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {
