@@ -240,6 +240,8 @@ class Conversion {
     this.#steps = 0;
     this.#chars = 0;
     const lines = this.#lines.splice(0).map((line) => ({ line, records: this.#toRecords(line) }));
+    // Reading a step is enough to learn its secrets.
+    if (this.#redaction.depth > 0) return [];
     return lines.flatMap(({ line, records }) =>
       records.flatMap((record) => this.#toEvents(record, line)),
     );
