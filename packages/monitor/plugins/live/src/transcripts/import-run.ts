@@ -172,6 +172,7 @@ export class ImportRun {
       const outline = readings.find((each) => each.outline !== undefined)?.outline;
       if (outline !== undefined) this.#pending.add(file, outline);
     }
+    await this.#giveUpLost(files);
 
     const bytes = sumBytes(files);
     const filesDone = files.length - latest.length - older.length;
@@ -179,6 +180,26 @@ export class ImportRun {
     Object.assign(progress, totals, { outlineBytesDone: bytes });
     for (const place of skipped) countLeftOut(progress, place);
     return { latest, older };
+  }
+
+  /** Agents delete old transcripts, so the calls of an outline may never come. */
+  async #giveUpLost(files: readonly Transcript[]): Promise<void> {
+    const { imported, query } = this.#options;
+    const lost = imported.findLostOutlines(query, files);
+    await this.#clearMarks([...lost.values()].flatMap(({ sessions }) => sessions));
+    for (const key of lost.keys()) imported.markLost(key);
+    this.#hasChanges ||= lost.size > 0;
+  }
+
+  /** Clears the marks of sessions that are known only by their digests, unless more calls follow. */
+  async #clearMarks(digests: readonly string[]): Promise<void> {
+    const { history } = this.#deps;
+    const ended = new Set(digests.filter((digest) => !this.#pending.isPending(digest)));
+    if (ended.size === 0) return;
+    const marked = await history.sessions({ callsPending: true, limit: Number.MAX_SAFE_INTEGER });
+    for (const { session, sessionId } of marked) {
+      if (ended.has(digestSession(session))) await history.mark(sessionId, { callsPending: false });
+    }
   }
 
   #findReadings(file: Transcript): Reading[] {
@@ -303,6 +324,7 @@ export class ImportRun {
       lines: result.checkpoint.lines,
       order: this.#options.imported.size,
       hasCopies: target.hasKnownTurns,
+      query: this.#options.query,
     };
     this.#pending.add(file, outline);
     return { state: 'outline', outline };
@@ -310,10 +332,14 @@ export class ImportRun {
 
   /** Clears the marks before the file is noted as read, so that a crash can't leave one behind. */
   async #finishFile(file: Transcript, target: FileImport, result: FileResult): Promise<FileResult> {
-    this.#pending.delete(file);
+    const unseen = new Set(this.#pending.delete(file));
     for (const session of target.sessions) {
-      if (!this.#pending.isPending(session)) await target.clearMark(session);
+      const digest = digestSession(session);
+      unseen.delete(digest);
+      if (!this.#pending.isPending(digest)) await target.clearMark(session);
     }
+    // The file has become unreadable since its outline, or has lost these sessions.
+    await this.#clearMarks([...unseen]);
     this.#options.progress.filesDone += 1;
     return result;
   }

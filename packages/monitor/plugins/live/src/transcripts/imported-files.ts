@@ -66,6 +66,8 @@ export interface Outline {
   readonly order: number;
   /** Whether it repeats turns that another file has added. Their calls belong to that file. */
   readonly hasCopies: boolean;
+  /** The query that found the file. If a search for it no longer does, the file is gone. */
+  readonly query: ImportQuery;
 }
 
 /** The last reading of a file. */
@@ -115,6 +117,7 @@ const ENTRY = Type.Object({
       lines: Type.Number(),
       order: Type.Number(),
       hasCopies: Type.Boolean(),
+      query: QUERY,
     }),
   ),
   capture: Type.Optional(Type.Enum(CAPTURES)),
@@ -225,6 +228,27 @@ export class ImportedFiles {
     if (outline !== undefined) this.latest = query;
     this.#files.set(key, entry);
     this.#timings.set(entry, { endedAt: Date.now(), ms });
+  }
+
+  /**
+   * Returns the outlines whose files are gone, by a key for {@link markLost}.
+   *
+   * @param files all that a search for the query has found
+   */
+  findLostOutlines(query: ImportQuery, files: readonly Transcript[]): Map<string, Outline> {
+    const lost = new Map<string, Outline>();
+    for (const [key, { outline }] of this.#files) {
+      if (outline !== undefined && includes(query, outline.query)) lost.set(key, outline);
+    }
+    for (const project of new Set(Array.from(lost.values(), (each) => each.query.project))) {
+      for (const file of files) lost.delete(toFileKey(file, project));
+    }
+    return lost;
+  }
+
+  /** Notes that a file is gone. If it comes back, it is read again. */
+  markLost(key: string): void {
+    this.#files.set(key, { state: 'unreadable', stamp: '' });
   }
 
   /**

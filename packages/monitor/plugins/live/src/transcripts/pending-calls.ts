@@ -17,11 +17,12 @@ export class PendingCalls {
     }
   }
 
-  delete(file: Transcript): void {
-    for (const session of this.#outlines.get(file)?.sessions ?? []) {
-      this.#files.get(session)?.delete(file);
-    }
+  /** Returns the digests of the file's sessions. */
+  delete(file: Transcript): readonly string[] {
+    const sessions = this.#outlines.get(file)?.sessions ?? [];
+    for (const session of sessions) this.#files.get(session)?.delete(file);
     this.#outlines.delete(file);
+    return sessions;
   }
 
   has(file: Transcript): boolean {
@@ -43,9 +44,9 @@ export class PendingCalls {
     return [...new Set([...own, ...originals])].sort((a, b) => this.compare(a, b));
   }
 
-  /** Returns whether a session still lacks the calls of one of its own files. */
-  isPending(session: string): boolean {
-    return (this.#files.get(digestSession(session))?.size ?? 0) > 0;
+  /** Returns whether the session with a digest still lacks the calls of one of its own files. */
+  isPending(digest: string): boolean {
+    return (this.#files.get(digest)?.size ?? 0) > 0;
   }
 
   /** Sorts files in the order of their outlines. Those without one come first. */

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 import type { ImportProgress } from '@aepkit/api';
@@ -167,6 +167,56 @@ it('a file that grows between the passes keeps all of its tokens', async () => {
     });
     const [first, second] = [await importAll(imports), await importAll(imports)];
     expect(first.inputTokens + second.inputTokens).toBe(100);
+  });
+});
+
+describe('a session whose transcript is deleted between the passes', () => {
+  it('is no longer pending once the running import reaches it', async () => {
+    await withMachine(async (machine) => {
+      const { imports, deps, past } = machine;
+      writeDays(past, sessionsOf('a', 'b', 'c', 'd'));
+      const { add } = deps.hookIngest;
+      const spy = vi.spyOn(deps.hookIngest, 'add').mockImplementation((...batch) => {
+        if (imports.progress()?.stage === 'calls') {
+          rmSync(join(past, 'blog/d.jsonl'));
+          spy.mockRestore();
+        }
+        return add(...batch);
+      });
+      expect((await importAll(imports)).leftOut).toMatchObject([{ reason: 'unreadable' }]);
+      expect(await countCalls(machine.history)).toEqual({ a: 1, b: 1, c: 1, d: 0 });
+    });
+  });
+
+  it('is no longer pending after a restart, and gets its calls if the file comes back', async () => {
+    await withMachine(async (machine) => {
+      const { history, past } = machine;
+      writeDays(past, { ...sessionsOf('a', 'b', 'c'), ...subagent('c') });
+      await importOutlines(machine);
+      renameSync(join(past, 'blog/b.jsonl'), join(past, 'b'));
+      rmSync(join(past, 'blog/c.jsonl'));
+      const imports = new Imports(createStateStore(machine.data), machine.deps);
+      await imports.prioritize('b');
+      // The subagent's calls can still be read.
+      expect(await countCalls(history)).toEqual({ a: 1, b: 0, c: 'pending' });
+
+      renameSync(join(past, 'b'), join(past, 'blog/b.jsonl'));
+      await importAll(imports);
+      expect(await countCalls(history)).toEqual({ a: 1, b: 1, c: 1 });
+    });
+  });
+
+  it('is not mistaken for one that a narrower import does not look for', async () => {
+    await withMachine(async (machine) => {
+      const { imports, history, past } = machine;
+      writeDays(past, sessionsOf('a', 'b'));
+      await importOutlines(machine);
+      for (const query of [{ from: ['codex'] }, { ...ALL, since: Date.now() }]) {
+        imports.start(query);
+        await untilEnd(imports);
+      }
+      expect(await countCalls(history)).toEqual({ a: 1, b: 'pending' });
+    });
   });
 });
 
