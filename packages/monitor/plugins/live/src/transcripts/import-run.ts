@@ -191,7 +191,7 @@ export class ImportRun {
     this.#hasChanges ||= lost.size > 0;
   }
 
-  /** Clears the marks of sessions that are known only by their digests, unless more calls follow. */
+  /** Clears the marks of the sessions with these digests, unless more of their calls follow. */
   async #clearMarks(digests: readonly string[]): Promise<void> {
     const { history } = this.#deps;
     const ended = new Set(digests.filter((digest) => !this.#pending.isPending(digest)));
