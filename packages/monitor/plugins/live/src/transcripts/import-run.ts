@@ -196,7 +196,7 @@ export class ImportRun {
     const { history } = this.#deps;
     const ended = new Set(digests.filter((digest) => !this.#pending.isPending(digest)));
     if (ended.size === 0) return;
-    const marked = await history.sessions({ callsPending: true, limit: Number.MAX_SAFE_INTEGER });
+    const marked = await history.sessions({ callsPending: true, limit: Infinity });
     for (const { session, sessionId } of marked) {
       if (ended.has(digestSession(session))) await history.mark(sessionId, { callsPending: false });
     }
