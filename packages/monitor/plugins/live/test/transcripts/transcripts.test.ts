@@ -380,7 +380,7 @@ it.each([[['UserPromptSubmit']], [['UserPromptSubmit', 'SessionEnd']]])(
       await reconciler.pollAll();
       await expect
         .poll(() => history.rows('turns'), { timeout: 20_000 })
-        .toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
+        .toMatchObject([{ outcome: 'limited', error: expect.any(String) as string }]);
     }, CODEX);
   },
 );
@@ -452,7 +452,7 @@ it.each([
 );
 
 const API_ERROR = { type: 'error', content: '[API Error: no quota left]' };
-const FAILED = { outcome: 'failed', error: 'API Error: no quota left' };
+const FAILED = { outcome: 'limited', error: 'API Error: no quota left' };
 
 it('an import shows that a turn of Gemini CLI has failed', async () => {
   await withMachine(async ({ runImport, history, past }) => {
