@@ -166,12 +166,9 @@ const PROGRAMS: readonly (readonly [
     'curl -b cookies.txt x',
   ],
 ];
-/**
- * Matches the name of any program that takes a secret as an argument. Trying the names only where a
- * word begins halves the time.
- */
+/** Matches the name of any program that takes a secret as an argument. */
 export const ANY_PROGRAM: Readonly<RegExp> = new RegExp(
-  String.raw`\b(?=\w)(?:${PROGRAMS.map(([name]) => name.source).join('|')})|SecureString`,
+  PROGRAMS.map(([name]) => name.source).join('|'),
   'i',
 );
 

@@ -228,7 +228,6 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'arguments of flags such as --pass and --key that look like a secret',
-    needs: /--/,
     before: new RegExp(raw`${VAGUE}(?<=[\s"']--[\w-]{1,64})${ARGUMENT}`, 'g'),
     accepts: (value, context) =>
       isLiteral(value) && isVagueSecret(findName(context), value, { assigned: true }),
