@@ -7,7 +7,6 @@ import {
   paint,
   pastTime,
   positive,
-  shortId,
   stringWidth,
   UNTIL_FLAG,
 } from '@aepkit/commands';
@@ -125,7 +124,7 @@ function isEmpty({ turns, inputTokens }: UsageSums): boolean {
 }
 
 function nameRow(
-  { key, since, name, session, turn, prompt }: UsageRow,
+  { key, since, name, turn }: UsageRow,
   { by, zone }: UsageReport,
 ): string {
   if (by === 'day' && since !== undefined) {
@@ -136,8 +135,9 @@ function nameRow(
       month: 'short',
     });
   }
-  if (by === 'turn') return prompt ?? `${name ?? ''}, turn ${turn ?? ''}`;
-  if (by === 'session') return `${shortId(session ?? '')} ${name ?? ''}`;
+  // The numbers are those that `aep show` takes. A turn's own prompt is often just "yes".
+  if (by === 'turn') return `${key} turn ${turn ?? ''} · ${name ?? ''}`;
+  if (by === 'session') return `${key} · ${name ?? ''}`;
   if (by === 'branch' && name !== undefined) return `${name} · ${key ?? 'no branch'}`;
   return name ?? String(key ?? 'unknown');
 }

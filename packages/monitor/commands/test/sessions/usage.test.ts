@@ -46,6 +46,16 @@ it('usage keeps columns in line for Chinese names, emoji and combining accents',
   expect(table.join('')).not.toContain('\u001b');
 });
 
+it.each([
+  ['session', '1281 · Fix the cart'],
+  ['turn', '1281 turn 2 · Fix the cart'],
+] as const)('usage by %s names the number and title of the session', (by, name) => {
+  const row = { ...sums, models: [], key: 1281, name: 'Fix the cart', turn: 2, prompt: 'yes' };
+  const period = { since: 0, until: 1, zone: 'UTC', unpriced: [], guessed: [] };
+  const [, line] = usageLines({ ...period, by, total: sums, groups: 1, rows: [row] });
+  expect(line?.split('  ')[0]).toBe(name);
+});
+
 it('usage marks the cost of a new model as a guess, and names its stand-in', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
