@@ -66,7 +66,7 @@ it('a list stops after ten pages of foreign sessions, and says where to continue
 it.each(['foreign', 'missing'])('reading a %s session fails the same way', async (session) => {
   const { context } = withCollector(() => ({ sessions: [FOREIGN] }));
   await expect(readSession(context, READ_INPUT.parse({ session }))).rejects.toThrow(
-    'found no such session in the shop',
+    'found no such session. Searched: the shop',
   );
 });
 
