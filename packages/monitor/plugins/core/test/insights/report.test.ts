@@ -186,3 +186,14 @@ it('a caller without a key learns no command, error, project or branch', async (
     expect(await get(`/api/sessions?finding=${row?.finding}`)).toMatchObject({ sessions: [] });
   }
 });
+
+it('a wait for permission that no Event has recorded does not make `touch` the slowest command', async () => {
+  await using collector = await startHistory();
+  const session = new Session({ at: START });
+  session.run('touch .env', 9 * MINUTE);
+  session.run('touch .env', 20);
+  session.run('docker build .', MINUTE);
+  await store(collector, [session]);
+  const { commands } = await readInsights(collector, PERIOD);
+  expect(commands.rows).toMatchObject([{ name: 'docker build' }, { name: 'touch', totalMs: 20 }]);
+});

@@ -4,6 +4,11 @@ import type { NotableCall } from '@aepkit/history';
 import { entryOf, median, sum } from './groups.js';
 import type { Report } from './report.js';
 
+/** These finish at once, so a longer time was a wait for permission that no Event has recorded. */
+const INSTANT =
+  /^(?:echo|printf|pwd|cd|export|touch|mkdir|ln|chmod|mv|ls|cat|head|which|date|git (?:add|status|diff|log|show|branch))$/;
+const MAX_INSTANT_MS = 5000;
+
 interface Runs {
   readonly durations: number[];
   readonly sessionIds: Set<number>;
@@ -15,6 +20,7 @@ export class SlowCommands {
 
   add({ command, ms, outcome, sessionId }: NotableCall): void {
     if (command === null || ms === null || outcome === 'denied') return;
+    if (ms > MAX_INSTANT_MS && INSTANT.test(command)) return;
     const runs = entryOf(this.#runs, command, (): Runs => ({
       durations: [],
       sessionIds: new Set(),
