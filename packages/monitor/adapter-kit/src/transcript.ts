@@ -193,6 +193,7 @@ export function transcriptStep(
   return defined({ id, time, payload: defined(payload) as JsonObject, events });
 }
 
+const TURN_STARTS: readonly unknown[] = ['UserPromptSubmit', 'UnannouncedPrompt'];
 const TURN_ENDS: readonly unknown[] = ['Stop', 'StopFailure', 'Interrupt'];
 
 /**
@@ -202,6 +203,9 @@ const TURN_ENDS: readonly unknown[] = ['Stop', 'StopFailure', 'Interrupt'];
 export function withExit(steps: readonly TranscriptStep[]): readonly TranscriptStep[] {
   const end = steps.findLast(({ payload }) => TURN_ENDS.includes(payload.hook_event_name));
   if (end === undefined) return steps;
+  // If only the next prompt has shown that a turn was over, an exit would cancel the new turn.
+  const later = steps.slice(steps.indexOf(end) + 1);
+  if (later.some(({ payload }) => TURN_STARTS.includes(payload.hook_event_name))) return steps;
   const payload = { ...end.payload, hook_event_name: 'SessionEnd' };
   return [...steps, { id: `exit ${end.id}`, time: end.time, payload }];
 }

@@ -214,6 +214,24 @@ it.each([
   expect(reader.turn).toMatchObject({ isOpen: false, since: 5 });
 });
 
+it('a resumed `codex exec` whose file marks no ends of turns does not exit within the next turn', () => {
+  const events = [
+    { type: 'user_message', message: 'Count' },
+    { type: 'agent_message', message: 'Twelve.' },
+    { type: 'user_message', message: 'Again' },
+    { type: 'agent_message', message: 'Thirteen.' },
+  ].map((payload) => ({ type: 'event_msg', payload }));
+  const reader = transcript.createReader();
+  const steps = [{ type: 'session_meta', payload: { id: 's', source: 'exec' } }, ...events].flatMap(
+    (line, at) => reader.read(JSON.stringify({ ...line, timestamp: new Date(at * 9000) })) ?? [],
+  );
+  expect([...steps, ...reader.end()].map(({ payload }) => payload.hook_event_name)).toEqual([
+    'SessionStart',
+    ...['UserPromptSubmit', 'Stop'],
+    ...['UserPromptSubmit', 'Stop'],
+  ]);
+});
+
 /** Returns the steps of a session that has started its first turn, and then has these lines. */
 function readAfterPrompt(...lines: readonly (readonly [string, object])[]): TranscriptStep[] {
   const reader = transcript.createReader();
