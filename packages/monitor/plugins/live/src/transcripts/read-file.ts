@@ -212,6 +212,7 @@ class Conversion {
   #steps = 0;
   #chars = 0;
   #hasSteps = false;
+  #hasTokens = false;
   #unknownLines = 0;
   #unknownVersion: string | undefined;
 
@@ -322,7 +323,12 @@ class Conversion {
 
   /** All steps but tokens affect the ids, links and redaction of later Events. */
   #needs(step: TranscriptStep, isOutlined: boolean): boolean {
-    if (isTokens(step)) return !isOutlined && this.#redaction.depth === 0;
+    if (isTokens(step)) {
+      // A subagent may have nothing but tokens. Without an Event, its session would stay pending.
+      const namesSession = this.#starts.length === 0 && !this.#hasTokens;
+      this.#hasTokens = true;
+      return (!isOutlined || namesSession) && this.#redaction.depth === 0;
+    }
     // A subagent adds only its tokens to an outline.
     return this.#request.isOutline !== true || this.#starts.length > 0;
   }

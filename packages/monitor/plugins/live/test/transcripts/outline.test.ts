@@ -142,6 +142,17 @@ it('after the first stage, sessions have their tokens and answers, and say that 
   });
 });
 
+it('a subagent without calls does not leave its session pending', async () => {
+  await withMachine(async (machine) => {
+    const answer = turn('b', { id: 'sub', members: { isSidechain: true, agentId: '1' } })
+      .split(/(?<=\n)/)
+      .at(-1)!;
+    writeDays(machine.past, { ...sessionsOf('a', 'b'), 'b/subagents/agent-1': answer });
+    expect(await importAll(machine.imports)).toMatchObject({ inputTokens: 50 });
+    expect(await countCalls(machine.history)).toEqual({ a: 1, b: 1 });
+  });
+});
+
 it('a session that hooks have reported is never pending', async () => {
   await withMachine(async (machine) => {
     writeDays(machine.past, sessionsOf('a', 'b', 'c'));

@@ -122,6 +122,7 @@ it.for([...CAPTURES, undefined])(
     const sessions = await two.history.sessions();
     expect(new Set(sessions.map(({ agent }) => agent)).size).toBe(AGENTS.length);
     expect(outlines).toHaveLength(sessions.length);
+    expect(sessions.filter(({ marks }) => marks.callsPending)).toEqual([]);
 
     const [expected, actual] = [await readResults(one), await readResults(two)];
     expect([...actual.keys()]).toEqual([...expected.keys()]);
