@@ -62,7 +62,8 @@ const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
  */
 export function Strip({ session }: { session: Session }) {
   const { sessionId, state, since, name, agent, pinned, seenAt } = session;
-  const place = projectName(session) || session.session.slice(0, SHORT_ID_LENGTH);
+  const isIdShort = session.session.length <= SHORT_ID_LENGTH;
+  const place = projectName(session) || (isIdShort ? session.session : `Session ${sessionId}`);
   const sender = team.value?.labelSender(session.sender);
   // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);

@@ -225,11 +225,6 @@ export function emptyActivity(source: string, session: string): SessionActivity 
   };
 }
 
-/** Returns the last part of the working folder. */
-export function findFolderName({ folder }: Pick<SessionActivity, 'folder'>): string | undefined {
-  return folder?.split(/[\\/]/).findLast((part) => part !== '');
-}
-
 /** Rows contain only the beginning of a longer string. The Event has all of it. */
 const MAX_TEXT_LENGTH = 1000;
 

@@ -4,7 +4,6 @@ import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Outcome, Request, Tokens, Turn, Work } from './rows.js';
-import { findTitle } from './title.js';
 import { findOwnPrompt } from './turns.js';
 
 /** State of a session, for the person who runs the agent. */
@@ -114,8 +113,6 @@ type Totals = Pick<
 
 /** A session as a list shows it. Times are in milliseconds since 1970. */
 export interface SessionOverview extends SessionStatus, Readonly<Identity>, Readonly<Totals> {
-  /** Its title: see {@link findTitle}. */
-  readonly name: string;
   /** How the latest turn has ended. Null while the agent works, and before the first turn. */
   readonly outcome: Outcome | null;
   /** The latest turn. If a notice has started it, `prompt` is the person's prompt before. */
@@ -153,7 +150,6 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     startedAt: activity.startedAt,
     lastAt: activity.lastAt,
     clockAheadMs: activity.clockAheadMs,
-    name: findTitle(activity),
 
     ...status,
     outcome: toOutcome(turn && viewTurn(turn, status).outcome),

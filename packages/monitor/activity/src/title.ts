@@ -1,11 +1,11 @@
 // A session has one title, and every view gets it from `findTitle`.
 import { cutText } from '@aepkit/utils';
 
-import { findFolderName, type SessionActivity, type Step } from './activity.js';
+import type { SessionActivity, Step } from './activity.js';
 
 const MAX_TITLE_CHARS = 80;
-/** Number of characters of the id that stand for a session without any text. */
-const SHORT_ID_LENGTH = 8;
+/** An id this short, such as `nightly`, is a name that its sender has chosen. */
+const MAX_NAME_ID_CHARS = 8;
 /** Context from an editor can come before the person's words, and be this long. */
 const MAX_PROMPT_CHARS = 20_000;
 const MAX_ELEMENTS = 20;
@@ -34,20 +34,22 @@ const CLOSING_TAG = /<\/(?:user_query|user_input|task)>[^]*/;
 
 /**
  * Returns the title of a session: the person's, else the agent's, else the first prompt that names
- * a task. Without any of them, it's the name of the folder, or else the beginning of the id.
+ * a task. Without any of them, it's the name of the project's folder, or else `Session 1284`.
  *
+ * @param number the session's number in the history
  * @param ownTitle the title that a person has given in aepkit
  */
 export function findTitle(
-  activity: Pick<SessionActivity, 'label' | 'firstPrompt' | 'folder' | 'session'>,
+  activity: Pick<SessionActivity, 'label' | 'firstPrompt' | 'project' | 'folder' | 'session'>,
+  number: number,
   ownTitle: string | null = null,
 ): string {
   return (
     ownTitle ??
     activity.label ??
     activity.firstPrompt?.text ??
-    findFolderName(activity) ??
-    activity.session.slice(0, SHORT_ID_LENGTH)
+    (activity.project ?? activity.folder)?.split(/[\\/]/).findLast((part) => part !== '') ??
+    (activity.session.length > MAX_NAME_ID_CHARS ? `Session ${number}` : activity.session)
   );
 }
 

@@ -23,7 +23,7 @@ it('a session shows its latest name beside its folder', () => {
     event('x.a.session.named', { data: { name: 'Cart' } }),
     event('x.a.session.named', { data: { name: 'Billing' } }),
   ]);
-  expect(toOverview(activity, START).name).toBe('Billing');
+  expect(activity.label).toBe('Billing');
 });
 
 it('a turn gets a late prompt, and a call a late denial', () => {

@@ -53,11 +53,15 @@ it("a title is the person's, else the agent's, else the first prompt, else the f
   const start: Given = ['session.started', { cwd: '/home/dev/shop' }];
   const prompts = [prompt('Fix the cart'), prompt('Add a test')];
   const named = activityOf(start, ['x.codex.session.named', { name: 'Cart totals' }], ...prompts);
-  expect(findTitle(named, 'Zebra')).toBe('Zebra');
-  expect(findTitle(named)).toBe('Cart totals');
-  expect(findTitle(activityOf(start, ...prompts))).toBe('Fix the cart');
-  expect(findTitle(activityOf(start, prompt('yes')))).toBe('shop');
-  expect(findTitle(activityOf(prompt('yes')))).toBe('s');
+  expect(findTitle(named, 7, 'Zebra')).toBe('Zebra');
+  expect(findTitle(named, 7)).toBe('Cart totals');
+  expect(findTitle(activityOf(start, ...prompts), 7)).toBe('Fix the cart');
+  expect(findTitle(activityOf(start, prompt('yes')), 7)).toBe('shop');
+  const bare = activityOf(prompt('yes'));
+  expect(findTitle({ ...bare, session: '35ddef75-b0f4-45a5' }, 7)).toBe('Session 7');
+  expect(findTitle({ ...bare, session: 'nightly' }, 7)).toBe('nightly');
+  const worktree = { ...activityOf(start), folder: '/code/shop/.claude/worktrees/brave-otter' };
+  expect(findTitle({ ...worktree, project: '/code/shop' }, 7)).toBe('shop');
 });
 
 it.for<Given>([
@@ -84,7 +88,7 @@ it.for<Given>([
   ['x.codex.session.named', { name: '/init' }],
   ['x.codex.session.named', { name: '<system-reminder>cut off' }],
 ])('%s with %j gives no title', (event) => {
-  expect(findTitle(activityOf(event, prompt('Fix the cart')))).toBe('Fix the cart');
+  expect(findTitle(activityOf(event, prompt('Fix the cart')), 7)).toBe('Fix the cart');
 });
 
 it.each([
@@ -100,7 +104,7 @@ it.each([
   ['<user_query>\nFix the cart\n</user_query>', 'Fix the cart'],
   ['totals '.repeat(30), `${'totals '.repeat(11).trim()}…`],
 ])('the prompt %j gives the title %j', (text, title) => {
-  expect(findTitle(activityOf(prompt(text)))).toBe(title);
+  expect(findTitle(activityOf(prompt(text)), 7)).toBe(title);
 });
 
 it('an import that adds an earlier prompt changes the title', () => {
@@ -109,5 +113,5 @@ it('an import that adds an earlier prompt changes the title', () => {
     event('run.started', { run: 'b', at: 60, data: { prompt: 'Add a test' } }),
     event('run.started', { run: 'a', at: 1, data: { prompt: 'Fix the cart' } }),
   ]);
-  expect(findTitle(activity)).toBe('Fix the cart');
+  expect(findTitle(activity, 7)).toBe('Fix the cart');
 });

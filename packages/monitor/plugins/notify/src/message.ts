@@ -79,15 +79,15 @@ export async function composeMessage(
   trigger: Trigger,
   values: { readonly 'notify-text': boolean },
 ) {
-  const { reason, activity, name } = trigger;
+  const { reason, activity, sessionId, name } = trigger;
   const agent = await findAgentTitle(activity.agent);
   // A notification passes through other people's servers, even if the history is stored at `full`.
   const from = { session: activity.session, sender: trigger.sender };
   const hide = (text: string): string => redaction.hideSecrets(text, from);
   // A title that comes from a prompt is that prompt's text.
-  const withoutPrompt = shortenName(hide(findTitle({ ...activity, firstPrompt: null }, name)));
+  const withoutPrompt = shortenName(hide(findTitle({ ...activity, firstPrompt: null }, sessionId, name)));
   const session = values['notify-text']
-    ? shortenName(hide(findTitle(activity, name)))
+    ? shortenName(hide(findTitle(activity, sessionId, name)))
     : withoutPrompt;
   const project = nameProject(activity.project, hide);
   const place = project === undefined || project === session ? '' : ` in ${project}`;

@@ -2,7 +2,13 @@
 // caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
 // here, and their schemas say so with `prefiltered`.
 import type { Principal } from '@aepkit/access';
-import { computeOutcome, computeStatus, type SessionStatus, toOverview } from '@aepkit/activity';
+import {
+  computeOutcome,
+  computeStatus,
+  findTitle,
+  type SessionStatus,
+  toOverview,
+} from '@aepkit/activity';
 import type { Request, Session } from '@aepkit/api';
 import { mayReadContent } from '@aepkit/api/server';
 import type { WireEvent } from '@aepkit/envelope';
@@ -69,7 +75,7 @@ export function viewSession(
   // The title of a session is content.
   const named = mayReadContent(caller)
     ? { ...activity, label: marks.name ?? activity.label }
-    : { ...activity, label: null, firstPrompt: null, folder: null };
+    : { ...activity, label: null, firstPrompt: null, project: null, folder: null };
   const overview = toOverview(named, now, seenAt);
   const unknown = unknownCalls(marks.callsPending);
   return {
@@ -79,6 +85,7 @@ export function viewSession(
     seenAt,
     ...(marks.callsPending && { callsPending: true }),
     ...overview,
+    name: findTitle(named, summary.sessionId),
     ...unknown,
     turn: overview.turn && { ...overview.turn, ...unknown },
     project: shorten(activity.project),

@@ -188,7 +188,7 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     session,
     sender,
     agent,
-    title: findTitle(activity, marks.name),
+    title: findTitle(activity, sessionId, marks.name),
     project: shorten(activity.project),
     worktree: shorten(activity.worktree),
     folder: shorten(activity.folder),
