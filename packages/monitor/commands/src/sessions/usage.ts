@@ -123,10 +123,7 @@ function isEmpty({ turns, inputTokens }: UsageSums): boolean {
   return turns === 0 && inputTokens === 0;
 }
 
-function nameRow(
-  { key, since, name, turn }: UsageRow,
-  { by, zone }: UsageReport,
-): string {
+function nameRow({ key, since, name, turn }: UsageRow, { by, zone }: UsageReport): string {
   if (by === 'day' && since !== undefined) {
     return new Date(since).toLocaleDateString('en-GB', {
       timeZone: zone,
@@ -136,8 +133,8 @@ function nameRow(
     });
   }
   // The numbers are those that `aep show` takes. A turn's own prompt is often just "yes".
-  if (by === 'turn') return `${key} turn ${turn ?? ''} · ${name ?? ''}`;
-  if (by === 'session') return `${key} · ${name ?? ''}`;
+  if (by === 'turn') return `${key ?? ''} turn ${turn ?? ''} · ${name ?? ''}`;
+  if (by === 'session') return `${key ?? ''} · ${name ?? ''}`;
   if (by === 'branch' && name !== undefined) return `${name} · ${key ?? 'no branch'}`;
   return name ?? String(key ?? 'unknown');
 }

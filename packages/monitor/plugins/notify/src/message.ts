@@ -85,7 +85,9 @@ export async function composeMessage(
   const from = { session: activity.session, sender: trigger.sender };
   const hide = (text: string): string => redaction.hideSecrets(text, from);
   // A title that comes from a prompt is that prompt's text.
-  const withoutPrompt = shortenName(hide(findTitle({ ...activity, firstPrompt: null }, sessionId, name)));
+  const withoutPrompt = shortenName(
+    hide(findTitle({ ...activity, firstPrompt: null }, sessionId, name)),
+  );
   const session = values['notify-text']
     ? shortenName(hide(findTitle(activity, sessionId, name)))
     : withoutPrompt;
