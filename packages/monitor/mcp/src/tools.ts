@@ -213,8 +213,9 @@ async function findSession({ client, selection }: ToolContext, name: string): Pr
   const { sessions } = await findSessions({ call: list as Client['call'] }, name);
   const [latest] = sessions;
   // A session of another project gets the same error as one that does not exist.
-  if (latest === undefined)
-    {throw new Error(`found no such session. Searched: ${selection.description}`);}
+  if (latest === undefined) {
+    throw new Error(`found no such session. Searched: ${selection.description}`);
+  }
   if (sessions.every(({ session }) => session === latest.session)) {
     return await waitForCalls(client, latest);
   }
