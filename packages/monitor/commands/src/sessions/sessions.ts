@@ -11,7 +11,7 @@ import {
   UNTIL_FLAG,
 } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
-import { Option } from '@commander-js/extra-typings';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
@@ -24,7 +24,7 @@ export function sessionsCommand(context: MonitorContext) {
     .description('List sessions: pinned ones first, then by their last activity.')
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
-    .option('--finding <id>', 'Only the sessions behind this row of aep insights')
+    .option('--finding <id>', 'Only the sessions behind this row of aep insights', findingId)
     .addOption(
       new Option('--sort <order>', 'Order of the list. Numbers come the largest first')
         .choices(SESSION_SORTS)
@@ -94,4 +94,9 @@ function sumSessions(sessions: readonly Session[]): SessionList['total'] {
     projects: new Set(sessions.flatMap(({ project }) => project ?? [])).size,
     cost: sumCosts(sessions.flatMap(({ cost }) => cost ?? [])),
   };
+}
+
+function findingId(value: string): string {
+  if (/^[a-z][\da-f]{7}$/.test(value)) return value;
+  throw new InvalidArgumentError('Use an id that aep insights prints, such as f3a9c1b2.');
 }

@@ -50,6 +50,11 @@ it('insights name each cause, and end with a command that lists its sessions', a
   expect(listed.match(/shop\d/g)?.sort()).toEqual(['shop1', 'shop2', 'shop3']);
 });
 
+it('sessions refuses a finding that is no id, and says where to get one', async () => {
+  const { code, stderr } = await aep.run(['sessions', '--finding', 'npm']);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('aep insights prints')]);
+});
+
 it('insights keep their tables within a narrow terminal', async () => {
   const rows = (await run('insights', { COLUMNS: '60' })).match(/^ {2}.*/gm) ?? [];
   expect(Math.max(...rows.map(({ length }) => length))).toBeLessThanOrEqual(60);
