@@ -22,7 +22,10 @@ async function send(payload: object, { isOwn = true, approvalWaitMs = 0 }): Prom
     void text(request).then((body) => {
       bodies.push(body);
       const [status, reply] = approvalWaitMs === 0 ? [202, '{"accepted":1}'] : [400, REFUSAL];
-      response.writeHead(status, { 'content-type': 'application/json', 'content-length': reply.length });
+      response.writeHead(status, {
+        'content-type': 'application/json',
+        'content-length': reply.length,
+      });
       response.end(reply);
     });
   });
