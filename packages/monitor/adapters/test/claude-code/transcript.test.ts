@@ -178,3 +178,10 @@ it('a call with an invalid input fails, in a step that stands for a missed hook 
     { type: 'tool.failed', data: { error: { message: 'String not found.' } } },
   ]);
 });
+
+it.each(['api-request-route', 'call-started'])(
+  'a line of type %s is known, and adds nothing',
+  (type) => {
+    expect(transcript.createReader().read(JSON.stringify({ type, sessionId: 's' }))).toEqual([]);
+  },
+);
