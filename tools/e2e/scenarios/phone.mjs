@@ -42,7 +42,7 @@ async function allowFromPush(t, phone, service) {
   await phone.deliver(findPush());
   const shown = {
     title: /asks you/,
-    body: 'Claude Code in shop wants to use Bash.',
+    body: 'Claude Code wants to use Bash.',
     url: /^https:.*\/s\/\d+$/,
   };
   await t.expect('notifications on the phone', phone.notifications, [shown]);
