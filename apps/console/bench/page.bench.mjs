@@ -92,6 +92,8 @@ function events(session, from, count, time) {
   return lines;
 }
 
+const CALLS_SCROLLER = `document.querySelector('[aria-label="Tool calls"]').parentNode.parentNode`;
+
 const REMARKS = [
   'The route drops the reason, so I store it in `refunds.ts` now. The **queue** needs a fixed one.',
   'Three places write a refund:\n\n| File | Change |\n| - | - |\n| `routes.ts` | store it |\n| `queue.ts` | set it |',
@@ -129,8 +131,8 @@ async function measureConversation(page, session) {
     opens.push(
       await page.evaluate(`(async () => {
       const from = performance.now();
-      [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('of ${session}')).click();
-      const last = () => document.querySelector('.talk > :last-child');
+      [...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('of ${session}')).click();
+      const last = () => document.querySelector('[data-item]:last-child');
       const isThere = () => last()?.textContent.includes('Message ${MESSAGES}.') && last().getBoundingClientRect().bottom < innerHeight;
       while (!isThere()) await new Promise(requestAnimationFrame);
       return performance.now() - from;
@@ -149,7 +151,7 @@ async function measureConversation(page, session) {
     const times = [];
     let last = await new Promise(requestAnimationFrame);
     while (times.length < ${size(600, 10)}) {
-      document.querySelector('.flow').scrollBy(0, -100);
+      document.querySelector('[aria-label=Conversation]').scrollBy(0, -100);
       const now = await new Promise(requestAnimationFrame);
       times.push(now - last);
       last = now;
@@ -243,7 +245,7 @@ try {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   const entrance = await context.newPage();
   await entrance.goto(await pageAddress(owner));
-  // Empty strips are there from the start. A prompt shows that the key is stored.
+  // A prompt shows that the key is stored.
   await entrance.getByText('Step 0 of long').waitFor();
   // Its window stays open, as a person's does. A new window would compete with the page for the
   // processor.
@@ -258,14 +260,16 @@ try {
     await blank.close();
     const page = await context.newPage();
     await page.addInitScript(
-      `new MutationObserver(() => { if (globalThis.strips === undefined && document.querySelectorAll('a.strip').length >= 8) strips = performance.now(); }).observe(document, { childList: true, subtree: true })`,
+      `new MutationObserver(() => { if (globalThis.firstRows === undefined && document.querySelectorAll('[data-row]').length >= 8) firstRows = performance.now(); }).observe(document, { childList: true, subtree: true })`,
     );
     await page.goto(`${collector.url}/`);
-    await page.waitForFunction(() => globalThis.strips !== undefined, undefined, { polling: 20 });
-    firsts.push(await page.evaluate('strips'));
+    await page.waitForFunction(() => globalThis.firstRows !== undefined, undefined, {
+      polling: 20,
+    });
+    firsts.push(await page.evaluate('firstRows'));
     paints.push(
       await page.evaluate(
-        'performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? strips',
+        'performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? firstRows',
       ),
     );
     await page.close();
@@ -275,7 +279,7 @@ try {
     atMost: 300,
     note: `${(median(paints) / median(blanks)).toFixed(1)} times a picture of 185 bytes`,
   });
-  row('page: first eight strips', median(firsts), {
+  row('page: first eight rows', median(firsts), {
     unit: 'ms',
     atMost: 600,
     note: `${(median(firsts) / median(blanks)).toFixed(1)} times that picture`,
@@ -290,10 +294,10 @@ try {
     opens.push(
       await page.evaluate(`(async () => {
       const from = performance.now();
-      const link = [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long'));
-      link.search = '?tab=calls';
+      const link = [...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('Step 0 of long'));
+      link.search = '?tab=timeline';
       link.click();
-      while (document.querySelectorAll('a.row').length < 5) await new Promise(requestAnimationFrame);
+      while (document.querySelectorAll('[aria-posinset] a').length < 5) await new Promise(requestAnimationFrame);
       return performance.now() - from;
     })()`),
     );
@@ -304,12 +308,12 @@ try {
     note: `the first time ${opens[0].toFixed(0)} ms`,
   });
   const jumps = await page.evaluate(`(async () => {
-    const flow = document.querySelector('.flow');
+    const flow = ${CALLS_SCROLLER};
     const times = [];
     for (let n = 0; n < 20; n += 1) {
       const from = performance.now();
       flow.scrollTop = ((n * 7919) % 1000) / 1000 * (flow.scrollHeight - flow.clientHeight);
-      const isThere = () => document.elementFromPoint(700, 500)?.closest('a.row') != null;
+      const isThere = () => document.elementFromPoint(700, 500)?.closest('[data-row]') != null;
       do await new Promise(requestAnimationFrame); while (!isThere() && performance.now() - from < 3000);
       times.push(performance.now() - from);
     }
@@ -322,11 +326,11 @@ try {
   });
 
   await page.evaluate(`(async () => {
-    const flow = document.querySelector('.flow');
+    const flow = ${CALLS_SCROLLER};
     // One step for each window of 200 rows.
     for (let top = 0; top < flow.scrollHeight; top += 6000) {
       flow.scrollTop = top;
-      do await new Promise(requestAnimationFrame); while (document.elementFromPoint(700, 500)?.closest('.row:not([aria-busy])') == null);
+      do await new Promise(requestAnimationFrame); while (document.elementFromPoint(700, 500)?.closest('[data-row]') == null);
     }
   })()`);
   const cdp = await page.context().newCDPSession(page);
@@ -350,14 +354,16 @@ try {
     return (100 * ((await metric('TaskDuration')) - before)) / ((performance.now() - from) / 1000);
   };
   row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
-  await page.keyboard.press('f');
+  await page.evaluate(`${CALLS_SCROLLER}.scrollTop = 1e9`);
   const live = underLoad(pause(SECONDS * 1000));
   row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), {
     unit: '% of a core',
     atMost: 20,
     note: await live,
   });
-  const lastShown = Number(await page.locator('.rows li').last().getAttribute('aria-posinset'));
+  const lastShown = Number(
+    await page.locator('[aria-posinset]').last().getAttribute('aria-posinset'),
+  );
   row(
     'page: age of the last row under that load',
     (1000 * Math.max(0, nextSeq - 2 * lastShown)) / PER_SECOND,
@@ -372,7 +378,7 @@ try {
   const before = await visibleRow();
   // Counts, bars and the overview grow, as they should. Rows must stay.
   await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
-    shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('.session, .flow, .rows, .rows li, .row'))).length;
+    shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('[data-list], [aria-posinset], [data-row]'))).length;
   }).observe({ type: 'layout-shift' })`);
   const scrolledRate = await underLoad(pause(size(5000, 250)));
   row(

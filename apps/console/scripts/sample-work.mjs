@@ -24,7 +24,7 @@ const FILES = [
 ];
 
 /** Adds the Events of one session to `events`, from `minutes` before `now` on. */
-function startSession({ events, now }, agent, id, folder, minutes) {
+function startSession({ events, now }, agent, id, folder, minutes, branch = 'main') {
   const source = `aep://laptop/agent/${agent}/session/${id}`;
   let time = now - minutes * 60_000;
   let turn = 0;
@@ -58,7 +58,7 @@ function startSession({ events, now }, agent, id, folder, minutes) {
       return script;
     },
     /** Without `seconds` the call still runs. */
-    call(name, input, seconds, error) {
+    call(name, input, seconds, error, result = { stdout: 'ok' }) {
       const tool = { name };
       const cause = add(
         'tool.requested',
@@ -70,9 +70,7 @@ function startSession({ events, now }, agent, id, folder, minutes) {
       const data = {
         tool,
         duration_ms: seconds * 1000,
-        ...(error === undefined
-          ? { result_redacted: { stdout: 'ok' } }
-          : { error: { message: error } }),
+        ...(error === undefined ? { result_redacted: result } : { error: { message: error } }),
       };
       add(error === undefined ? 'tool.completed' : 'tool.failed', data, { subject: name, cause });
       return script;
@@ -107,6 +105,37 @@ function startSession({ events, now }, agent, id, folder, minutes) {
         ],
       });
       return script;
+    },
+    title(name) {
+      add(`x.${agent}.session.named`, { name });
+      return script;
+    },
+    say(text) {
+      add(`x.${agent}.message.replied`, { message_id: `m${seq}`, kind: 'text', text });
+      return script;
+    },
+    run(command, seconds, stdout) {
+      return script.call('Bash', { command }, seconds, undefined, { stdout });
+    },
+    /** `lines` is one hunk of a unified diff, which starts at the line `start`. */
+    edit(file, start, lines) {
+      const side = (other) => lines.filter((line) => !line.startsWith(other));
+      const text = (other) =>
+        side(other)
+          .map((line) => line.slice(1))
+          .join('\n');
+      const filePath = `${folder}/${file}`;
+      const input = { file_path: filePath, old_string: text('+'), new_string: text('-') };
+      const size = { oldLines: side('+').length, newLines: side('-').length };
+      const structuredPatch = [{ oldStart: start, newStart: start, ...size, lines }];
+      return script.call('Edit', input, 0.2, undefined, { filePath, structuredPatch });
+    },
+    write(file, content) {
+      const input = { file_path: `${folder}/${file}`, content };
+      return script.call('Write', input, 0.2, undefined, { type: 'create', content });
+    },
+    end() {
+      add('session.ended', { reason: 'exit' });
     },
     answer(summary) {
       add('run.finished', { summary });
@@ -150,13 +179,89 @@ function startSession({ events, now }, agent, id, folder, minutes) {
     },
   };
   add('session.started', { cwd: folder, client: { name: agent } });
+  add(`x.${agent}.session.branch`, { branch });
   return script;
+}
+
+/** A whole piece of work, from a failing test to a commit. */
+function addCartFix(session) {
+  const failure = [
+    'Exit code 1',
+    ' FAIL  test/cart.test.ts > rounds to whole cents',
+    'AssertionError: expected 59.970000000000006 to be 59.97',
+    '      Tests  1 failed | 41 passed (42)',
+  ];
+  const script = session('claude-code', 'cart', '~/code/shop', 14, 'fix/rounding')
+    .title('Fix cart totals that are off by a cent')
+    .prompt('Some carts are off by a cent at checkout. Find out why and fix it.');
+  for (const file of ['cart', 'tax', 'coupons', 'checkout', 'prices']) {
+    script.call('Read', { file_path: `~/code/shop/src/${file}.ts` }, 0.2).wait(6);
+  }
+  const todos = (done) =>
+    [
+      'Reproduce with a test',
+      'Round to whole cents',
+      'Run the tests and commit',
+      'Open a pull request',
+    ].map((content, index) => ({
+      content,
+      status: ['completed', 'in-progress', 'pending'][Math.sign(index - done) + 1],
+    }));
+  script
+    .edit('test/cart.test.ts', 30, [
+      ' ',
+      "+it('rounds to whole cents', () => {",
+      '+  expect(subtotal([{ price: 19.99, qty: 3 }])).toBe(59.97);',
+      '+});',
+    ])
+    .call('Bash', { command: 'npm test' }, 4.1, failure.join('\n'))
+    .say(
+      'Reproduced. Prices are floats, and `subtotal()` and `taxFor()` round differently. I’ll round both to whole cents with one helper.',
+    )
+    .wait(90)
+    .write(
+      'src/money.ts',
+      '/** Rounds an amount to whole cents. */\nexport function cents(amount: number) {\n  return Math.round((amount + Number.EPSILON) * 100) / 100;\n}\n',
+    )
+    .edit('src/cart.ts', 1, [
+      "+import { cents } from './money';",
+      " import { taxFor } from './tax';",
+    ])
+    .edit('src/cart.ts', 14, [
+      ' export function subtotal(lines: Line[]) {',
+      '-  return lines.reduce((sum, l) => sum + l.price * l.qty, 0);',
+      '+  return cents(lines.reduce((sum, l) => sum + l.price * l.qty, 0));',
+      ' }',
+    ])
+    .edit('src/tax.ts', 8, [
+      ' export function taxFor(net: number, country: string) {',
+      '-  return Math.floor(net * RATES[country] * 100) / 100;',
+      '+  return cents(net * RATES[country]);',
+      ' }',
+    ])
+    .wait(120)
+    .run('npm test', 3.8, ' Test Files  6 passed (6)\n      Tests  42 passed (42)')
+    .run(
+      'git add -A && git commit -m "Round cart totals to whole cents"',
+      0.3,
+      '[fix/rounding f1995c8] Round cart totals to whole cents\n 4 files changed',
+    )
+    .call('TodoWrite', { todos: todos(3) }, 0.1)
+    .calls(0, 0, 40)
+    .answer(
+      'Fixed. Totals now match the invoice to the cent. Existing orders keep their stored totals.',
+    )
+    .wait(500)
+    .prompt('Looks good. Open a PR.')
+    .say('I’ll push the branch first.')
+    .ask('git push -u origin fix/rounding', 'Push the branch');
 }
 
 function addToday(session) {
   const locked =
     'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
-  session('claude-code', 'a1', '~/code/payments-api', 56)
+  session('claude-code', 'a1', '~/code/payments-api', 56, 'feat/refund-reasons')
+    .title('Add a reason to refunds')
     .prompt('Read the refund code and explain it to me')
     .calls(40, 3)
     .answer('Three files take part. The worker writes refunds, the route checks the amount.')
@@ -186,6 +291,7 @@ function addToday(session) {
     .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52)
     .call('Bash', { command: 'npm run migrate' }, 40, locked)
     .ask('rm -rf build && npm run migrate', 'The old build keeps a lock on the refunds table.');
+  addCartFix(session);
   session('claude-code', 'i9', '~/code/infra', 11)
     .prompt('Move the staging cluster to the new region')
     .calls(56, 9)
@@ -194,7 +300,7 @@ function addToday(session) {
     .prompt('Review how the webhook sender retries')
     .calls(64, 11)
     .answer('Two problems: retries ignore Retry-After, and they never end.');
-  session('codex', 'b2', '~/code/docs-site', 25.3)
+  session('codex', 'b2', '~/code/docs-site', 25.3, 'docs/webhooks-v2')
     .prompt('Rewrite the webhooks guide for version 2')
     .calls(86, 16)
     .call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
@@ -221,7 +327,7 @@ function addToday(session) {
       320,
     ],
   ]) {
-    session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
+    session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.').end();
   }
 }
 
@@ -252,7 +358,17 @@ function addPastDays(session) {
       )
         .prompt(`${task} ${subject}`)
         .calls(size, 40, size * weight * 4)
-        .call('Bash', { command: 'npm test' }, size * weight * 5)
+        .run(
+          weight === 3 ? 'docker build .' : 'npm test',
+          size * weight * 5,
+          'Tests  42 passed (42)',
+        )
+        .call(
+          'Bash',
+          { command: 'npm run e2e' },
+          12,
+          weight === 5 ? 'Exit code 1\nError: connect ECONNREFUSED 127.0.0.1:5432' : undefined,
+        )
         .call(
           'WebFetch',
           { url: 'https://example.com/prices' },
@@ -264,7 +380,8 @@ function addPastDays(session) {
           weight === 3 && day > 3
             ? `Done. Before you migrate ${subject}, turn the alerts off.`
             : 'Done.',
-        );
+        )
+        .end();
     }
   }
 }

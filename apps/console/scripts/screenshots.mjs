@@ -1,13 +1,16 @@
-// Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a
-// browser. Run it after a build: node apps/console/scripts/screenshots.mjs With a folder as
-// argument, it also writes every view there: light and dark, wide and for a phone.
-// The pictures of a session come from a real agent: see tools/e2e/README.md.
+// Takes pictures of every view with made-up work: 1400, 900 and 390 px wide, light and dark.
+//
+//   node apps/console/scripts/screenshots.mjs FOLDER [VIEW…]
+//
+// Run it after a build. Without a folder, it renews the pictures in docs/images.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { createClient } from '@aepkit/api/client';
 import { startCollector } from '@aepkit/collector';
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
@@ -15,23 +18,28 @@ import { launchBrowser } from '@aepkit/testkit/browser';
 import { consoleFolder } from '../dist/files.js';
 import { createSampleWork, withoutText } from './sample-work.mjs';
 
-/** Names of the pictures in docs/images. */
+/** The names of the pictures in docs/images. */
 const IN_DOCS = {
-  'now-light-wide': 'now',
-  'now-dark-wide': 'now-dark',
-  'find-light-wide': 'find',
-  'trends-light-wide': 'trends',
+  'now-1400-light': 'now',
+  'now-1400-dark': 'now-dark',
+  'search-1400-light': 'search',
+  'insights-1400-light': 'insights',
+  'session-1400-light': 'session',
+  'changes-1400-light': 'changes',
 };
-const SCREENS = { phone: { width: 390, height: 844 }, wide: { width: 1440, height: 860 } };
-const events = createSampleWork();
-const [folder] = process.argv.slice(2);
+const SCREENS = [
+  { width: 1400, height: 900 },
+  { width: 900, height: 900 },
+  { width: 390, height: 844 },
+];
+const [folder, ...only] = process.argv.slice(2);
 
-const browser = await launchBrowser();
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
-// Set-up must show made-up agents, not those of this machine.
+// Settings must show made-up agents, not those of this machine.
 for (const name of Object.keys(process.env)) {
   if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) Reflect.deleteProperty(process.env, name);
 }
+const browser = await launchBrowser();
 process.env.HOME = data;
 for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));
 // No agent runs a hook here, so `hookCommand` and `main` are stand-ins.
@@ -45,98 +53,129 @@ const collector = await startCollector(
   { program, page: consoleFolder() },
 );
 const owner = await proveOwner(ownerTokenFile(data));
-// The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after
-// midnight.
+const api = createClient({ url: collector.url, token: owner.token });
+const authorization = `Bearer ${owner.token}`;
+// In this time zone it's always 14:03, which is 843 minutes after midnight.
 const page = await browser.newPage({
-  viewport: SCREENS.wide,
+  viewport: SCREENS[0],
   timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}`,
 });
+page.on('pageerror', (error) => console.error(error));
 
-async function send(method, path, lines) {
-  const headers = {
-    authorization: `Bearer ${owner.token}`,
-    'aep-version': '0.1',
-    'content-type': 'application/x-ndjson',
-  };
-  for (let at = 0; at < lines.length; at += 100) {
-    const response = await fetch(`${collector.url}/api/${path}`, {
-      method,
-      headers,
-      body: lines
-        .slice(at, at + 100)
-        .map((line) => `${JSON.stringify(line)}\n`)
-        .join(''),
-    });
+async function importEvents(events) {
+  const headers = { authorization, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+  for (let at = 0; at < events.length; at += 100) {
+    const lines = events.slice(at, at + 100).map((event) => `${JSON.stringify(event)}\n`);
+    const init = { method: 'POST', headers, body: lines.join('') };
+    const response = await fetch(`${collector.url}/api/import/events`, init);
     if (!response.ok) throw new Error(await response.text());
   }
 }
 
-/** Takes the pictures of a view when all of these elements are there. */
-async function take(view, ...selectors) {
-  for (const selector of selectors) {
-    await page.locator(selector).first().waitFor({ state: 'attached' });
-  }
-  await page.mouse.move(0, 0);
-  for (const [screen, size] of Object.entries(SCREENS)) {
-    await page.setViewportSize(size);
+/** Only a request that comes through a hook has a preview, and so a diff. */
+async function askToEdit() {
+  const hook = (name, members) =>
+    fetchAsHook(`${collector.url}/hooks/claude-code`, {
+      method: 'POST',
+      headers: { authorization, 'content-type': 'application/json', 'aep-hold': '3600000' },
+      body: JSON.stringify({
+        session_id: 'coupons',
+        cwd: '/home/kim/code/shop',
+        prompt_id: 'p',
+        hook_event_name: name,
+        ...members,
+      }),
+    });
+  const test = { tool_name: 'Bash', tool_use_id: 't', tool_input: { command: 'npm test' } };
+  const error =
+    'Exit code 1\nAssertionError: expected -5 to be 0\n Tests  2 failed | 40 passed (42)';
+  const code = (amount) =>
+    `export function discount(subtotal: number, coupon: Coupon) {\n  if (coupon.kind === 'fixed') return ${amount};\n  return (subtotal * coupon.percent) / 100;\n}`;
+  await hook('SessionStart', { source: 'startup' });
+  await hook('UserPromptSubmit', { prompt: 'Add fixed-amount coupons' });
+  await hook('PreToolUse', test);
+  await hook('PostToolUseFailure', { ...test, error });
+  const tool_input = {
+    file_path: '/home/kim/code/shop/src/coupons.ts',
+    old_string: code('coupon.amount'),
+    new_string: code('Math.min(coupon.amount, subtotal)'),
+  };
+  hook('PermissionRequest', { tool_name: 'Edit', tool_input }).catch(() => undefined);
+}
+
+/** Opens a view, and takes its pictures once it shows `text` and has settled. */
+async function take(view, path, text, prepare) {
+  if (only.length > 0 && !only.includes(view)) return;
+  for (const screen of folder === undefined ? SCREENS.slice(0, 1) : SCREENS) {
+    await page.setViewportSize(screen);
+    if (path !== undefined) await page.goto(collector.url + path);
+    await page.getByText(text).first().waitFor({ state: 'attached' });
+    await prepare?.();
+    await page.mouse.move(0, 0);
+    await page.waitForTimeout(1500);
     for (const colorScheme of ['dark', 'light']) {
-      const name = `${view}-${colorScheme}-${screen}`;
+      const name = `${view}-${screen.width}-${colorScheme}`;
+      const inDocs =
+        name in IN_DOCS && join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`);
+      const file = folder === undefined ? inDocs : join(folder, `${name}.png`);
       await page.emulateMedia({ colorScheme });
-      if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`) });
-      if (name in IN_DOCS) {
-        await page.screenshot({
-          path: join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`),
-        });
-      }
+      if (file) await page.screenshot({ path: file });
     }
   }
 }
 
-const open = (path) => page.goto(`${collector.url}${path}`);
 const click = (role, name) => page.getByRole(role, { name }).first().click();
+const pathOf = async (prefix) =>
+  `/s/${(await api.call('GET /api/sessions', { prefix })).sessions[0].sessionId}`;
 
 try {
   await page.goto(await pageAddress(owner));
-  await take('setup', '.agent', 'text=No earlier sessions');
-  await send('POST', 'import/events', events);
-  await send('PUT', 'seen', [{ at: Date.now() - 1_500_000 }]);
-  await open('/find?text=migrate');
-  await take('find', '.hit mark', '.facets button');
-  await open('/');
-  await take('now', '.card', '[data-tone=dark][d^="M"]', '.since h1', '.earlier >> text=$');
-  await click('link', /Add a reason/);
-  await take('conversation', '.fold', '.overview svg', '.turns .push');
-  await click('button', /^Calls/);
-  await click('link', /migrate.*same as/);
-  await take('session', 'text=Rolled back', '.repeats');
-  await open('/trends');
-  await take('trends', '.fails .lines li', '.breakdown td', '.breakdown a', '.waits .cols');
-  await click('button', '30 days');
-  await click('button', 'Table');
-  await take('table', 'text=in 30 days');
-  await open('/find?tool=Bash&time=7d');
-  await click('button', 'Add a condition');
-  await take('conditions', '.facets');
-  await open('/find?text=zebra');
-  await click('button', 'ask you');
-  await take('drawer', '.drawer', 'text=Nothing found');
-  await send(
-    'POST',
-    'import/events',
-    ['a1', 'b2', 'd4'].flatMap((id) => withoutText(events, id)),
-  );
-  await open('/');
-  await take('now-without-text', 'text=Turn 5', '.since h1');
-  await click('link', /Turn 5/);
-  await click('link', /same as/);
-  await take('session-without-text', '.repeats');
-  await open('/');
-  await click('link', 'Settings');
-  await click('button', 'Compact');
-  await click('link', 'Now');
-  await take('compact', '.card', '[data-tone=dark][d^="M"]');
+  await page.getByText('Found on this machine').waitFor();
+  await take('welcome', '/welcome', 'Found on this machine');
+  await api.call('PUT /api/settings', { body: { capture: 'redacted', replies: true } });
+  for (const agent of ['claude-code', 'codex'])
+    await api.call('POST /api/setup/agents/{agent}/connect', { agent });
+  await take('empty', '/', 'All clear');
+
+  const events = createSampleWork();
+  await importEvents(events);
+  const cart = await pathOf('cart');
+  const { sessions } = await api.call('GET /api/sessions');
+  for (const { sessionId } of sessions.filter(({ state }) => state === 'ended')) {
+    await api.call('PUT /api/sessions/{sessionId}/marks', {
+      sessionId,
+      body: { seenAt: Date.now() },
+    });
+  }
+  await askToEdit();
+
+  await take('now', '/', 'Add fixed-amount coupons');
+  await take('request', '/', 'Add fixed-amount coupons', async () => {
+    const card = page.getByRole('article', { name: 'Add fixed-amount coupons' });
+    await card.getByRole('button', { name: 'Review' }).or(card.getByRole('link')).last().click();
+  });
+  await take('session', cart, 'Allow');
+  await take('menu', cart, 'Allow', () => click('button', 'More actions'));
+  await take('changes', `${cart}?tab=changes`, 'Rounds an amount');
+  await take('timeline', `${await pathOf('a1')}?tab=timeline&turn=5&call=290`, 'Same input');
+  await take('sessions', '/sessions', 'Yesterday');
+  await take('projects', '/sessions?group=project', 'Show all');
+  await take('search', '/sessions?q=migrate', 'matches in');
+  await take('palette', '/sessions', 'Yesterday', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('combobox').fill('cart');
+  });
+  await take('insights', '/insights?period=7', 'Recurring failures');
+  await take('events', '/inspect', 'tool.requested');
+  for (const tab of ['agents', 'notifications', 'devices', 'privacy']) {
+    await take(`settings-${tab}`, `/settings?tab=${tab}`, 'Guardrails');
+  }
+  await importEvents(['b2', 'd4'].flatMap((id) => withoutText(events, id)));
+  await take('without-text', await pathOf('bare-d4'), 'Turn 1');
+  await page.goto(collector.url);
+  await page.getByText('Your turn').waitFor();
   await collector.close();
-  await take('not-connected', 'text=Not connected since');
+  await take('offline', undefined, 'Reconnecting');
 } finally {
   await browser.close();
   await collector.close();

@@ -25,6 +25,7 @@ const PAGE = {
   base: './',
   plugins: [
     { name: 'icons', writeBundle: writeIcons },
+    { name: 'fonts', writeBundle: writeFontLicenses },
     { name: 'nested', writeBundle: writeNestedPage },
     { name: 'compress', writeBundle: compress },
   ],
@@ -36,11 +37,11 @@ const PAGE = {
     modulePreload: false,
     rolldownOptions: {
       output: {
-        // These need no hash: browsers ask the collector each time whether a file has changed.
+        // This needs no hash: browsers ask the collector each time whether a file has changed.
         entryFileNames: 'assets/main.mjs',
-        assetFileNames: 'assets/main[extname]',
         // A page that is open during an upgrade must not load a part of the new version.
         chunkFileNames: 'assets/[name]-[hash].mjs',
+        assetFileNames: 'assets/[name]-[hash][extname]',
       },
     },
   },
@@ -50,17 +51,24 @@ export default ({ isSsrBuild }) => (isSsrBuild ? EXPORT : PAGE);
 
 /**
  * Writes icons for the tab that show the number of waiting questions. The highest number must equal
- * `MAX_ICON` in src/notify.ts.
+ * `MAX_ICON` in src/shell/notify.ts.
  */
 function writeIcons() {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
   for (let count = 1; count <= 9; count += 1) {
-    const digit = `<text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#1e1400">${count}</text>`;
+    const digit = `<text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#291a00">${count}</text>`;
     writeFileSync(
       `dist/page/assets/icon-${count}.svg`,
-      icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#f2a60d"/>${digit}</svg>`),
+      icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#fbb829"/>${digit}</svg>`),
     );
   }
+}
+
+/** Vite collects the licences of scripts only. */
+function writeFontLicenses() {
+  const licenses = globSync('node_modules/@fontsource-variable/*/LICENSE').sort();
+  const texts = licenses.map((file) => readFileSync(file, 'utf8'));
+  writeFileSync('dist/page/assets/OFL.txt', texts.join('\n'));
 }
 
 /** Writes the page for addresses that are one folder below its root, such as `s/1`. */

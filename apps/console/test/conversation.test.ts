@@ -1,7 +1,7 @@
 import type { ConversationItem } from '@aepkit/api';
 import { expect, it } from 'vitest';
 
-import { append, MAX_ITEMS, type Part, prepend } from '../src/conversation/items.js';
+import { append, MAX_ITEMS, type Part, prepend } from '../src/views/session/conversation/items.js';
 
 function part(from: number, ids: Iterable<string>): Part {
   const toItem = (id: string): ConversationItem => ({
@@ -32,4 +32,12 @@ it('append and prepend drop the items that are farthest from the new ones', () =
   const ids = Array.from({ length: MAX_ITEMS }, (_, index) => `m${index}`);
   expect(append(part(1, ids), part(MAX_ITEMS + 1, 'z'))).toEqual(part(2, [...ids.slice(1), 'z']));
   expect(prepend(part(1, ids), part(0, 'a'))).toEqual(part(0, ['a', ...ids.slice(0, -1)]));
+});
+
+it('folded steps do not push other items out, however many there are', () => {
+  const fold = { id: 'f0', steps: 2 * MAX_ITEMS };
+  const ids = Array.from({ length: fold.steps }, (_, index) => `f${index}`);
+  const folded = part(0, ids).items.map((item) => ({ ...item, fold }));
+  const joined = prepend(part(fold.steps, ['last']), { from: 0, items: folded });
+  expect(joined.items.at(-1)?.id).toBe('last');
 });

@@ -2,10 +2,10 @@ import { h } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import { expect, it } from 'vitest';
 
-import { loadHighlighter } from '../src/markdown/code-block.js';
 import { Markdown } from '../src/markdown/markdown.js';
-import { OnCard } from '../src/marked-text.js';
-import { toPlainLine } from '../src/text.js';
+import { loadGrammars } from '../src/markdown/syntax.js';
+import { OnCard } from '../src/ui/marked-text.js';
+import { toPlainLine } from '../src/ui/text.js';
 
 const render = (text: string): string => renderToString(h(Markdown, { text }));
 const listTags = (html: string): string[] => [...new Set(html.match(/(?<=<)\w+/g))];
@@ -37,7 +37,7 @@ it.each([
 });
 
 it('code has colours, except on a card', async () => {
-  await loadHighlighter();
+  await loadGrammars();
   const text = '```js\nconst a = "<b>";\n```';
   expect(render(text)).toContain('<span class="hljs-string">&quot;&lt;b>&quot;</span>');
   expect(renderToString(h(OnCard, { value: true }, h(Markdown, { text })))).not.toContain('hljs');

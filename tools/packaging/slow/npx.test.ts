@@ -67,20 +67,25 @@ it(
       expect(terminal.stdout()).not.toMatch(/warn/i);
       await expect.poll(() => existsSync(join(home, 'opened'))).toBe(true);
       await page.goto(await readFile(join(home, 'opened'), 'utf8'));
-      const connect = page.getByRole('button', { name: 'Connect Claude Code' });
+      const connect = page.getByRole('button', { name: 'Connect 1 agent' });
       await connect.waitFor();
       await annotate(`npx to page: ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 
+      // These would install a login service and send notifications on this machine.
+      for (const name of ['Keep aepkit running', 'Notify me']) {
+        await page.getByRole('checkbox', { name }).uncheck();
+      }
+      await page.route('**/api/setup/service', (route) => route.fulfill({ status: 404, json: {} }));
       await connect.click();
-      await page.getByRole('button', { name: 'Add them' }).click();
-      await page.getByText('Waits for its first call').waitFor();
+      await page.getByRole('link', { name: 'Settings' }).click();
+      await page.getByText('Restart Claude Code to finish connecting').waitFor();
       // Connecting alone has made the copy.
       await succeed(join(home, '.local/lib/aepkit/aep'), ['--version'], { cwd: home, env });
-      await page.getByText('npx @aepkit/cli demo').waitFor();
-      await page.getByRole('button', { name: 'Put it on the PATH' }).click();
+      await page.getByRole('link', { name: 'General' }).click();
+      await page.getByRole('button', { name: 'Install' }).click();
       await page.getByText('Open a new terminal').waitFor();
-      await page.getByText('Start aepkit with your agents').click();
-      await page.getByText('Set autostart to true').waitFor();
+      await page.getByRole('switch', { name: 'Keep aepkit running' }).click();
+      await page.getByText('Saved').waitFor();
 
       terminal.child.stdin?.write('\x03');
       await terminal.exit;

@@ -1,45 +1,40 @@
-import { signal } from '@preact/signals';
 import { createContext } from 'preact';
-import { useContext, useEffect, useMemo } from 'preact/hooks';
+import { useContext, useMemo } from 'preact/hooks';
 
-import { CopyButton } from '../controls.js';
-import { MarkedText, OnCard } from '../marked-text.js';
-import type { highlight } from './highlight.js';
+import { CopyButton } from '../ui/button.js';
+import { MarkedText, OnCard } from '../ui/marked-text.js';
+import { Text } from '../ui/text.js';
+import type { Token } from './highlight.js';
+import { useTokenizer } from './syntax.js';
 
 /** False in an exported file, where a button would do nothing. */
 export const HasScript = createContext(true);
 
-const highlighter = signal<typeof highlight | undefined>(undefined);
-
-/** Loads the script that colours code. Until then, code has no colours. */
-export async function loadHighlighter(): Promise<void> {
-  highlighter.value = (await import('./highlight.js')).highlight;
-}
-
 /** A block of code. `info` is the text after its opening fence, which starts with the language. */
 export function CodeBlock({ code, info }: { code: string; info: string }) {
   const hasScript = useContext(HasScript);
-  // On a card, code that only looks like a comment must not become pale.
+  // On a card, suspicious characters are marked instead.
   const isOnCard = useContext(OnCard);
-  const language = isOnCard ? undefined : /^[\w+#-]+/.exec(info)?.[0];
-
-  useEffect(() => {
-    if (language !== undefined) loadHighlighter().catch(() => undefined);
-  }, [language]);
-  const coloured = useMemo(
-    () => (language === undefined ? undefined : highlighter.value?.(code, language)),
-    [code, language, highlighter.value],
-  );
-
+  const tokenize = useTokenizer(isOnCard ? undefined : /^[\w+#-]+/.exec(info)?.[0]);
+  const lines = useMemo(() => tokenize?.(code), [tokenize, code]);
   return (
     <div class="code well">
-      <p class="line">
-        <small>
+      <p class="inline small dim">
+        <span>
           <MarkedText text={info} />
-        </small>
-        {hasScript && !isOnCard && <CopyButton text={code} />}
+        </span>
+        {hasScript && !isOnCard && <CopyButton text={code} class="not-phone" />}
       </p>
-      <pre>{coloured ?? <MarkedText text={code} />}</pre>
+      <pre>{lines?.map(drawLine) ?? <MarkedText text={code} />}</pre>
     </div>
   );
+}
+
+function drawLine(tokens: readonly Token[], index: number) {
+  const spans = tokens.map(({ text, kind }) => (
+    <span class={kind}>
+      <Text text={text} />
+    </span>
+  ));
+  return [index > 0 && '\n', spans];
 }

@@ -1,10 +1,12 @@
 // Draws Markdown from its tokens. It never becomes HTML, images never load, and no word of the
 // source is left out: the agent reads all of it.
+import './markdown.css';
+
 import type { MarkedToken, Token, Tokens } from 'marked';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { Address, MarkedText } from '../marked-text.js';
+import { Address, MarkedText } from '../ui/marked-text.js';
 import { CodeBlock } from './code-block.js';
 import { parse } from './parse.js';
 

@@ -1,18 +1,23 @@
-// The box for the next prompt. It says how a reply will arrive before a person sends it.
+// The box for the next prompt. It says how a reply will arrive before you send it.
+import './reply.css';
+
+import { isCacheEnding } from '@aepkit/activity';
 import type { Reply, ReplyObstacle, ReplyState, Session } from '@aepkit/api';
-import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { hasBrowserKey } from '../browser-key.js';
-import { CopyButton } from '../controls.js';
-import { formatTime, visible } from '../format.js';
-import { agentName, connection, minute } from '../live.js';
-import { useAction, useLoad } from '../load.js';
-import { useShortcuts } from '../shortcuts.js';
-import { TerminalButton } from '../terminal-buttons.js';
+import { findGauges } from '../data/limits.js';
+import { agentName, connection, minute, now } from '../data/live.js';
+import { isPaired } from '../data/source.js';
+import { OpenTerminal, useTerminal } from '../steering/terminal.js';
+import { useAction } from '../ui/action.js';
+import { Button, CopyButton, LinkButton } from '../ui/button.js';
+import { formatClock, formatCost, formatTime, visible } from '../ui/format.js';
+import { isTouch } from '../ui/hooks.js';
+import * as icons from '../ui/icons.js';
+import { useKeys } from '../ui/keys.js';
 import { useReply } from './use-reply.js';
 
-/** With these obstacles, a person has no reason to start writing. */
+/** With these obstacles, there's no point in starting to write. */
 const PERMANENT_OBSTACLES: readonly string[] = [
   'replies-off',
   'unsupported',
@@ -21,39 +26,43 @@ const PERMANENT_OBSTACLES: readonly string[] = [
   'no-way',
 ];
 
+const STATE_NAMES: Readonly<Record<Reply['state'], string>> = {
+  queued: 'Queued',
+  sending: 'Sending…',
+  arrived: 'Sent',
+  unconfirmed: 'Not confirmed',
+  'not-sent': 'Not sent',
+  'taken-back': 'Removed from queue',
+};
+
 interface ReplyBoxProps {
   readonly session: Session;
   readonly takesFocus?: boolean;
-  /** A further sentence below the field. */
-  readonly remark?: string | undefined;
   /** Called when the agent has started a turn with a reply from this page. */
   readonly onArrival?: () => void;
 }
 
-/** The reply of a session, or why it does not take one. */
-export function ReplyBox({ session, takesFocus = false, remark, onArrival }: ReplyBoxProps) {
+/** The reply box of a session, or one line that says why it has none. */
+export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxProps) {
   const reply = useReply(session, onArrival);
   const { run, isBusy, alert } = useAction();
   const [hasFocus, setFocus] = useState(false);
   const { data, text } = reply;
-  const isInUse = hasFocus || text !== '';
-  const givesWay = useGivesWay(session, isInUse);
-  if (!hasBrowserKey()) return <p class="reply note">This browser may look, not reply.</p>;
-  if (data === undefined) return null;
+  if (!isPaired() || data === undefined) return null;
 
   const { latest, obstacle } = data;
-  if (givesWay && latest?.state !== 'queued') return null;
+  const isInUse = hasFocus || text !== '';
   const isClosed = obstacle !== null && PERMANENT_OBSTACLES.includes(obstacle.code) && !isInUse;
   return (
-    <div class="reply list" aria-busy={isBusy}>
+    <div class="reply" aria-busy={isBusy}>
       <span class="sr-only" role="status">
         {reply.isOwn && latest && STATE_NAMES[latest.state]}
       </span>
       {latest && (
         <Pending
           reply={latest}
-          session={session}
-          onTakeBack={() => run(() => reply.takeBack(latest))}
+          sessionId={session.sessionId}
+          onTakeBack={(keepsText) => run(() => reply.takeBack(latest, keepsText))}
         />
       )}
       {isClosed ? (
@@ -65,24 +74,11 @@ export function ReplyBox({ session, takesFocus = false, remark, onArrival }: Rep
           onInput={reply.write}
           onFocus={setFocus}
           onSend={() => run(reply.send)}
-        >
-          <Sentence state={data} agent={agentName(session.agent)} /> {remark}
-        </Field>
+        />
       )}
       {alert}
     </div>
   );
-}
-
-/**
- * Whether the card of a question takes the place of the box. A box that was in use stays: pressing
- * a button on the card takes the focus, and the card must not move in the middle of that click.
- */
-function useGivesWay({ state }: Session, isInUse: boolean): boolean {
-  const wasInUse = useRef(false);
-  const isAsking = state === 'asks-you';
-  wasInUse.current = isAsking && (isInUse || wasInUse.current);
-  return isAsking && !wasInUse.current;
 }
 
 interface FieldProps {
@@ -93,116 +89,110 @@ interface FieldProps {
   readonly onInput: (text: string) => void;
   readonly onFocus: (hasFocus: boolean) => void;
   readonly onSend: () => void;
-  /** The description of the field. */
-  readonly children: ComponentChildren;
 }
 
-function Field(props: FieldProps) {
-  const { session, state, text, takesFocus, onInput, onFocus, onSend, children } = props;
+function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: FieldProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const id = useId();
-  const focus = (): void => field.current?.focus();
-  useShortcuts({ r: focus });
+  useKeys({ r: () => field.current?.focus() });
   useLayoutEffect(() => {
-    if (takesFocus) focus();
-  }, []);
+    if (takesFocus) field.current?.focus();
+  }, [takesFocus]);
 
-  const { channel, latest } = state;
-  const canSend = channel !== null && connection.value.live;
+  const { channel } = state;
+  const canSend = channel !== null && connection.value.live && text.trim() !== '';
   const send = (): void => {
-    if (canSend && text.trim() !== '') onSend();
-    focus();
+    if (canSend) onSend();
+    field.current?.focus();
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key === 'Escape') field.current?.blur();
-    else if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) send();
-    else return;
+    const isPlain = !event.shiftKey && !event.altKey && !event.isComposing;
+    const hasModifier = event.ctrlKey || event.metaKey;
+    if (event.key !== 'Enter' || !isPlain || (isTouch.value && !hasModifier)) return;
     event.preventDefault();
+    if (!event.repeat) send();
   };
+
   const label = `Reply to ${agentName(session.agent)}`;
-  const verb = channel?.when === 'after-turn' ? 'Queue' : 'Send';
+  const isQueued = channel?.when === 'after-turn';
+  const verb = isQueued ? 'Queue' : 'Send';
   return (
     <>
-      <div class="line">
+      <div class="field">
         <textarea
           ref={field}
-          class="field"
-          rows={1}
+          rows={Math.min(8, text.split('\n').length)}
           aria-label={label}
-          aria-describedby={id}
-          placeholder={latest?.state === 'queued' ? 'Add to the queued reply' : label}
+          aria-describedby={`${id}-when ${id}-warning`}
+          placeholder={isQueued ? 'Queue a follow-up…' : `${label}…`}
           value={text}
           onInput={({ currentTarget }) => onInput(currentTarget.value)}
           onKeyDown={onKeyDown}
           onFocus={() => onFocus(true)}
           onBlur={() => onFocus(false)}
         />
-        <button class={text === '' ? 'btn' : 'btn primary'} disabled={!canSend} onClick={send}>
-          {channel?.kind === 'note' ? `${verb} note` : verb}
-        </button>
+        <span id={`${id}-when`} class="when not-phone">
+          {describeWhen(state, session)}
+        </span>
+        <Button
+          variant="primary"
+          icon={icons.arrowUp}
+          label={channel?.kind === 'note' ? `${verb} note` : verb}
+          disabled={!canSend}
+          onClick={send}
+        />
       </div>
-      <p id={id} class="note">
-        {children}
+      <p id={`${id}-warning`} class="warning">
+        {describeWarning(state, agentName(session.agent))}
       </p>
     </>
   );
 }
 
-function Sentence({ state, agent }: { state: ReplyState; agent: string }) {
-  const [main, rest] = describeChannel(state, agent);
-  return (
-    <>
-      <b>{main}</b> {rest}
-    </>
-  );
-}
-
-function describeChannel(
-  { channel, obstacle, latest }: ReplyState,
-  agent: string,
-): [main: string, rest?: string] {
-  if (!connection.value.live) return ['Not connected.', 'Your text stays here.'];
-  if (channel === null) return [obstacle?.message ?? ''];
-
-  const isNote = channel.kind === 'note';
-  const kind = isNote ? 'a note' : 'your prompt';
-  const warning = isNote
-    ? `${agent} does not count a note as your approval. To say yes, use its terminal.`
-    : '';
-  if (channel.when === 'after-turn') {
-    return ['Waits until this turn ends.', `Then it arrives as ${kind}. ${warning}`];
+/** Says when a message will arrive, unless that's now. */
+function describeWhen({ channel }: ReplyState, session: Session): string | undefined {
+  if (channel?.when === 'after-turn') return 'Sent when this turn ends';
+  const cache = findGauges(session)?.cache;
+  if (channel && cache && isCacheEnding(cache, now.value)) {
+    const saving = formatCost({ ...cache, usd: cache.extraUsd });
+    return `Reply by ${formatClock(cache.endsAt)} to save ${saving}`;
   }
-  const main = `Arrives ${channel.when === 'now' ? 'now' : 'in a few seconds'}, as ${kind}.`;
-  return [main, latest?.state === 'unconfirmed' ? `${warning} ${MAY_ARRIVE}` : warning];
+  return channel?.when === 'soon' ? 'Sent in a few seconds' : undefined;
 }
 
-const MAY_ARRIVE = 'The last one may still arrive. Look at its terminal before you send it again.';
+function describeWarning({ channel, obstacle, latest }: ReplyState, agent: string): string {
+  if (!connection.value.live) return 'Reconnect to reply. Your draft is kept.';
+  if (channel === null) return obstacle?.message ?? '';
+  const warnings = [
+    channel.kind === 'note' &&
+      `This arrives as a note, which ${agent} doesn’t take as your approval. To approve something, use the terminal.`,
+    latest?.state === 'unconfirmed' &&
+      'Your last message may still arrive. Check the terminal before you send it again.',
+  ];
+  return warnings.filter(Boolean).join(' ');
+}
 
-const STATE_NAMES: Readonly<Record<Reply['state'], string>> = {
-  queued: 'Queued',
-  sending: 'Sending',
-  arrived: 'Arrived',
-  unconfirmed: 'Not confirmed',
-  'not-sent': 'Not sent',
-  'taken-back': 'Taken back',
-};
+interface PendingProps {
+  readonly reply: Reply;
+  readonly sessionId: number;
+  readonly onTakeBack: (keepsText: boolean) => void;
+}
 
-/** Text that the agent does not have yet. */
-function Pending(props: { reply: Reply; session: Session; onTakeBack: () => void }) {
-  const { reply, session, onTakeBack } = props;
-  const { state, text, obstacle } = reply;
+/** A message that the agent doesn't have yet. */
+function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: PendingProps) {
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
+  const action = (icon: string, label: string, keepsText: boolean) => (
+    <Button variant="ghost" icon={icon} label={label} onClick={() => onTakeBack(keepsText)} />
+  );
   return (
-    <div class="pending line">
-      <span class={hasFailed ? 'note fail' : 'note'}>{STATE_NAMES[state]}</span>
-      <p class="grow">{obstacle?.message ?? visible(text ?? '')}</p>
-      {state === 'unconfirmed' && <TerminalButton session={session} />}
-      {(state === 'queued' || state === 'not-sent') && (
-        <button class="text-btn" onClick={onTakeBack}>
-          {state === 'queued' ? 'Take back' : 'Dismiss'}
-        </button>
-      )}
+    <div class="pending">
+      <span class={hasFailed ? 'number bad' : 'number dim'}>{STATE_NAMES[state]}</span>
+      <p>{obstacle?.message ?? visible(text ?? '')}</p>
+      {state === 'unconfirmed' && <OpenTerminal sessionId={sessionId} />}
+      {state === 'queued' && action(icons.pencil, 'Edit', true)}
+      {state === 'queued' && action(icons.x, 'Remove from queue', false)}
+      {state === 'not-sent' && action(icons.x, 'Dismiss', true)}
     </div>
   );
 }
@@ -211,32 +201,26 @@ function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Sessi
   const { code, message } = obstacle;
   if (code === 'ended') return <Ended session={session} />;
   return (
-    <div class="closed wrap">
-      <p class="grow">{message}</p>
-      {(code === 'replies-off' || code === 'no-way') && (
-        <a class="text-btn" href="settings#replies">
-          {code === 'no-way' ? 'What it needs' : 'How to turn them on'}
-        </a>
-      )}
+    <div class="closed">
+      <p>{message}</p>
+      {code === 'replies-off' && <LinkButton href="settings">Open Settings</LinkButton>}
     </div>
   );
 }
 
 function Ended({ session: { sessionId, since } }: { session: Session }) {
-  const command = useLoad('GET /api/sessions/{sessionId}/terminal', { sessionId }).data
-    ?.resumeCommand;
+  const { resumeCommand } = useTerminal(sessionId);
   return (
-    <>
-      {typeof command === 'string' && (
-        <div class="line">
-          <code class="well cut">{visible(command)}</code>
-          <CopyButton text={command} className="btn" />
-        </div>
-      )}
-      <p class="note">
-        <b>Ended at {formatTime(since, minute.value)}.</b>{' '}
-        {typeof command === 'string' && 'Run this in a terminal to continue.'}
+    <div class="closed">
+      <p>
+        Ended {formatTime(since, minute.value)}.
+        {resumeCommand !== undefined && ' To continue, resume it in a terminal.'}
       </p>
-    </>
+      {resumeCommand !== undefined && (
+        <CopyButton variant="secondary" icon={icons.copy} text={resumeCommand}>
+          Copy resume command
+        </CopyButton>
+      )}
+    </div>
   );
 }

@@ -2,10 +2,10 @@
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Abilities, Session } from '@aepkit/api';
 
-import { api } from '../api.js';
-import { hasBrowserKey } from '../browser-key.js';
-import { connection, now } from '../live.js';
-import { useAction, useLoad } from '../load.js';
+import { findOfflineReason, now } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { api, isPaired } from '../data/source.js';
+import { useAction } from '../ui/action.js';
 
 /** The collector looks at terminals and servers for the answer, so do not ask often. */
 const ABILITIES_RELOAD_MS = 3000;
@@ -16,7 +16,7 @@ export type Steering = ReturnType<typeof useSteering>;
 /** Returns what a session takes now, and `send`. `abilities` is undefined until it has loaded. */
 export function useSteering(session: Session) {
   const { sessionId, state, turn, lastAt } = session;
-  const input = hasBrowserKey() && state !== 'ended' ? { sessionId } : undefined;
+  const input = isPaired() && state !== 'ended' ? { sessionId } : undefined;
   const repetition = { revision: lastAt, pauseMs: ABILITIES_RELOAD_MS };
   const { data } = useLoad('GET /api/sessions/{sessionId}/commands', input, repetition);
   const { run, isBusy, alert } = useAction();
@@ -30,9 +30,7 @@ export function useSteering(session: Session) {
     });
 
   const openTurn = turn?.outcome === 'working' ? turn.number : undefined;
-  let disabledReason: string | undefined;
-  if (openTurn === undefined) disabledReason = 'The agent is not working.';
-  if (!connection.value.live) disabledReason = 'Not connected.';
+  const disabledReason = findOfflineReason();
   return { abilities: input && data, openTurn, disabledReason, send, isBusy, alert };
 }
 
@@ -52,5 +50,5 @@ export function describeStop(session: Session, abilities: Abilities): string {
   const rest = 'Changed files stay as they are, and the session stays open.';
   if (waitsForCall(session, abilities)) return `The running call finishes first. ${rest}`;
   const isLater = abilities.stop === 'after-call' && session.phase?.name !== 'paused';
-  return isLater ? `It stops before its next call. ${rest}` : rest;
+  return isLater ? `It stops before its next tool call. ${rest}` : rest;
 }

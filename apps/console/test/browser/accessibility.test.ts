@@ -13,55 +13,55 @@ skipUnless(hasChromium, NO_CHROMIUM);
 
 interface View {
   readonly name: string;
-  /** `:id` stands for the session with the failing migration. */
+  /** `:a1` stands for the number of that sample session. */
   readonly path: string;
-  /** Selects an element that appears once everything has loaded. */
-  readonly loaded: string;
-  /** Buttons that open something, and what they open. */
-  readonly overlays?: readonly (readonly [name: string | RegExp, selector: string])[];
+  /** Appears once everything has loaded. */
+  readonly text: string;
+  /** A button that opens a menu or dialog. */
+  readonly opener?: string;
 }
 
 const VIEWS: readonly View[] = [
-  { name: 'Now', path: '/', loaded: '.strip .ribbon [data-tone][d^=M]' },
+  { name: 'Now', path: '/', text: 'Last command', opener: 'Search' },
   {
-    name: 'A session',
-    path: '/s/:id?tab=calls&turn=5&call=290',
-    loaded: '.details .repeats',
-    overlays: [['More', '.menu']],
+    name: 'A conversation',
+    path: '/s/:cart',
+    text: 'Reproduce with a test',
+    opener: 'More actions',
   },
+  { name: 'Changes', path: '/s/:cart?tab=changes', text: 'Rounds an amount' },
+  { name: 'Timeline', path: '/s/:a1?tab=timeline&turn=5&call=290', text: 'Same input' },
+  { name: 'Sessions', path: '/sessions', text: 'Group by', opener: 'Project' },
+  { name: 'Search', path: '/sessions?q=migrate&days=7', text: 'matches in' },
+  { name: 'Insights', path: '/insights', text: 'Approved every time' },
+  { name: 'Events', path: '/inspect?filter={"type":"run.*"}', text: 'run.finished' },
+  { name: 'The first run', path: '/welcome', text: 'Recommended' },
   {
-    name: 'Find',
-    path: '/find?text=migrate',
-    loaded: '.facets button',
-    overlays: [
-      ['Shortcuts', 'dialog'],
-      [/ask you/, '.drawer'],
-    ],
+    name: 'Agents',
+    path: '/settings',
+    text: 'Found on this machine',
+    opener: 'Connect Claude Code',
   },
-  {
-    name: 'Trends',
-    path: '/trends',
-    loaded: '.fails .lines li',
-    overlays: [['Table', '.cost .scroll']],
-  },
-  { name: 'Settings', path: '/settings', loaded: '#history .large' },
+  { name: 'Notifications', path: '/settings?tab=notifications', text: 'Quiet hours' },
+  { name: 'Privacy', path: '/settings?tab=privacy', text: 'Added the browser key' },
 ];
 
 it.for(VIEWS)(
-  '$name meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing',
-  async ({ path, loaded, overlays = [] }, { collector, home, open, page, problems }) => {
+  '$name meets WCAG 2.2 AA, fits 320 px, keeps to its policy and comes to rest',
+  async ({ path, text, opener }, { collector, home, open, page, problems }) => {
     await mkdir(home.file('.claude'));
     await collector.import(createSampleWork());
-    await open(path.replace(':id', String(await collector.idOf('a1'))));
-    await page.locator(loaded).first().waitFor({ state: 'attached' });
+    const session = /:(\w+)/.exec(path.split('?')[0]!)?.[1];
+    await open(session ? path.replace(/:\w+/, String(await collector.idOf(session))) : path);
+    await page.getByText(text).first().waitFor();
     expect(await accessibilityIssues(page)).toEqual([]);
 
-    for (const [name, selector] of overlays) {
-      await button(page, name).first().click();
-      await page.locator(selector).waitFor();
-      expect(await accessibilityIssues(page, selector)).toEqual([]);
-      if (name !== 'Table') await page.keyboard.press('Escape');
+    if (opener !== undefined) {
+      await button(page, opener).first().click();
+      await page.getByRole('dialog').or(page.getByRole('menu')).waitFor();
+      expect(await accessibilityIssues(page, 'dialog, [role=menu]', [1440])).toEqual([]);
     }
-    expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
+    await expect.poll(() => page.evaluate('document.getAnimations().length')).toBe(0);
+    expect(problems).toEqual([]);
   },
 );

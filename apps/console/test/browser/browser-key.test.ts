@@ -5,7 +5,7 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { heading } from './support/page.js';
+import { link } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -52,8 +52,8 @@ it('the page says that an address was used before, and shows names and numbers o
 }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await page.goto(`${collector.url}/#code=used`);
-  await page.getByText('This address was used before').waitFor();
-  await heading(page, /first/).waitFor();
+  await page.getByText('This link has expired or was already used').waitFor();
+  await link(page.getByRole('listitem'), /first|Session/).waitFor();
   expect(await page.getByText('Say hello').count()).toBe(0);
 });
 
@@ -86,7 +86,7 @@ it('a program that takes the port of the page gets nothing that it can use later
   }
   await page.goto(url);
   expect(await page.title()).toBe('still fake');
-  await page.getByText('Names and numbers only').waitFor();
+  await page.getByText('This browser is view-only').waitFor();
   expect(
     await page.evaluate('navigator.serviceWorker.getRegistrations().then((all) => all.length)'),
   ).toBe(0);

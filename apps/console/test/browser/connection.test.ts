@@ -4,7 +4,7 @@ import type { Route } from 'playwright-core';
 import { expect, onTestFinished, vi } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { button, untilLive } from './support/page.js';
+import { button, heading, link } from './support/page.js';
 import { importSample } from './support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -16,17 +16,17 @@ it('the page stays connected if a prompt has a Unicode line separator', async ({
 }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
-  await untilLive(page);
+  await link(page, 'Say hello').waitFor();
   // After a break, the page would get the prompt from this route.
   await page.route('**/api/sessions?*', (route) => route.abort());
-  await collector.send('pasted', 'run.started', { prompt: 'Two\u2028lines' });
+  await collector.send('first', 'run.finished', { summary: 'Two\u2028lines' });
   await page.getByText('Two\\u2028lines').waitFor();
 });
 
 it('the page needs one stream for several tabs', async ({ collector, open, page }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
-  await untilLive(page);
+  await link(page, 'Say hello').waitFor();
   const context = page.context();
   // This change shows that the stream of the first tab is open.
   await collector.send('tab', 'run.started', { prompt: 'First tab' });
@@ -36,14 +36,14 @@ it('the page needs one stream for several tabs', async ({ collector, open, page 
     'request',
     (request) => request.url().includes('/api/changes') && streams.push(request.url()),
   );
-  // A page without much in it, but with the same header.
+  // A view without much in it, but with the same sidebar.
   await page.evaluate(`for (let tab = 1; tab < 3; tab += 1) open('/s/0')`);
   await expect.poll(() => context.pages().length).toBe(3);
   const tabs = context.pages().slice(1);
-  await Promise.all(tabs.map(untilLive));
+  await Promise.all(tabs.map((tab) => heading(tab, 'Session not found').waitFor()));
   await collector.send('tabs', 'attention.requested', { kind: 'input', prompt: 'Which tab?' });
   for (const tab of tabs) {
-    await button(tab, /^1 asks you/).waitFor();
+    await link(tab, 'Now 1 waiting').waitFor();
   }
   expect(streams).toEqual([]);
 });
@@ -55,7 +55,7 @@ it('a tab whose first load fails recovers while another tab reads the stream', a
 }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
-  await untilLive(page);
+  await link(page, 'Say hello').waitFor();
   await collector.send('reader', 'run.started', { prompt: 'Reads the stream' });
   await page.getByText('Reads the stream').waitFor();
   const second = await page.context().newPage();
@@ -66,27 +66,28 @@ it('a tab whose first load fails recovers while another tab reads the stream', a
   await second.goto(collector.url);
   await second.getByText('The history is busy').waitFor();
   await collector.send('listener', 'run.started', { prompt: 'Only listens' });
-  await untilLive(second);
+  await second.getByText('Only listens').waitFor();
   // Playwright's fake clock would also change the first tab.
   await second.evaluate('{ const { now } = Date; Date.now = () => now() + 61_000; }');
   await second.getByText('Reads the stream').waitFor();
 });
 
-it('a hidden tab that loses the stream tells other tabs a time in the future for its next attempt', async ({
+it('Retry reconnects without waiting, in a tab that does not read the stream too', async ({
+  collector,
   open,
   page,
 }) => {
-  const stream = Promise.withResolvers<Route>();
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await page.clock.install();
-  await page.route('**/api/changes*', stream.resolve, { times: 1 });
   await open();
-  const route = await stream.promise;
-  await page.evaluate(`Object.defineProperty(document, 'hidden', { value: true });
-      globalThis.told = new Promise((resolve) => (new BroadcastChannel('aepkit key').onmessage = ({ data }) => resolve(data.connection))); undefined`);
-  await page.clock.fastForward(30_000);
-  await route.fulfill({ body: '' });
-  const { since, retryAt } = await page.evaluate<{ since: number; retryAt: number }>('told');
-  expect(retryAt).toBeGreaterThan(since);
+  await link(page, 'Say hello').waitFor();
+  const second = await page.context().newPage();
+  await second.goto(collector.url);
+  await link(second, 'Say hello').waitFor();
+  await page.clock.pauseAt(Date.now() + 5000);
+  await collector.restart(() => second.getByText('Last updated').waitFor());
+  await button(second, 'Retry').click();
+  await second.getByText('Reconnecting…').waitFor({ state: 'detached' });
 });
 
 it('the page connects again if the collector never answers the request for its stream', async ({
@@ -153,14 +154,14 @@ it('the page shows the same sessions as a fresh page after a restart of the coll
     times: 1,
   });
   await collector.restart(async () => {
-    await page.getByText('Not connected since').waitFor();
+    await page.getByText('Reconnecting…').waitFor();
     expect(await button(page, 'Allow').isDisabled()).toBe(true);
     await page.clock.fastForward(60_000);
   });
   await collector.send('later', 'run.started', { prompt: 'After the break' });
-  const strip = page.locator('.strip', { hasText: 'After the break' });
+  const row = link(page, /^After the break/);
   await expect
-    .poll(() => page.clock.fastForward(10_000).then(() => strip.count()), {
+    .poll(() => page.clock.fastForward(10_000).then(() => row.count()), {
       timeout: 60_000,
       interval: 100,
     })
@@ -171,9 +172,8 @@ it('the page shows the same sessions as a fresh page after a restart of the coll
   // Timers stand still during sleep.
   await page.clock.setSystemTime(Date.now());
   await page.clock.runFor(1000);
-  await strip.waitFor({ state: 'detached' });
-  const rows = (): Promise<string[]> =>
-    page.locator('[data-row] :is(h3, .state span)').allTextContents();
+  await page.getByText('Interrupted', { exact: true }).first().waitFor({ state: 'attached' });
+  const rows = (): Promise<string[]> => page.getByRole('main').getByRole('link').allTextContents();
   const before = await rows();
   expect(await page.evaluate('globalThis.isFirstLoad')).toBe(true);
   await open();

@@ -8,7 +8,7 @@ import { expect } from 'vitest';
 import { accessibilityIssues } from './support/accessibility.js';
 import type { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
-import { button, link, navigate, press } from './support/page.js';
+import { button, choose, heading, link, navigate, role, scrollTo } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -54,7 +54,7 @@ const HOSTILE: readonly Step[] = [
   say('7. Run `make`\n\n```js\nconst a = "</style><script>alert(1)</script>"; // b\n```'),
   ...call('Read', { file_path: '/shop/src/a.ts' }),
   ...call('Write', { file_path: '/shop/logo.png', content: '\u0089PNG\u0000\u0000' }),
-  ...call('Write', { file_path: '/shop/src/long.ts', content: 'line\n'.repeat(300) }),
+  ...call('Write', { file_path: '/shop/src/long.ts', content: 'line\n'.repeat(401) }),
   ...call('Edit', { file_path: '/shop/src/a.ts', old_string: 'a = 1', new_string: 'a = \u202e2' }),
   say(`| Name | Size |\n| - | -: |\n${'| row | 1 |\n'.repeat(10_000)}`),
   ['run.finished', { summary: 'x'.repeat(1_000_000) }],
@@ -76,10 +76,11 @@ async function importSteps(
   return `/s/${await collector.idOf(name)}`;
 }
 
+const thread = (page: Page) => role(page, 'region', 'Conversation');
 const findTop = async (page: Page, text: string): Promise<number> =>
   (await page.getByText(text, { exact: true }).last().boundingBox())?.y ?? NaN;
 const expectVisible = (page: Page, text: string): Promise<void> =>
-  expect.poll(() => findTop(page, text)).toSatisfy((top: number) => top > 200 && top < 900);
+  expect.poll(() => findTop(page, text)).toSatisfy((top: number) => top > 90 && top < 900);
 
 it('the conversation shows hostile and huge texts as text, in pages, and is accessible', async ({
   collector,
@@ -89,23 +90,25 @@ it('the conversation shows hostile and huge texts as text, in pages, and is acce
 }) => {
   const hostile = await importSteps(collector, 'hostile', HOSTILE);
   await open(hostile);
-  await page.locator('.talk .hljs-string').waitFor();
-  expect(await page.locator('.talk :is(img, a, script, b)').count()).toBe(0);
-  expect(await page.locator('.talk ol[start="7"] code').innerText()).toBe('make');
-  expect(await page.locator('.talk tbody tr').count()).toBe(58);
+  await thread(page).getByText('"</style><script>alert(1)</script>"', { exact: true }).waitFor();
+  expect(await thread(page).locator('img, a[href*=":"], script, b').count()).toBe(0);
+  expect(await thread(page).locator('ol[start="7"] code').innerText()).toBe('make');
+  expect(await thread(page).locator('tbody tr').count()).toBe(58);
 
-  await button(page, /Read src\/a\.ts/).click();
-  await link(page, /Read src\/a\.ts/).waitFor();
+  await button(page, /^Read src.a\.ts/).click();
+  await role(page, 'region', 'Input').waitFor();
   expect(await accessibilityIssues(page)).toEqual([]);
 
-  await button(page, '990,000 more characters').click();
-  await button(page, '930,000 more characters').waitFor();
-  await page.locator('.table + .more').click();
-  await expect.poll(() => page.locator('.talk tbody tr').count()).toBe(558);
+  await button(page, 'Show 990,000 more characters').click();
+  await button(page, 'Show 930,000 more characters').waitFor();
+  await button(page, /^Show .* more/)
+    .first()
+    .click();
+  await expect.poll(() => thread(page).locator('tbody tr').count()).toBe(558);
   expect(problems).toEqual([]);
 });
 
-it('the tab Changes shows diffs in pages, names a binary file, and leads to the conversation', async ({
+it('Changes shows every file in one scroll, folds a long diff, and names a binary file', async ({
   collector,
   open,
   page,
@@ -113,17 +116,20 @@ it('the tab Changes shows diffs in pages, names a binary file, and leads to the 
 }) => {
   const hostile = await importSteps(collector, 'hostile', HOSTILE);
   await open(`${hostile}?tab=changes`);
-  await page.getByText('This is a binary file.').waitFor();
-  await button(page, /long\.ts/).click();
-  await button(page, '100 more lines').click();
-  await expect.poll(() => page.locator('.diff .added').count()).toBe(300);
+  const file = (name: string) => role(page, 'region', name);
+  await file('logo.png')
+    .getByText(/binary/)
+    .waitFor();
+  await file('src/a.ts').getByRole('insertion').getByText('\\u202e').waitFor();
+  expect(await accessibilityIssues(page)).toEqual([]);
 
-  await button(page, /a\.ts/).click();
-  await page.locator('.added mark', { hasText: '\\u202e2' }).waitFor();
-  expect(await accessibilityIssues(page, '.session')).toEqual([]);
-  await page.locator('.edit-head').click();
-  await page.locator('.details .removed', { hasText: 'a = 1' }).waitFor();
-  await button(page, /Edited logo\.png/).waitFor();
+  await button(file('src/long.ts'), 'Show 401 lines').click();
+  await expect.poll(() => role(file('src/long.ts'), 'img', 'added').count()).toBe(401);
+  await scrollTo(file('src/long.ts'), 1e6);
+  await link(role(page, 'navigation', 'Files'), /^a\.ts/).click();
+  await expect.poll(async () => (await file('src/a.ts').boundingBox())?.y).toBeGreaterThan(0);
+  await file('src/a.ts').locator('[data-line]').first().locator('..').selectText();
+  expect(await page.evaluate('getSelection().toString().trim()')).toBe('a = 1\na = \\u202e2');
   expect(problems).toEqual([]);
 });
 
@@ -134,15 +140,13 @@ it('the saved HTML file has the whole session, and loads and runs nothing', asyn
 }) => {
   const hostile = await importSteps(collector, 'hostile', HOSTILE);
   await open(hostile);
-  await button(page, 'More').click();
   const saved = page.waitForEvent('download');
-  await button(page, 'Save as HTML').click();
+  await choose(page, 'Export as HTML');
   const html = await readFile(await (await saved).path(), 'utf8');
-  await press(page, 'Escape', '.menu > button');
 
   expect(html).not.toMatch(/<(?:script|img|link|button)|href="(?!#)|url\(/);
   expect(html.match(/\| row \|/g)).toHaveLength(10_000);
-  for (const text of ['Be &lt;b>hostile', 'hljs-string', 'binary file', 'class="removed"']) {
+  for (const text of ['Be &lt;b>hostile', 'hljs-string', 'binary', 'data-line="removed"']) {
     expect(html).toContain(text);
   }
 });
@@ -161,32 +165,56 @@ it('the conversation opens at its end, follows, and keeps its place when other i
 
   // The page has no time to load anything between these two statements.
   const [first, top] = await page.evaluate<[string, number]>(`{
-      document.querySelector('.flow').scrollTop = 0;
-      const text = document.querySelector('.talk p');
+      const thread = document.querySelector('[aria-label=Conversation]');
+      thread.scrollTop = 0;
+      const text = thread.querySelector('p');
       [text.textContent, text.getBoundingClientRect().top];
     }`);
-  await expect.poll(() => page.locator('.talk p').first().textContent()).not.toBe(first);
+  await expect.poll(() => thread(page).locator('p').first().textContent()).not.toBe(first);
   await collector.import(toEvents('long', steps, LONG.length + 1));
-  await page.getByText('Not followed').or(button(page, '↓ Latest')).first().waitFor();
+  await button(page, '1 new').waitFor();
   expect(await findTop(page, first)).toBeCloseTo(top, 0);
 });
 
-it('a turn, a search and the key v lead to their places in a long conversation', async ({
+it('a prompt, a search and the keys lead to their places in a long conversation', async ({
   collector,
   open,
   page,
 }) => {
   const long = await importSteps(collector, 'long', LONG);
   await open(long);
-  await button(page, /Task 1/).click();
+  await link(page, /Task 1/).click();
   await expectVisible(page, 'Remark 1.1');
-  await button(page, '↓ Latest').click();
+  await button(page, 'Latest').click();
   await expectVisible(page, 'Remark 4.100');
 
-  await navigate(page, '/find?text="Remark 2.50"');
+  await navigate(page, '/sessions?q="Remark 2.50"');
   await link(page, /Remark 2\.50/).click();
   await expectVisible(page, 'Remark 2.50');
-  await page.locator('.turns [aria-current=true]', { hasText: 'Task 2' }).waitFor();
-  await page.keyboard.press('v');
-  await page.locator('.turn-start', { hasText: 'Task 2' }).waitFor();
+  await page.keyboard.press(']');
+  await expectVisible(page, 'Remark 3.1');
+});
+
+it('a long run of steps folds, opens on request, and is opened by a link into it', async ({
+  collector,
+  open,
+  page,
+}) => {
+  const commands = Array.from({ length: 400 }, (_, index) =>
+    call('Bash', { command: `echo ${index + 1}` }),
+  );
+  const path = await importSteps(collector, 'busy', [
+    ['run.started', { prompt: 'Count' }],
+    ...commands.flat(),
+    say('Counted'),
+  ]);
+  await open(path);
+  await heading(page, 'Count').waitFor();
+  await expectVisible(page, 'Counted');
+  expect(await button(page, /^echo/).count()).toBe(8);
+  await button(page, '392 more steps').click();
+  await button(page, /^echo 400/).waitFor();
+
+  await open(`${path}?call=200`);
+  await expectVisible(page, 'echo 200');
 });

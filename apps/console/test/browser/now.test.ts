@@ -1,43 +1,40 @@
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
+import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { button, heading, link, press, untilLive } from './support/page.js';
+import { button, heading, link, press, role } from './support/page.js';
 import { importSample } from './support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
-it('the page draws its frame before the collector answers, and keeps the header in its place', async ({
-  collector,
-  page,
-}) => {
-  await page.route('**/main.mjs', (route) => route.abort(), { times: 1 });
-  await page.goto(`${collector.url}/settings`);
-  const places = async (): Promise<unknown> => {
-    await page.evaluate('document.fonts.ready');
-    return Promise.all(['aepkit', 'Now', 'Trends'].map((name) => link(page, name).boundingBox()));
-  };
-  const withoutScript = await places();
+const titles = (page: Page, group: string) => () =>
+  role(page, 'region', group).getByRole('link').allTextContents();
+
+it('the frame appears before the collector answers', async ({ collector, page }) => {
+  await collector.send('first', 'run.started');
   const answer = Promise.withResolvers<undefined>();
   await page.route('**/api/**', (route) => answer.promise.then(() => route.continue()));
-  await page.reload();
-  await heading(page, 'Settings').waitFor();
-  expect(await places()).toEqual(withoutScript);
+  await page.goto(collector.url);
+  await heading(page, 'Now').waitFor();
+  await role(page, 'progressbar', 'Loading').waitFor();
   answer.resolve(undefined);
-  await heading(page, 'Connect your agents').waitFor();
+  await heading(page, 'Working 1').waitFor();
 });
 
-it('the collector serves the licence of each library in the page', async ({ collector }) => {
-  const sections = (await (await fetch(`${collector.url}/assets/licenses.txt`)).text()).split(
-    '\n## ',
-  );
-  for (const name of ['preact', '@preact/signals', '@preact/signals-core', 'idb-keyval']) {
+it('the collector serves the licence of each library and font in the page', async ({
+  collector,
+}) => {
+  const read = async (file: string) => (await fetch(`${collector.url}/assets/${file}`)).text();
+  const sections = (await read('licenses.txt')).split('\n## ');
+  for (const name of ['preact', '@preact/signals', 'idb-keyval', 'lucide-static']) {
     expect(
       sections.find((section) => section.startsWith(`${name} - `)),
       name,
     ).toMatch(/Copyright/);
   }
+  expect(await read('OFL.txt')).toMatch(/Geist-Italic[^]*GeistMono/);
 });
 
 it('the page says why the collector cannot list sessions yet, and shows them as soon as it can', async ({
@@ -51,26 +48,25 @@ it('the page says why the collector cannot list sessions yet, and shows them as 
   await open();
   await page.getByText('The history is being upgraded').waitFor();
   await page.unrouteAll();
-  await page.getByText('Say hello').waitFor();
+  await link(page, 'Say hello').waitFor();
 });
 
-it('the page does not count an agent that waits for a prompt as one that asks', async ({
-  collector,
-  open,
-  page,
-}) => {
+it('an idle notice is not a request', async ({ collector, open, page }) => {
   await collector.hook('idle', 'SessionStart', { source: 'startup' });
-  await open();
-  await untilLive(page);
   await collector.hook('idle', 'Notification', {
     notification_type: 'idle_prompt',
     message: 'Claude is waiting for your input',
   });
-  await link(page, /Your turn.*idle/).waitFor();
-  expect(await page.title()).toBe('aepkit');
+  await collector.idOf('idle');
+  await open();
+  await role(page, 'region', 'Your turn').getByText('Waiting for the first prompt').waitFor();
+  expect([await page.title(), await page.getByRole('article').count()]).toEqual([
+    'Now · aepkit',
+    0,
+  ]);
 });
 
-it('the list of sessions shows hostile text as text', async ({
+it('hostile text in a row stays text, and keeps the size of the row', async ({
   collector,
   open,
   page,
@@ -78,118 +74,142 @@ it('the list of sessions shows hostile text as text', async ({
 }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   await collector.send('hostile', 'run.started', {
-    prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}`,
+    prompt: `<img src=x onerror=alert(1)> ${'x'.repeat(1_000_000)}`,
+  });
+  await collector.send('hostile', 'tool.requested', {
+    tool: { name: 'Bash' },
+    args_redacted: { command: 'cat \u202etxt.exe' },
   });
   await open();
-  const hostile = page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000');
-  await hostile.waitFor();
-  const sizes = await page.evaluate<string[]>(
-    `[...document.querySelectorAll('a.strip')].map((strip) => strip.scrollWidth + ' ' + strip.scrollHeight)`,
+  await link(page, /^<img src=x onerror=alert\(1\)>/).waitFor();
+  await page.getByText('cat \\u202etxt.exe').waitFor();
+  const sizes = await page
+    .getByRole('listitem')
+    .evaluateAll((rows) => rows.map((row) => `${row.scrollWidth} ${row.scrollHeight}`));
+  expect([new Set(sizes).size, problems]).toEqual([1, []]);
+});
+
+it('a request is its row, opened, with the outcome so far and what led up to it', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await importSample(collector, 'cart');
+  await open();
+  const card = role(page, 'article', 'Fix cart totals that are off by a cent');
+  await card.getByText('I’ll push the branch first.').waitFor();
+  expect(await card.innerText()).toMatch(
+    /Wants to run[^]*shop\s+fix\/rounding\s+Tests passed[^]*Committed/,
   );
-  expect([
-    new Set(sizes).size,
-    await page.evaluate('document.documentElement.scrollWidth'),
-  ]).toEqual([1, 1440]);
-  expect(problems).toEqual([]);
+  expect(await page.getByRole('listitem').count()).toBe(0);
 });
 
-it('the ribbon of a session shows the waits that a person has answered', async ({
+it('a result stays after its session has ended, until it is opened or dismissed', async ({
   collector,
   open,
   page,
 }) => {
-  const session = await importSample(collector, 'a1');
-  await open();
-  await page
-    .locator(`[href="${session.slice(1)}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`)
-    .waitFor();
-});
-
-it('the card of a permission prompt has its command, its reason and the call that failed before', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await importSample(collector, 'a1');
-  await open();
-  const card = page.locator('.card', {
-    has: page.getByText('rm -rf build && npm run migrate', { exact: true }),
-  });
-  for (const text of [
-    'The old build keeps a lock',
-    'Before this, npm run migrate failed 3 times.',
-  ]) {
-    await card.getByText(text).waitFor();
+  for (const name of ['Opened', 'Dismissed']) {
+    await collector.send(name, 'run.started', { prompt: name });
+    await collector.send(name, 'run.finished', { summary: 'All **good**' });
+    await collector.send(name, 'session.ended');
   }
+  await collector.idOf('Dismissed');
+  await open();
+  const row = page.getByRole('listitem').filter({ hasText: 'Dismissed' });
+  await row.getByText('Done · All good').waitFor();
+  await row.hover();
+  await button(row, 'Dismiss').click();
+  await link(page, 'Opened Unread').click();
+  await link(page, 'Now').click();
+  await heading(page, 'All clear').waitFor();
 });
 
-it('the page leads to a failure and its output by keyboard alone', async ({
+it('rows keep their places while the pointer is on them', async ({ collector, open, page }) => {
+  await collector.send('one', 'run.started', { prompt: 'One' });
+  await collector.send('two', 'run.started', { prompt: 'Two' });
+  await open();
+  await link(page, 'Two').hover();
+  await collector.send('one', 'run.finished', { summary: 'Finished' });
+  await page.getByText('Done · Finished').waitFor();
+  expect(await titles(page, 'Working')()).toEqual(['One', 'Two']);
+
+  await heading(page, 'Now').hover();
+  await expect.poll(titles(page, 'Your turn')).toEqual(['One']);
+  expect(await titles(page, 'Working')()).toEqual(['Two']);
+});
+
+it('a list is one tab stop, and the keys lead into a session and back', async ({
+  collector,
+  open,
+  page,
+}) => {
+  for (const prompt of ['One', 'Two', 'Three'])
+    await collector.send(prompt, 'run.started', { prompt }, { agent: 'other' });
+  await collector.send('done', 'run.started', { prompt: 'Finished' }, { agent: 'other' });
+  await collector.send('done', 'run.cancelled', {}, { agent: 'other' });
+  await open();
+  await link(page, 'Finished').waitFor();
+  await press(page, 'j', link(page, 'Finished'));
+  await press(page, 'ArrowDown', link(page, 'One'));
+  await press(page, 'j', link(page, 'Two'));
+  await press(page, 'Shift+Tab', link(page, 'Finished'));
+  await page.keyboard.press('Enter');
+  await role(page, 'region', 'Conversation').waitFor();
+  await page.keyboard.press('Escape');
+  await heading(page, 'Now').waitFor();
+});
+
+it('limits are in the sidebar, and in the header on a phone', async ({ collector, open, page }) => {
+  const now = Date.now();
+  const toLimits = (agent: string, usedPercent: number) => ({
+    agent,
+    title: agent,
+    updatedAt: now,
+    limits: [{ windowMs: 18_000_000, usedPercent, resetsAt: now + 9_000_000 }],
+  });
+  const json = { now, agents: [toLimits('Slow', 22), toLimits('Fast', 82)], sessions: [] };
+  await page.route('**/api/limits', (route) => route.fulfill({ json }));
+  await collector.send('first', 'run.started');
+  await open();
+  const limits = role(page, 'region', 'Usage limits');
+  expect(await limits.innerText()).toMatch(
+    /Slow\s+resets \d\d:\d\d\s+5h\s+22%[^]*Fast\s+full by 00:3\d\s+5h\s+82%/,
+  );
+
+  await page.setViewportSize({ width: 390, height: 844 });
+  await button(page, /^Usage limits.*82%/).click();
+  await page.getByRole('dialog').getByText('full by').waitFor();
+});
+
+it('the palette opens a session by its title, and lists a request without answering it', async ({
   collector,
   open,
   page,
 }) => {
   await importSample(collector, 'b2');
-  const session = await importSample(collector, 'a1');
-  await open();
-  await page.locator('.strip .ribbon [data-tone][d^=M]').first().waitFor({ state: 'attached' });
-  while ((await page.locator(`[href="${session.slice(1)}"]:focus`).count()) === 0) {
-    await press(page, 'j', '[data-row]');
-  }
+  await importSample(collector, 'cart');
+  await open('/insights');
+  await link(page, /^Now 1/).waitFor();
+  await page.keyboard.press('Control+k');
+  await role(role(page, 'group', 'Needs you'), 'option', /Fix cart totals/).waitFor();
+  await page.getByRole('combobox').fill('guide webhooks');
+  await page.getByRole('option', { name: /Rewrite the webhooks guide/, selected: true }).waitFor();
   await page.keyboard.press('Enter');
-  await page.locator('.talk .fold').first().waitFor();
-  await page.keyboard.press('v');
-  await button(page, 'Failed 3').waitFor();
-  await page.keyboard.press('e');
-  await page.getByRole('complementary', { name: 'Call' }).getByText('lock timeout').waitFor();
-  await page.keyboard.press('e');
-  await page.locator('.row[aria-current]', { hasText: '39 s' }).waitFor();
-  await page.keyboard.press('E');
-  await page.locator('.row[aria-current]', { hasText: '41 s' }).waitFor();
-  await page.keyboard.press('Escape');
-  await page.locator('.details').waitFor({ state: 'detached' });
-  await press(page, 'j', '[data-row]');
-  await press(page, 'ArrowDown', 'li:nth-child(2) > [data-row]');
-  // All rows together are one stop.
-  await press(page, 'Tab', '.card .btn.primary');
+  await page.getByRole('heading', { level: 1, name: /Rewrite the webhooks guide/ }).waitFor();
+  await link(page, /^Now 1/).waitFor();
 });
 
-it('the page keeps "since you looked" up to date while an agent is busy', async ({
-  collector,
-  open,
-  page,
-}) => {
+it('single keys can be turned off', async ({ collector, open, page }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await page.clock.install();
   await open();
-  await page.getByText('Since you looked').waitFor();
-  await collector.send('busy', 'run.started');
-  await collector.send('busy', 'run.failed', { reason: 'error' });
-  for (let turn = 2; !(await page.locator('.since').innerText()).includes('1 failed'); turn += 1) {
-    await collector.send('busy', 'run.started', { prompt: `Busy ${turn}` }, { run: `r${turn}` });
-    await page.getByText(`Busy ${turn}`).waitFor();
-    await page.clock.fastForward(2500);
-  }
-});
-
-it('the page lists older sessions on request, however many there are', async ({
-  collector,
-  open,
-  page,
-}) => {
-  const start = (index: number): object => ({
-    aep: '0.1',
-    id: `old-${index}`,
-    type: 'session.started',
-    source: 'aep://laptop/old',
-    agent: 'codex',
-    session: `old-${index}`,
-    seq: 0,
-    time: new Date(1e12 + index).toISOString(),
-  });
-  await collector.import(Array.from({ length: 201 }, (_, index) => start(index)));
-  await collector.idOf('old-200');
-  await open();
-  await button(page, 'Show more').click();
-  await button(page, 'Show older ones').click();
-  await page.getByText('old-0', { exact: true }).waitFor();
+  await link(page, 'Say hello').waitFor();
+  await page.keyboard.press('2');
+  await heading(page, 'Sessions').waitFor();
+  await page.keyboard.press('?');
+  await role(page, 'checkbox', 'Use single-key shortcuts').uncheck();
+  await page.keyboard.press('Escape');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await page.keyboard.press('1');
+  expect(new URL(page.url()).pathname).toBe('/sessions');
 });

@@ -97,13 +97,14 @@ it('page, notifications and discovery stay below the path of public-url (needs n
   await page.goto(url);
   await page.getByText('make deploy').first().waitFor();
   await expectLinksBelowRoot();
-  for (const view of ['find', 'trends', 'settings']) {
-    await page.locator(`header a[href$="${view}"][class~="link"]`).click();
-    await page.locator(`header [aria-current="page"][href$="${view}"]`).waitFor();
+  for (const view of ['sessions', 'insights', 'inspect', 'settings']) {
+    await page.locator(`nav a[href="./${view}"]`).click();
+    await page.locator(`nav [aria-current="page"][href="./${view}"]`).waitFor();
     await page.locator('main').waitFor();
     expect(page.url()).toBe(`${root}/${view}`);
     await expectLinksBelowRoot();
   }
+  await page.getByRole('link', { name: 'Privacy' }).click();
   await page.reload();
   await page.getByText('Added the browser key').waitFor();
 

@@ -12,49 +12,73 @@ import { expect, onTestFinished } from 'vitest';
 
 import { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
-import { button, link, untilLive } from './support/page.js';
+import { button, heading, link, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
-it('the page connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async ({
+it('the first run writes nothing before its one click, and then connects the agent', async ({
   collector,
   home,
   open,
   page,
   problems,
 }) => {
-  const prompt = (text: string) => collector.hook('first', 'UserPromptSubmit', { prompt: text });
+  const readConfig = () => readFile(home.file('config.toml'), 'utf8');
   await mkdir(home.file('.claude'));
   await open();
-  await button(page, 'Connect Claude Code').click();
+  // These would install a service and send notifications on the machine that runs the test.
+  for (const name of [/^Keep aepkit running/, /^Notify me/])
+    await role(page, 'checkbox', name).uncheck();
+  await page.getByText(/^This changes 2 files/).click();
   await page.getByText('"UserPromptSubmit"').waitFor();
-  expect(existsSync(home.file('.claude/settings.json'))).toBe(false);
-  await button(page, 'Add them').click();
-  await button(page, 'Disconnect Claude Code').waitFor();
-  expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toContain(
-    'launch claude-code',
+  expect([home.file('.claude/settings.json'), home.file('config.toml')].some(existsSync)).toBe(
+    false,
   );
 
-  await prompt('Too early');
-  await page.getByText('The first call is here').waitFor();
-  await button(page, 'Confirm this choice').click();
-  await page.getByText('Until you choose').waitFor({ state: 'detached' });
-  await prompt('Look around');
-  await page.getByText('Look around').waitFor();
-  const saved = page.waitForResponse((response) => response.request().method() !== 'GET');
-  await page.getByText('Everything, unchanged').click();
-  await saved;
-  await prompt('Use token=abc');
-  await page.getByText('Use token=abc').waitFor();
-  await link(page, 'See all sessions').click();
-  expect(await link(page, /Working/).count()).toBe(1);
-  const stored = await fetch(`${collector.url}/api/export`, { headers: collector.owner });
-  expect(await stored.text()).not.toContain('Too early');
-  expect(problems).toEqual([]);
-  expect(page.url()).not.toContain('code=');
+  await button(page, 'Connect 1 agent').click();
+  await heading(page, 'All clear').waitFor();
+  expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toMatch(
+    /launch claude-code[^]*statusLine/,
+  );
+  expect(await readConfig()).toBe('capture = "redacted"\nreplies = true\n');
+  await collector.hook('first', 'UserPromptSubmit', { prompt: 'Look around' });
+  await link(page, 'Look around').waitFor();
+  expect([problems, page.url()]).toEqual([[], `${collector.url}/`]);
 });
 
-it('the set-up page says how many calls of an agent wait on disk', async ({
+it('a step of the first run that fails says why, and Retry repeats only that step', async ({
+  home,
+  open,
+  page,
+}) => {
+  await mkdir(home.file('.codex'));
+  await open();
+  for (const name of [/^Save conversations/, /^Keep aepkit running/, /^Notify me/])
+    await role(page, 'checkbox', name).uncheck();
+  const json = { error: 'failed', detail: 'the file is read-only' };
+  await page.route('**/codex/connect', (route) => route.fulfill({ status: 500, json }), {
+    times: 1,
+  });
+  await button(page, 'Connect 1 agent').click();
+  await page.getByRole('alert').getByText('Codex: The file is read-only').waitFor();
+  await role(page, 'img', 'Done').waitFor();
+  await button(page, 'Retry').click();
+  await heading(page, 'All clear').waitFor();
+  expect(await readFile(home.file('config.toml'), 'utf8')).toContain('capture = "default"');
+});
+
+it('without an agent, the first run lists the supported ones, and can be skipped for good', async ({
+  open,
+  page,
+}) => {
+  await open();
+  await page.getByText(/^aepkit works with .*Claude Code/).waitFor();
+  await button(page, 'Skip for now').click();
+  await page.reload();
+  await heading(page, 'All clear').waitFor();
+});
+
+it('Settings says how many calls of an agent wait on disk', async ({
   collector,
   home,
   open,
@@ -70,7 +94,7 @@ it('the set-up page says how many calls of an agent wait on disk', async ({
   await spool.drain(async () => {
     await symlink(home.file('waiting'), link);
     await open('/settings');
-    await page.getByText('Codex has 2 hook calls waiting on disk').waitFor();
+    await role(page, 'region', 'Codex').getByText('2 hook calls waiting on disk').waitFor();
   });
 });
 
@@ -82,13 +106,13 @@ it('a person sets up a way to notify, learns why its test has failed, and turns 
   const server = await startReceiver();
   onTestFinished(() => server.close());
   server.statuses.push(403);
-  await open('/settings');
+  await open('/settings?tab=notifications');
   await button(page, 'Set up ntfy').click();
-  await page.getByLabel('URL of the topic').fill(`${server.url}/my-topic`);
+  await page.getByLabel('Topic URL').fill(`${server.url}/my-topic`);
   await button(page, 'Save and send a test').click();
   await page.getByRole('alert').getByText('answered 403').waitFor();
   await button(page, 'Send a test to ntfy').click();
-  await page.getByText('A test is on its way').waitFor();
+  await page.getByText('Test sent').waitFor();
   expect((await server.next()).body).toContain('my-topic');
 
   await button(page, 'Turn off ntfy').click();
@@ -101,22 +125,22 @@ it('a field says what is wrong with a value, and saves a right one', async ({
   open,
   page,
 }) => {
-  await open('/settings');
-  await page.getByLabel('Keep a session for').fill('soon');
-  await button(page, 'Save').click();
+  await open('/settings?tab=privacy');
+  await page.getByLabel('Keep sessions for').fill('soon');
+  await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('must be a whole number').waitFor();
-  await page.getByLabel('Keep a session for').fill('90');
-  await button(page, 'Save').click();
-  await button(page, 'Apply the limits now').waitFor();
+  await page.getByLabel('Keep sessions for').fill('90');
+  await page.keyboard.press('Enter');
+  await button(page, 'Delete old sessions…').waitFor();
   expect(await readFile(home.file('config.toml'), 'utf8')).toBe('keep-days = 90\n');
 });
 
-it('only an agent that we could not run is marked as untried', async ({ home, open, page }) => {
+it('only an agent that we could not run is marked as untested', async ({ home, open, page }) => {
   await mkdir(home.file('.codex'));
   await mkdir(home.file('.cursor'));
   await open('/settings');
-  const marked = page.locator('.agent b', { hasText: 'untried' });
-  await expect.poll(() => marked.allInnerTexts()).toEqual(['Cursor (untried)']);
+  const marked = page.getByRole('region').filter({ hasText: 'untested' }).getByRole('heading');
+  await expect.poll(() => marked.allInnerTexts()).toEqual(['Cursor']);
 });
 
 it('a person turns answers for Qwen Code on and off', async ({ home, open, page }) => {
@@ -124,15 +148,13 @@ it('a person turns answers for Qwen Code on and off', async ({ home, open, page 
   await mkdir(home.file('.qwen'));
   await open('/settings');
   await button(page, 'Connect Qwen Code').click();
-  await button(page, 'Add them').click();
-  await button(page, 'Turn on answers for Qwen Code').click();
-  await button(page, 'Change them').click();
-  await page.getByText('Answers are on').waitFor();
+  await button(page, 'Connect').click();
+  await page.getByText('Restart Qwen Code to finish connecting').waitFor();
+  await role(page, 'switch', 'Approve from here').click();
+  await page.getByText('Saved').waitFor();
   expect(await readHooks()).toContain('--hold 60');
-  await button(page, 'Turn off answers for Qwen Code').click();
-  await button(page, 'Change them').click();
-  await button(page, 'Turn on answers for Qwen Code').waitFor();
-  expect(await readHooks()).not.toContain('--hold');
+  await role(page, 'switch', 'Approve from here').click();
+  await expect.poll(readHooks).not.toContain('--hold');
 });
 
 it('Safari on an iPhone leaves the code to the app on the Home Screen, which takes the pasted address', async ({
@@ -141,10 +163,10 @@ it('Safari on an iPhone leaves the code to the app on the Home Screen, which tak
   open,
   page,
 }) => {
-  await open('/settings');
+  await open('/settings?tab=devices');
   // With a tunnel, a browser without a key sees nothing.
-  await page.getByLabel('address of your tunnel').fill('https://aep.example');
-  await button(page, 'Save').click();
+  await page.getByLabel('Your own tunnel').fill('https://aep.example');
+  await page.keyboard.press('Enter');
   await button(page, 'Pair a phone').waitFor();
 
   const address = await collector.signInAddress();
@@ -154,9 +176,9 @@ it('Safari on an iPhone leaves the code to the app on the Home Screen, which tak
   await iPhone.getByText('Add aepkit to your Home Screen').waitFor();
 
   await iPhone.goto(collector.url);
-  await iPhone.getByLabel('Address with a code').fill(address);
-  await button(iPhone, 'Open').click();
-  await untilLive(iPhone);
+  await iPhone.getByLabel('Pairing link').fill(address);
+  await button(iPhone, 'Pair').click();
+  await iPhone.getByText(/All clear|No agents found/).waitFor();
 });
 
 it('Settings leave out what the disabled plugins would offer, and show no error', async ({
@@ -166,10 +188,13 @@ it('Settings leave out what the disabled plugins would offer, and show no error'
   await using collector = await TestCollector.start(home, {
     'disable-plugins': COLLECTOR.optional,
   });
-  await page.goto(`${collector.url}/settings${new URL(await collector.signInAddress()).hash}`);
+  await page.goto(
+    `${collector.url}/settings?tab=devices${new URL(await collector.signInAddress()).hash}`,
+  );
 
-  await page.getByLabel('The address of your tunnel', { exact: true }).waitFor();
-  expect(await page.getByText('Notifications', { exact: true }).count()).toBe(0);
+  await page.getByLabel('Your own tunnel', { exact: true }).waitFor();
   expect(await page.getByText('Tailscale').count()).toBe(0);
-  expect(await page.getByRole('alert').count()).toBe(0);
+  await link(page, 'Notifications').click();
+  await heading(page, 'This browser').waitFor();
+  expect(await heading(page, 'Channels').or(page.getByRole('alert')).count()).toBe(0);
 });

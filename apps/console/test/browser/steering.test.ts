@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 
 import type { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
-import { button } from './support/page.js';
+import { button, choose, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -17,7 +17,7 @@ const COMMANDS = '**/api/sessions/*/commands';
 async function startTurn(collector: TestCollector): Promise<string> {
   await collector.hook('shop', 'SessionStart');
   await collector.hook('shop', 'UserPromptSubmit', { prompt: 'Build the shop' });
-  return `/s/${await collector.idOf('shop')}`;
+  return `/s/${await collector.idOf('shop')}?tab=conversation`;
 }
 
 /** Starts a call as the hook does, and returns its output once the collector lets it continue. */
@@ -49,22 +49,21 @@ function allowReplies(collector: TestCollector, replies: boolean): Promise<unkno
 it('Stop ends the turn before its next call', async ({ collector, open, page }) => {
   await open(await startTurn(collector));
   await button(page, 'Stop').click();
-  await button(page, 'Stopping').waitFor();
+  await button(page, 'Stopping…').waitFor();
   expect(JSON.parse(await startCall(collector))).toMatchObject({ output: { continue: false } });
-  await page.locator('.title .state-your-turn').waitFor();
+  await role(page, 'complementary', 'Details').getByText('Stopped').waitFor();
 });
 
 it('Pause holds the next call, and Resume lets it run', async ({ collector, open, page }) => {
-  const title = page.locator('.title');
   await open(await startTurn(collector));
-  await button(title, 'Pause').click();
-  await button(title, 'Resume').waitFor();
+  await choose(page, 'Pause');
+  await button(page, 'Resume').waitFor();
   const output = startCall(collector);
-  await title.getByText('Paused').waitFor();
+  await page.getByText('Paused before').waitFor();
 
-  await button(title, 'Resume').click();
+  await button(page, 'Resume').click();
   expect(await output).not.toMatch(/deny|"continue":false/);
-  await button(title, 'Pause').waitFor();
+  await button(page, 'Resume').waitFor({ state: 'detached' });
 });
 
 it.for(['Stop', 'Pause'])(
@@ -78,7 +77,7 @@ it.for(['Stop', 'Pause'])(
       }
       await route.continue();
     });
-    await button(page, label).click();
+    await (label === 'Stop' ? button(page, label).click() : choose(page, label));
     await page.getByRole('alert').getByText(/ended/).waitFor();
     const { sessions } = await collector.api.call('GET /api/sessions');
     expect(sessions.map(({ turns, state, phase }) => [turns, state, phase])).toEqual([
@@ -100,13 +99,17 @@ it('a reply reaches the agent, and counts as arrived once its turn starts', asyn
   expect(JSON.parse(await agent.poll)).toMatchObject({
     message: { type: 'prompt', text: 'Ship it' },
   });
-  await page.locator('.pending', { hasText: 'Sending' }).waitFor();
+  await page.getByRole('status').getByText('Sending…').waitFor();
 
   await agent.hook('UserPromptSubmit', { turn_id: 't', prompt: 'Ship it' });
-  await page.locator('.reply [role=status]', { hasText: 'Arrived' }).waitFor();
+  await page.getByRole('status').getByText('Sent', { exact: true }).waitFor();
 });
 
-it('a reply that the collector refuses stays in the box', async ({ collector, open, page }) => {
+it('a draft survives a reload, and stays in the box if the collector refuses it', async ({
+  collector,
+  open,
+  page,
+}) => {
   await allowReplies(collector, true);
   await open((await startIdleSession(collector)).path);
   await page.route('**/replies', async (route) => {
@@ -115,6 +118,7 @@ it('a reply that the collector refuses stays in the box', async ({ collector, op
   });
   const box = page.getByRole('textbox', { name: 'Reply to OpenCode' });
   await box.fill('Ship it');
+  await page.reload();
   await button(page, 'Send').click();
   await page.getByRole('alert').getByText(/off/).waitFor();
   expect([await box.inputValue(), await button(page, 'Send').isDisabled()]).toEqual([
@@ -143,11 +147,13 @@ it('Always allow lets the call run, and has the agent keep the rule', async ({
   await startTurn(collector);
   const output = askWithRule(collector);
   await open();
-  await button(page, 'Always allow Bash(npm run *)').click();
+  await button(page, 'Always allow…').click();
+  await page.getByText('Bash(npm run *)').waitFor();
+  await button(page, 'Save rule and allow').click();
   expect(JSON.parse(await output)).toMatchObject({
     decision: { behavior: 'allow', keepsRule: true },
   });
-  await page.getByText('The agent got the rule, too').waitFor();
+  await page.getByRole('status').getByText('Always allowed').waitFor();
 });
 
 it('Always allow after a denial from elsewhere adds no rule', async ({ collector, open, page }) => {
@@ -158,8 +164,13 @@ it('Always allow after a denial from elsewhere adds no rule', async ({ collector
     await route.fetch({ postData: { decision: { option: 'deny' } } });
     await route.continue();
   });
-  await button(page, 'Always allow Bash(npm run *)').click();
-  await page.locator('.card.settled [role=status]', { hasText: /^Den(?:y|ied) / }).waitFor();
+  await button(page, 'Always allow…').click();
+  await page.getByText('Bash(npm run *)').waitFor();
+  await button(page, 'Save rule and allow').click();
+  await page
+    .getByRole('status')
+    .getByText(/^Denied/)
+    .waitFor();
   expect(await output).not.toMatch(/keepsRule|"allow"/);
-  expect(await page.getByText('The agent got the rule').count()).toBe(0);
+  expect(await page.getByText('Always allowed').count()).toBe(0);
 });

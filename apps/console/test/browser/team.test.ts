@@ -58,9 +58,9 @@ it('the page of a team names senders and approvers, filters by person, and obeys
     const page = await newPage();
     await page.goto(await collector.signInAddress({ token: tokenOf(name) }));
     // The page reloads itself if the person changes.
-    const texts = (selector: string) => () =>
+    const texts = (role: 'article' | 'listitem') => () =>
       page
-        .locator(selector)
+        .getByRole(role)
         .allInnerTexts()
         .catch(() => []);
     return { page, texts };
@@ -72,14 +72,18 @@ it('the page of a team names senders and approvers, filters by person, and obeys
   await agent.send([event('shop', 1, { type: 'attention.requested', data: question })]);
 
   const { page, texts } = await openAs('lead');
-  await expect.poll(texts('.card')).toEqual([expect.stringContaining('sent by ann (ann-laptop)')]);
-  expect(await accessibilityIssues(page, '.top')).toEqual([]);
+  await expect
+    .poll(texts('article'))
+    .toEqual([expect.stringContaining('sent by ann (ann-laptop)')]);
+  expect(await accessibilityIssues(page, 'nav')).toEqual([]);
   const ann = await openAs('ann-phone');
-  await expect.poll(ann.texts('.strip .name small')).toEqual(['ann, Codex']);
+  await expect.poll(ann.texts('article')).toEqual([expect.stringContaining('Release the shop')]);
+  expect(await ann.texts('listitem')()).toEqual([]);
   await button(ann.page, 'Allow').click();
-  await expect.poll(texts('.answered li')).toEqual([expect.stringMatching(/Allowed[^]*by ann$/)]);
+  await page.getByText('Allowed by ann').waitFor();
 
   await page.getByLabel('Show the sessions of').selectOption('bob');
-  await expect.poll(texts('.strip .name small')).toEqual(['bob, Codex']);
-  expect(await texts('.answered li')()).toEqual([]);
+  await expect
+    .poll(texts('listitem'))
+    .toEqual([expect.stringMatching(/Round the invoices[^]*bob/)]);
 });

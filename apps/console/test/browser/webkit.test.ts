@@ -5,10 +5,8 @@ import { expect } from 'vitest';
 import { it } from './support/fixtures.js';
 
 const WAIT = { timeout: 60_000, interval: 250 };
-const CLICK_ALLOW = `[...document.querySelectorAll('button')].find((button) => button.textContent === 'Allow')?.click()`;
-const UNDERLINE = `getComputedStyle(
-  document.body.appendChild(Object.assign(document.createElement('button'), { className: 'text-btn' })),
-).textDecorationLine`;
+const CLICK_ALLOW = `[...document.querySelectorAll('button')].find((button) => button.textContent.startsWith('Allow'))?.click()`;
+const FONT = `document.fonts.check('13px Geist')`;
 
 skipUnless(hasWebKit, 'needs WebKitGTK. On Debian: apt-get install webkit2gtk-driver xvfb');
 
@@ -32,7 +30,7 @@ it(
     await shows('Build the shop');
     // The code in the address counts once. So the key now comes from IndexedDB.
     await browser.goto(`${collector.url}/?again`);
-    await shows('No agent asks you');
+    await shows('Build the shop');
     await browser.evaluate(`void ['error', 'unhandledrejection', 'securitypolicyviolation'].map((type) =>
       addEventListener(type, (event) => (globalThis.problems ??= []).push(String(event.message ?? event.reason ?? type))))`);
 
@@ -48,13 +46,13 @@ it(
       .toContain('"allow"');
     await agent;
     await hook('PostToolUse', use);
-    await shows('1 call');
+    await shows('1 tool call');
 
     await follow('a[href^="s/"]');
     await shows('Conversation');
-    await follow('header a[href$="settings"]');
-    await shows('Names and numbers only');
-    expect(await browser.evaluate(UNDERLINE)).toBe('underline');
+    await follow('nav a[href$="settings"]');
+    await shows('Reply from here');
+    expect(await browser.evaluate(FONT)).toBe(true);
     expect(await browser.evaluate('globalThis.problems ?? []')).toEqual([]);
   },
 );

@@ -1,19 +1,26 @@
 // @vitest-environment happy-dom
-import type { AgentSetup } from '@aepkit/api';
+import type { AgentSetup, Insights } from '@aepkit/api';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
-import { describe, expect, onTestFinished, vi } from 'vitest';
+import { screen } from '@testing-library/dom';
+import { describe, expect, onTestFinished } from 'vitest';
 
-import { agents } from '../../src/live.js';
-import { settings } from '../../src/settings.js';
-import { Agents } from '../../src/setup/agents.js';
-import { Allowed } from '../../src/trends/allowed.js';
+import { preferences } from '../../src/data/preferences.js';
+import { Waiting } from '../../src/views/insights/waiting.js';
+import { Agents } from '../../src/views/settings/agents.js';
 import { buildAgent } from './support/builders.js';
-import { alertText, click, enabledButtons, it, pageText, show } from './support/fixtures.js';
+import {
+  alertText,
+  choose,
+  click,
+  enabledButtons,
+  type FakeCollector,
+  it,
+  pageText,
+  show,
+} from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const AGENT = '/api/setup/agents/{agent}';
 const ADD_ON = `${AGENT}/add-ons/{addOn}`;
@@ -22,10 +29,10 @@ const agent = 'claude-code';
 /** Returns a diff that shows the input for which it was made. */
 const previewOf = (input: unknown) => ({
   file: '/settings.json',
-  diff: `+${JSON.stringify(input)}`,
+  diff: `@@ -0,0 +1 @@\n+${JSON.stringify(input)}`,
 });
 
-function showAgent(overrides: Partial<AgentSetup>): Promise<void> {
+function showAgent(collector: FakeCollector, overrides: Partial<AgentSetup>): Promise<void> {
   const setup = {
     agent,
     title: 'Claude Code',
@@ -39,7 +46,8 @@ function showAgent(overrides: Partial<AgentSetup>): Promise<void> {
     notes: [],
     ...overrides,
   };
-  return show(Agents, { all: [setup], onChange: () => Promise.resolve() });
+  collector.respond('GET /api/setup', { agents: [setup] });
+  return show(Agents, {});
 }
 
 function withStatusLine(installed: boolean): Partial<AgentSetup> {
@@ -58,74 +66,87 @@ function withStatusLine(installed: boolean): Partial<AgentSetup> {
 
 describe('hooks', () => {
   it.for([
-    ['Connect Claude Code', { connected: false }, 'Add them', 'connect', undefined],
-    ['Disconnect Claude Code', {}, 'Remove them', 'disconnect', undefined],
-    ['Renew its hooks in Claude Code', { outdated: true }, 'Change them', 'connect', undefined],
-    ['Hide aepkit’s files from Claude Code', { canHide: true }, 'Add them', 'hide', undefined],
-    ['Turn on answers for Claude Code', {}, 'Change them', 'connect', 60],
-    ['Turn off answers for Claude Code', { holdS: 30 }, 'Change them', 'connect', 0],
+    ['Connect Claude Code', { connected: false }, 'Connect', 'connect'],
+    ['Disconnect…', {}, 'Disconnect', 'disconnect'],
+    ['Update…', { outdated: true }, 'Update', 'connect'],
+    ['Hide…', { canHide: true }, 'Add rules', 'hide'],
   ] as const)(
     '"%s" shows the change first, and then makes that same change',
-    async ([label, setup, confirmation, change, holdS], { collector }) => {
-      agents.value = new Map([[agent, buildAgent({ needsHold: true })]]);
+    async ([label, setup, confirmation, change], { collector }) => {
+      const open = () => (change === 'disconnect' ? choose(label) : click(label));
       collector.respond(`GET ${AGENT}/${change}`, previewOf);
-      await showAgent(setup);
-      await click(label);
-      await click('Cancel Claude Code');
-      await click(label);
-      expect(pageText()).toContain(previewOf({ agent, holdS }).diff);
+      await showAgent(collector, setup);
+      await open();
+      await click('Cancel');
+      await open();
+      expect(pageText()).toContain(JSON.stringify({ agent }));
       expect(collector.writes).toEqual([]);
 
       await click(confirmation);
-      expect(collector.writes).toEqual([[`POST ${AGENT}/${change}`, { agent, holdS }]]);
-      expect(enabledButtons()).not.toContain(confirmation);
+      expect(collector.writes).toEqual([[`POST ${AGENT}/${change}`, { agent }]]);
+      expect(screen.queryByRole('dialog')).toBeNull();
+    },
+  );
+
+  it.for([
+    [{}, 60],
+    [{ holdS: 30 }, 0],
+  ] as const)(
+    'given %j, "Approve from here" sets the wait to %i',
+    async ([setup, holdS], { collector }) => {
+      collector.respond('GET /api/agents', { agents: [buildAgent({ needsHold: true })] });
+      await showAgent(collector, setup);
+      await click(screen.getByRole('switch', { name: 'Approve from here' }));
+      expect(collector.writes).toEqual([[`POST ${AGENT}/connect`, { agent, holdS }]]);
     },
   );
 
   it('a change that the collector refuses stays open, and says why', async ({ collector }) => {
     collector.respond(`GET ${AGENT}/connect`, previewOf);
     collector.refuse(`POST ${AGENT}/connect`, 'the file is not valid JSON');
-    await showAgent({ connected: false });
+    await showAgent(collector, { connected: false });
     await click('Connect Claude Code');
-    await click('Add them');
+    await click('Connect');
     expect(alertText()).toMatch(/^The file is not valid JSON/);
-    expect(enabledButtons()).toContain('Add them');
+    expect(enabledButtons()).toContain('Connect');
   });
 
-  it('an agent that is not connected is offered nothing else', async () => {
-    agents.value = new Map([[agent, buildAgent({ needsHold: true })]]);
-    await showAgent({ connected: false, canHide: true, ...withStatusLine(false) });
-    expect(enabledButtons()).toEqual(['Connect Claude Code']);
+  it('an agent that is not connected is offered nothing else', async ({ collector }) => {
+    collector.respond('GET /api/agents', { agents: [buildAgent({ needsHold: true })] });
+    await showAgent(collector, { connected: false, canHide: true, ...withStatusLine(false) });
+    expect(enabledButtons()).toEqual(['Connect']);
+    expect(screen.queryByRole('switch')).toBeNull();
   });
 
-  it('an agent is offered only the changes that it needs', async () => {
-    await showAgent({});
-    expect(enabledButtons()).toEqual(['Disconnect Claude Code']);
+  it('an agent is offered only the changes that it needs', async ({ collector }) => {
+    await showAgent(collector, {});
+    expect(enabledButtons()).toEqual(['More actions for Claude Code']);
   });
 });
 
 describe('add-ons', () => {
   const input = { agent, addOn: 'status-line' };
 
-  it('an add-on is installed after its change was shown', async ({ collector }) => {
-    collector.respond(`GET ${ADD_ON}`, previewOf);
-    await showAgent(withStatusLine(false));
-    await click(/^Add status line/);
-    expect(pageText()).toContain(previewOf(input).diff);
-    expect(collector.writes).toEqual([]);
-    await click('Change them');
+  it('the switch of an add-on installs it', async ({ collector }) => {
+    await showAgent(collector, withStatusLine(false));
+    await click(screen.getByRole('switch', { name: 'Track usage limits' }));
     expect(collector.writes).toEqual([[`PUT ${ADD_ON}`, input]]);
   });
 
   it('an add-on can be removed, even after its agent was disconnected', async ({ collector }) => {
-    await showAgent({ connected: false, ...withStatusLine(true) });
-    await click(/^Remove the status line/);
+    await showAgent(collector, { connected: false, ...withStatusLine(true) });
+    await click(screen.getByRole('switch', { name: 'Track usage limits' }));
     expect(collector.writes).toEqual([[`DELETE ${ADD_ON}`, input]]);
   });
 });
 
 describe('allow rules', () => {
   const ADD_RULE = 'POST /api/rules/{agent}';
+  const data = {
+    since: 0,
+    until: 1,
+    waiting: { days: [], waitedMs: 1, medianMs: null },
+  } as unknown as Insights;
   const row = { agent, tool: 'Bash', text: 'npm test', times: 3, waitedMs: 9000 };
 
   it.beforeEach(({ collector }) => {
@@ -139,17 +160,17 @@ describe('allow rules', () => {
     collector.respond('GET /api/rules/{agent}', previewOf);
   });
 
-  it('"Always allow" in Trends shows the rule first, and then adds it for that command', async ({
+  it('"Always allow" in Insights shows the rule first, and then adds it for that command', async ({
     collector,
   }) => {
-    await show(Allowed, { query: {}, revision: 0 });
-    await click('Always allow …');
+    await show(Waiting, { data });
+    await click('Always allow…');
     await click('Cancel');
-    await click('Always allow …');
-    expect(pageText()).toContain(previewOf({ agent, command: 'npm test' }).diff);
+    await click('Always allow…');
+    expect(pageText()).toContain(JSON.stringify({ agent, command: 'npm test' }));
     expect(collector.writes).toEqual([]);
 
-    await click('Add the rule');
+    await click('Save rule');
     expect(collector.writes).toEqual([[ADD_RULE, { agent, body: { command: 'npm test' } }]]);
     expect(pageText()).toContain('Rule added');
     expect(enabledButtons()).toEqual([]);
@@ -157,18 +178,18 @@ describe('allow rules', () => {
 
   it('a rule that the collector refuses is not reported as added', async ({ collector }) => {
     collector.refuse(ADD_RULE, 'only the owner can do that');
-    await show(Allowed, { query: {}, revision: 0 });
-    await click('Always allow …');
-    await click('Add the rule');
+    await show(Waiting, { data });
+    await click('Always allow…');
+    await click('Save rule');
     expect(alertText()).toMatch(/^Only the owner/);
     expect(pageText()).not.toContain('Rule added');
   });
 
   it("no rules are offered while the page shows someone else's sessions", async () => {
-    const before = settings.value;
-    onTestFinished(() => void (settings.value = before));
-    settings.value = { ...before, person: 'ann' };
-    await show(Allowed, { query: {}, revision: 0 });
-    expect(pageText()).toBe('');
+    const before = preferences.value;
+    onTestFinished(() => void (preferences.value = before));
+    preferences.value = { ...before, person: 'ann' };
+    await show(Waiting, { data });
+    expect(pageText()).not.toContain('npm test');
   });
 });

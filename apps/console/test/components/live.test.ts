@@ -2,26 +2,20 @@
 import type { Changes, Session } from '@aepkit/api';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
-import { effect } from '@preact/signals';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect } from 'vitest';
 
-import { HOUR_MS } from '../../src/format.js';
 import {
   applyUpdate,
-  isRecent,
   loadAll,
-  now,
   type Question,
   questions,
   sessions,
   tick,
-} from '../../src/live.js';
+} from '../../src/data/live.js';
 import { buildSession, NOW } from './support/builders.js';
 import { type FakeCollector, it, settle } from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 type Request = Pick<Question, 'sessionId' | 'event'>;
 
@@ -39,15 +33,6 @@ function serve(collector: FakeCollector, ...listed: Session[]): Request[] {
   }));
   return open;
 }
-
-it('the lists of sessions are checked once a minute, and no session stays recent for more than an hour', () => {
-  const session = buildSession({ state: 'quiet', lastAt: 30_000 });
-  const results: boolean[] = [];
-  now.value = HOUR_MS - 60_000;
-  onTestFinished(effect(() => void results.push(isRecent(session))));
-  while (now.value < session.lastAt + HOUR_MS) now.value += 1000;
-  expect(results).toEqual([true, false]);
-});
 
 it('a question that is asked while the sessions load is shown', async ({ collector }) => {
   const open = serve(collector);

@@ -5,10 +5,9 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
-import { now } from '../../src/live.js';
+import { now } from '../../src/data/live.js';
 import { ReplyBox } from '../../src/reply/reply-box.js';
-import { RowAction } from '../../src/row-action.js';
-import { hasKey } from './support/browser-key.js';
+import { RowActions } from '../../src/views/now/row-actions.js';
 import { buildSession } from './support/builders.js';
 import {
   alertText,
@@ -16,6 +15,7 @@ import {
   disconnect,
   enabledButtons,
   type FakeCollector,
+  isPaired,
   it,
   pageText,
   settle,
@@ -24,8 +24,6 @@ import {
 } from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const READ = 'GET /api/sessions/{sessionId}/replies';
 const SEND = 'POST /api/sessions/{sessionId}/replies';
@@ -87,9 +85,9 @@ it.beforeEach(({ collector }) => collector.respond(READ, READY));
 
 describe('sending', () => {
   it.for([
-    ['Send', 'prompt', 'now', 'Arrives now, as your prompt'],
-    ['Send note', 'note', 'soon', 'does not count a note as your approval'],
-    ['Queue', 'prompt', 'after-turn', 'Waits until this turn ends'],
+    ['Send', 'prompt', 'now', ''],
+    ['Send note', 'note', 'soon', 'doesn’t take as your approval'],
+    ['Queue', 'prompt', 'after-turn', 'Sent when this turn ends'],
   ] as const)(
     '%s sends the text with the kind, turn and latest reply that the box showed',
     async ([label, kind, when, promise], { collector }) => {
@@ -121,7 +119,10 @@ describe('sending', () => {
   it.for([
     [{ key: 'Enter', ctrlKey: true }, 1],
     [{ key: 'Enter', metaKey: true }, 1],
-    [{ key: 'Enter' }, 0],
+    [{ key: 'Enter' }, 1],
+    [{ key: 'Enter', shiftKey: true }, 0],
+    [{ key: 'Enter', repeat: true }, 0],
+    [{ key: 'Enter', isComposing: true }, 0],
     [{ key: 'c', ctrlKey: true }, 0],
     [{ key: 'Escape' }, 0],
   ] as const)('the key %j sends %i replies', async ([key, count], { collector }) => {
@@ -227,28 +228,9 @@ describe('when a reply is not possible', () => {
   );
 
   it('a browser without a key gets no box', async () => {
-    hasKey.value = false;
+    isPaired.value = false;
     await show(ReplyBox, { session: idleSession() });
-    expect(pageText()).toBe('This browser may look, not reply.');
-  });
-
-  it('a question hides the box, unless it has a draft or a queued reply', async ({ collector }) => {
-    await show(ReplyBox, { session: buildSession({ state: 'asks-you' }) });
     expect(pageText()).toBe('');
-    await report(collector, { latest: buildReply('queued') });
-    await type(LABEL, 'Ship it');
-    await report(collector, {});
-    expect(draft()).toBe('Ship it');
-  });
-
-  it('a box below a question stays when it loses the focus', async ({ collector }) => {
-    collector.respond(READ, { ...READY, latest: buildReply('queued') });
-    await show(ReplyBox, { session: buildSession({ state: 'asks-you' }) });
-    screen.getByRole('textbox').focus();
-    await report(collector, {});
-    screen.getByRole('textbox').blur();
-    await settle();
-    expect(screen.queryByRole('textbox')).not.toBeNull();
   });
 });
 
@@ -260,10 +242,10 @@ describe('after sending', () => {
     await becomes('sending');
     await becomes('unconfirmed');
     expect(pageText()).toMatch(/Not confirmed.*may still arrive/);
-    expect([onArrival.mock.calls.length, draft(), enabledButtons()]).toEqual([0, '', ['Send']]);
+    expect([onArrival.mock.calls.length, draft(), enabledButtons()]).toEqual([0, '', []]);
 
     await becomes('arrived');
-    expect(screen.getByRole('status').textContent).toBe('Arrived');
+    expect(screen.getByRole('status').textContent).toBe('Sent');
     expect([onArrival.mock.calls.length, draft()]).toEqual([1, '']);
     expect(pageText()).not.toContain('Ship it');
   });
@@ -297,31 +279,39 @@ describe('after sending', () => {
     expect(draft()).toBe('Ship it');
   });
 
-  it('taking back a queued reply puts its text in the box', async ({ collector }) => {
+  it('editing a queued reply puts its text in the box', async ({ collector }) => {
     const session = idleSession();
     await show(ReplyBox, { session });
     const becomes = await sendReply(collector);
     await becomes('queued');
     collector.respond(TAKE_BACK, { text: 'Ship it' });
     collector.respond(READ, READY);
-    await click('Take back');
+    await click('Edit');
     const id = sentReplies(collector)[0]?.id;
     expect(collector.writes.at(-1)).toEqual([TAKE_BACK, { sessionId: session.sessionId, id }]);
     expect([draft(), enabledButtons()]).toEqual(['Ship it', ['Send']]);
   });
 
-  it('a take-back that comes too late says so, and restores nothing', async ({ collector }) => {
+  it('removing a queued reply leaves the box empty', async ({ collector }) => {
+    collector.respond(READ, { ...READY, latest: buildReply('queued') });
+    collector.respond(TAKE_BACK, { text: 'Ship it' });
+    await show(ReplyBox, { session: idleSession() });
+    await click('Remove from queue');
+    expect([collector.writes.length, draft()]).toEqual([1, '']);
+  });
+
+  it('an edit that comes too late says so, and restores nothing', async ({ collector }) => {
     collector.respond(READ, { ...READY, latest: buildReply('queued') });
     await show(ReplyBox, { session: idleSession() });
     collector.refuse(TAKE_BACK, 'it is on its way');
     collector.respond(READ, { ...READY, latest: buildReply('sending') });
-    await click('Take back');
+    await click('Edit');
     expect(alertText()).toMatch(/^It is on its way/);
-    expect([draft(), enabledButtons()]).toEqual(['', ['Send']]);
+    expect([draft(), enabledButtons()]).toEqual(['', []]);
   });
 
-  it('the box in the row of a session closes when its reply arrives', async ({ collector }) => {
-    await show(RowAction, { session: idleSession() });
+  it('the dialog of a row closes when its reply arrives', async ({ collector }) => {
+    await show(RowActions, { session: idleSession() });
     await click('Reply: shop');
     await settle(500);
     const becomes = await sendReply(collector);

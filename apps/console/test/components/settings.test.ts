@@ -2,27 +2,16 @@
 import type { SettingState } from '@aepkit/api';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
-import { screen } from '@testing-library/dom';
-import { describe, expect, vi } from 'vitest';
+import { fireEvent, screen } from '@testing-library/dom';
+import { describe, expect } from 'vitest';
 
-import { DAY_MS } from '../../src/format.js';
-import { now } from '../../src/live.js';
-import { AddCommand } from '../../src/setup/add-command.js';
-import { CaptureLevel } from '../../src/setup/capture.js';
-import { Guardrails } from '../../src/setup/guardrails.js';
-import { ImportHistory } from '../../src/setup/import-history.js';
-import { KeepRunning } from '../../src/setup/keep-running.js';
-import { Notifications } from '../../src/setup/notifications.js';
-import { Phone } from '../../src/setup/phone.js';
-import { OtherPlugins } from '../../src/setup/plugins.js';
-import { Replies } from '../../src/setup/replies.js';
-import { Retention } from '../../src/setup/retention.js';
-import { Setup } from '../../src/setup/setup.js';
-import { settingStates } from '../../src/setup/values.js';
+import { now } from '../../src/data/live.js';
+import { go } from '../../src/shell/route.js';
+import { Settings } from '../../src/views/settings/settings.js';
+import { settingStates } from '../../src/views/settings/values.js';
 import { buildSetting, NOW } from './support/builders.js';
 import {
   alertText,
-  button,
   click,
   enabledButtons,
   type FakeCollector,
@@ -34,8 +23,6 @@ import {
 } from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const SAVE = 'PUT /api/settings';
 
@@ -52,13 +39,24 @@ function withSettings(collector: FakeCollector, settings: Record<string, Setting
   return saved;
 }
 
-const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('checkbox', { name });
+function showTab(tab: string): Promise<void> {
+  go(`settings?tab=${tab}`);
+  return show(Settings, {});
+}
+
+async function leaveField(): Promise<void> {
+  for (const field of screen.getAllByRole('textbox')) fireEvent.focusOut(field);
+  await settle();
+}
+
+const NOTIFY = { 'notify-on': buildSetting([]) };
+const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('switch', { name });
 const radio = (name: RegExp) => screen.getByRole<HTMLInputElement>('radio', { name });
 
 describe('switches and fields', () => {
   it('a field shows the value in force, and is empty if that means off', async ({ collector }) => {
     withSettings(collector, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
-    await show(Retention, {});
+    await showTab('privacy');
     expect(screen.getAllByRole<HTMLInputElement>('textbox').map(({ value }) => value)).toEqual([
       '7',
       '',
@@ -66,14 +64,14 @@ describe('switches and fields', () => {
   });
 
   it.for([
-    ['replies', Replies, /Allow replies/],
-    ['autostart', KeepRunning, /with your agents/],
-    ['notify-text', Notifications, /Add the command/],
+    ['replies', 'agents', /Reply from here/],
+    ['keep-importing', 'privacy', /Import new sessions/],
+    ['notify-text', 'notifications', /Include the command/],
   ] as const)(
     'the switch for %s turns it on and off',
     async ([key, step, label], { collector }) => {
-      const saved = withSettings(collector, { [key]: buildSetting(false) });
-      await show(step, {});
+      const saved = withSettings(collector, { ...NOTIFY, [key]: buildSetting(false) });
+      await showTab(step);
       await click(checkbox(label));
       await click(checkbox(label));
       expect(saved).toEqual([{ [key]: true }, { [key]: false }]);
@@ -83,28 +81,28 @@ describe('switches and fields', () => {
   it('a switch that the collector refuses stays off, and says why', async ({ collector }) => {
     withSettings(collector, { replies: buildSetting(false) });
     collector.refuse(SAVE, 'the file is read-only');
-    await show(Replies, {});
-    await click(checkbox(/Allow replies/));
+    await showTab('agents');
+    await click(checkbox(/Reply from here/));
     expect(alertText()).toMatch(/^The file is read-only/);
-    expect(checkbox(/Allow replies/).checked).toBe(false);
+    expect(checkbox(/Reply from here/).checked).toBe(false);
   });
 
   it.for([
-    ['guardrail-failures', Guardrails, /same call fails/],
-    ['guardrail-turn-usd', Guardrails, /one turn costs/],
-    ['guardrail-day-usd', Guardrails, /in one day/],
-    ['keep-days', Retention, /Keep a session for/],
-    ['keep-mb', Retention, /Keep at most/],
+    ['guardrail-failures', 'guardrails', /Repeated failures/],
+    ['guardrail-turn-usd', 'guardrails', /per turn/],
+    ['guardrail-day-usd', 'guardrails', /per day/],
+    ['keep-days', 'privacy', /Keep sessions for/],
+    ['keep-mb', 'privacy', /Keep at most/],
   ] as const)(
-    'the field for %s saves that setting, only on Save',
+    'the field for %s saves that setting, once it is left',
     async ([key, step, label], { collector }) => {
       const saved = withSettings(collector, { [key]: buildSetting(0) });
-      await show(step, {});
+      await showTab(step);
       await type(label, '5');
       expect(saved).toEqual([]);
-      await click('Save');
+      await leaveField();
       expect(saved).toEqual([{ [key]: 5 }]);
-      expect(enabledButtons()).not.toContain('Save');
+      expect(pageText()).toContain('Saved');
     },
   );
 
@@ -119,9 +117,9 @@ describe('switches and fields', () => {
     'a field with %j saves the input "%s" as %j',
     async ([value, input, expected], { collector }) => {
       const saved = withSettings(collector, { volume: buildSetting(value, { plugin: 'bell' }) });
-      await show(OtherPlugins, {});
+      await showTab('general');
       await type(/volume/, input);
-      await click('Save');
+      await leaveField();
       expect(saved).toEqual([{ volume: expected }]);
     },
   );
@@ -135,7 +133,7 @@ describe('switches and fields', () => {
     'a field whose value has the origin %s is locked: %s',
     async ([origin, isLocked], { collector }) => {
       withSettings(collector, { 'keep-days': buildSetting(7, { origin }) });
-      await show(Retention, {});
+      await showTab('privacy');
       expect(screen.getByRole<HTMLInputElement>('textbox').disabled).toBe(isLocked);
     },
   );
@@ -143,30 +141,25 @@ describe('switches and fields', () => {
 
 describe('the capture level', () => {
   it.for([
-    [/^Readable/, 'redacted'],
-    [/^Names and numbers/, 'default'],
-    [/^Everything/, 'full'],
-  ] as const)(
-    'the first choice of %s is saved as %s once it is confirmed',
-    async ([label, capture], { collector }) => {
-      const saved = withSettings(collector, {});
-      await show(CaptureLevel, { choice: buildSetting('default', { origin: 'default' }) });
-      expect(radio(/^Readable/).checked).toBe(true);
-      await click(radio(label));
-      expect(saved).toEqual([]);
-      await click('Confirm this choice');
-      expect(saved).toEqual([{ capture }]);
-    },
-  );
+    [/^Save conversations/, 'redacted'],
+    [/^Don’t save/, 'default'],
+    [/^Save everything/, 'full'],
+  ] as const)('%s saves the level %s', async ([label, capture], { collector }) => {
+    const saved = withSettings(collector, { capture: buildSetting('metadata') });
+    await showTab('privacy');
+    await click(radio(label));
+    expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
+  });
 
-  it('a later choice is saved at once, and a refused one shows the level in force', async ({
-    collector,
-  }) => {
+  it('after a refusal, the level in force stays checked', async ({ collector }) => {
+    withSettings(collector, { capture: buildSetting('full') });
     collector.refuse(SAVE, 'the file is read-only');
-    await show(CaptureLevel, { choice: buildSetting('full') });
-    await click(radio(/^Readable/));
-    expect(collector.writes).toEqual([[SAVE, { body: { capture: 'redacted' } }]]);
-    expect(radio(/^Everything/).checked).toBe(true);
+    await showTab('privacy');
+    await click(radio(/^Save conversations/));
+    expect([radio(/^Save everything/).checked, radio(/^Save conversations/).checked]).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
@@ -176,53 +169,41 @@ describe('the history', () => {
   }) => {
     withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(0) });
     collector.respond('POST /api/prune', { sessions: 2 });
-    await show(Retention, {});
+    await showTab('privacy');
     expect(enabledButtons()).toEqual([]);
 
     withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(100) });
     await settle();
-    await click('Apply the limits now');
+    await click('Delete old sessions…');
     await click('Cancel');
     expect(collector.writes).toEqual([]);
-    await click('Apply the limits now');
+    await click('Delete old sessions…');
     await click('Delete');
     expect(collector.writes).toEqual([['POST /api/prune', undefined]]);
     expect(pageText()).toContain('Deleted 2 sessions.');
   });
 
-  const TRANSCRIPTS = { agents: [{ files: 2, newFiles: 2, since: NOW }] };
-
-  it.for([
-    [/^Last 30 days/, { since: NOW - 30 * DAY_MS }],
-    [/^Everything/, {}],
-  ] as const)('an import of %s asks for %j', async ([label, body], { collector }) => {
-    collector.respond('GET /api/transcripts', TRANSCRIPTS);
-    await show(ImportHistory, { mayStart: true });
-    await click(radio(label));
-    await click('Bring them in');
-    expect(collector.writes).toEqual([['POST /api/import', { body }]]);
+  it('an import says if it would leave out the text, and starts on request', async ({
+    collector,
+  }) => {
+    withSettings(collector, {});
+    collector.respond('GET /api/transcripts', {
+      agents: [{ files: 2, newFiles: 2 }],
+      capture: 'default',
+    });
+    await showTab('privacy');
+    expect(pageText()).toContain('Their text won’t be saved');
+    await click('Import');
+    expect(collector.writes).toEqual([['POST /api/import', { body: {} }]]);
   });
-
-  it.for([
-    ['default', false],
-    ['file', true],
-  ] as const)(
-    'if the capture level has the origin %s, an import can start: %s',
-    async ([origin, mayStart], { collector }) => {
-      withSettings(collector, { capture: buildSetting('default', { origin }) });
-      collector.respond('GET /api/setup', { agents: [] });
-      collector.respond('GET /api/transcripts', TRANSCRIPTS);
-      await show(Setup, {});
-      expect(!button('Bring them in').disabled).toBe(mayStart);
-    },
-  );
 
   it('a running import can be stopped', async ({ collector }) => {
     collector.respond('GET /api/import', {
       import: { state: 'running', bytes: 2, bytesDone: 1, files: 2, filesDone: 1, sessions: 1 },
     });
-    await show(ImportHistory, { mayStart: true });
-    await click('Stop');
+    withSettings(collector, {});
+    await showTab('privacy');
+    await click('Cancel');
     expect(collector.writes).toEqual([['DELETE /api/import', undefined]]);
   });
 });
@@ -233,11 +214,11 @@ describe('notifications', () => {
   it('a new ntfy topic clears the old token, and is tested after it is saved', async ({
     collector,
   }) => {
-    withSettings(collector, {});
+    withSettings(collector, NOTIFY);
     collector.respond(TEST, { results: [{ error: null }] });
-    await show(Notifications, {});
+    await showTab('notifications');
     await click('Set up ntfy');
-    await type('URL of the topic', ' https://ntfy.example/a ');
+    await type('Topic URL', ' https://ntfy.example/a ');
     await click('Save and send a test');
     expect(collector.writes).toEqual([
       [SAVE, { body: { 'notify-ntfy': 'https://ntfy.example/a', 'notify-ntfy-token': null } }],
@@ -247,35 +228,39 @@ describe('notifications', () => {
 
   it('turning a channel off removes all of its secrets', async ({ collector }) => {
     const saved = withSettings(collector, {
+      ...NOTIFY,
       'notify-telegram-token': buildSetting(null, { isSecret: true }),
     });
-    await show(Notifications, {});
+    await showTab('notifications');
     await click('Turn off Telegram');
     expect(saved).toEqual([{ 'notify-telegram-token': null, 'notify-telegram-chat': null }]);
   });
 
   it.for([
-    [[{ error: null }], 'A test is on its way'],
-    [[{ error: null }, { error: 'no display' }], 'The test has failed: no display'],
-    [[], 'The test has failed'],
+    [[{ error: null }], 'Saved'],
+    [[{ error: null }, { error: 'no display' }], 'The test failed: no display'],
+    [[], 'The test failed'],
   ] as const)(
     'a desktop test with the results %j says "%s"',
     async ([results, text], { collector }) => {
-      const saved = withSettings(collector, {});
+      const saved = withSettings(collector, NOTIFY);
       collector.respond(TEST, { results });
-      await show(Notifications, {});
-      await click('Set up This desktop');
+      await showTab('notifications');
+      await click(checkbox(/This computer/));
       expect(saved).toEqual([{ 'notify-desktop': true }]);
       expect(pageText()).toContain(text);
     },
   );
 
   it('the reasons and the delay are saved one change at a time', async ({ collector }) => {
-    const saved = withSettings(collector, { 'notify-on': buildSetting(['asks-you']) });
-    await show(Notifications, {});
+    const saved = withSettings(collector, {
+      'notify-on': buildSetting(['asks-you']),
+      'notify-delay-ms': buildSetting(0),
+    });
+    await showTab('notifications');
     await click(checkbox(/Failed/));
-    await click(checkbox(/Asks you/));
-    await click('1 min');
+    await click(checkbox(/Needs you/));
+    await click('1m');
     expect(saved).toEqual([
       { 'notify-on': ['asks-you', 'failed'] },
       { 'notify-on': ['failed'] },
@@ -295,7 +280,7 @@ describe('phones', () => {
     collector.respond('GET /api/tailscale', { installed: true, url: TAILNET });
     collector.respond('GET /api/browser-keys', { browserKeys });
     collector.respond(CODES, { address: `${TUNNEL}/#code=abc`, expiresAt: NOW + 600_000 });
-    await show(Phone, {});
+    await showTab('devices');
   }
 
   it.for([
@@ -307,10 +292,10 @@ describe('phones', () => {
       await showPhones(collector, [...urls]);
       await click('Pair a phone');
       expect(collector.writes.map(([route]) => route)).toEqual(routes);
-      expect(pageText()).toContain('Scan the code');
+      expect(pageText()).toContain('Scan this');
       now.value += 600_000;
       await settle();
-      expect(pageText()).not.toContain('Scan the code');
+      expect(pageText()).not.toContain('Scan this');
     },
   );
 
@@ -323,19 +308,17 @@ describe('phones', () => {
     ],
   ] as const)('turning off the public URLs %j sends %j', async ([urls, write], { collector }) => {
     await showPhones(collector, [...urls]);
-    await click('Turn off the access for phones');
+    await click('Turn off');
     expect(collector.writes).toEqual([write]);
   });
 
-  it('Remove revokes the key of that phone, and local browsers are not listed', async ({
-    collector,
-  }) => {
+  it('Remove revokes the key of that browser', async ({ collector }) => {
     const keys = [
-      { id: 'k1', name: 'Laptop', origin: FORWARDED, createdAt: NOW },
-      { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW },
+      { id: 'k1', name: 'Laptop', origin: FORWARDED, createdAt: NOW, usedAt: NOW },
+      { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW },
     ];
     await showPhones(collector, [TUNNEL], keys);
-    await click(/^Remove/);
+    await click('Remove Android');
     expect(collector.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
   });
 });
@@ -348,23 +331,29 @@ describe('installation', () => {
     'if the login service is installed: %s, its switch sends %s',
     async ([installed, method], { collector }) => {
       collector.respond('GET /api/setup/service', { installed, file: '/aepkit.service' });
-      await show(KeepRunning, {});
-      await click(checkbox(/when you log in/));
-      expect(collector.writes).toEqual([[`${method} /api/setup/service`, undefined]]);
+      withSettings(collector, { autostart: buildSetting(installed) });
+      await showTab('general');
+      await click(checkbox(/Keep aepkit running/));
+      expect(collector.writes).toEqual([
+        [SAVE, { body: { autostart: !installed } }],
+        [`${method} /api/setup/service`, undefined],
+      ]);
     },
   );
 
   it('aep is put on the PATH on request', async ({ collector }) => {
     collector.respond('GET /api/setup/command', { state: 'missing', file: '/bin/aep' });
-    await show(AddCommand, {});
-    await click('Put it on the PATH');
+    withSettings(collector, {});
+    await showTab('general');
+    await click('Install');
     expect(collector.writes).toEqual([['POST /api/setup/command', undefined]]);
   });
 
   it('another program named aep is left alone', async ({ collector }) => {
     collector.respond('GET /api/setup/command', { state: 'taken', file: '/bin/aep' });
-    await show(AddCommand, {});
-    expect(pageText()).toContain('Another program has this name');
-    expect(enabledButtons()).toEqual([]);
+    withSettings(collector, {});
+    await showTab('general');
+    expect(pageText()).toContain('already has this name');
+    expect(enabledButtons()).not.toContain('Install');
   });
 });

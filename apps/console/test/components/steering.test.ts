@@ -4,30 +4,29 @@ import type { Session } from '@aepkit/api';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { screen, within } from '@testing-library/dom';
-import { describe, expect, vi } from 'vitest';
+import { describe, expect } from 'vitest';
 
-import { now } from '../../src/live.js';
-import { RowAction } from '../../src/row-action.js';
-import { Title } from '../../src/session/title.js';
-import { PhaseLine } from '../../src/steering/phase-line.js';
-import { hasKey } from './support/browser-key.js';
+import { now } from '../../src/data/live.js';
+import { isPhone } from '../../src/ui/hooks.js';
+import { RowActions } from '../../src/views/now/row-actions.js';
+import { PhaseLine } from '../../src/views/session/conversation/phase-line.js';
+import { Header } from '../../src/views/session/header.js';
 import { buildSession, buildTurn, NOW } from './support/builders.js';
 import {
   alertText,
   button,
+  choose,
   click,
   disconnect,
   enabledButtons,
+  isPaired,
   it,
-  narrowWindow,
   pageText,
   settle,
   show,
 } from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const COMMANDS = 'POST /api/sessions/{sessionId}/commands';
 const ABILITIES = 'GET /api/sessions/{sessionId}/commands';
@@ -36,14 +35,22 @@ const RUNNING_CALL = { tool: 'Bash', text: 'make', startedAt: NOW, usualMs: null
 const inPhase = (name: NonNullable<Session['phase']>['name']) => ({
   phase: { name, since: NOW, turn: 3 },
 });
+const noop = () => Promise.resolve();
+/** Stop is the main action, and the others are in the menu. */
+const press = (label: string) => (label === 'Stop' ? click(label) : choose(label));
 const showTitle = (session: Session) =>
-  show(Title, { session, cost: undefined, onChange: () => Promise.resolve() });
+  show(Header, { session, turns: [], files: { isStale: true, reload: noop }, onChange: noop });
 const sent = ({ sessionId }: Session, command: string, turn = 3) => [
   COMMANDS,
   { sessionId, body: { command, turn } },
 ];
-const steeringButtons = () =>
-  enabledButtons().filter((label) => /^(?:Stop|Pause|Resume)/.test(label));
+async function steeringButtons(): Promise<string[]> {
+  await click('More actions');
+  const labels = [...enabledButtons(), ...enabledButtons('menuitem')];
+  await click('More actions');
+  return labels.filter((label) => /^(?:Stop|Pause|Resume)/.test(label));
+}
+const dialogButtons = () => enabledButtons().slice(2);
 
 it.beforeEach(({ collector }) => collector.respond(ABILITIES, { stop: 'now', pause: true }));
 
@@ -59,7 +66,7 @@ describe('in the title of a session', () => {
     async ([label, command, phase], { collector }) => {
       const session = buildSession(phase);
       await showTitle(session);
-      await click(label);
+      await press(label);
       expect(collector.writes).toEqual([sent(session, command)]);
     },
   );
@@ -69,11 +76,11 @@ describe('in the title of a session', () => {
     async (label, { collector }) => {
       collector.refuse(COMMANDS, 'the turn has ended');
       await showTitle(buildSession());
-      await click(label);
+      await press(label);
       expect(alertText()).toMatch(/^The turn has ended/);
 
       collector.respond(COMMANDS, {});
-      await click(label);
+      await press(label);
       expect([collector.writes.length, alertText()]).toEqual([2, undefined]);
     },
   );
@@ -86,15 +93,6 @@ describe('in the title of a session', () => {
     expect(collector.writes).toHaveLength(1);
   });
 
-  it('a double click on Pause does not resume the turn', async ({ collector }) => {
-    const session = buildSession();
-    await showTitle(session);
-    await click('Pause');
-    await showTitle({ ...session, ...inPhase('pausing') });
-    await click('Resume', 2);
-    expect(collector.writes).toEqual([sent(session, 'pause')]);
-  });
-
   it.for([
     [{ stop: null, pause: true }, ['Pause']],
     [{ stop: 'now', pause: false }, ['Stop']],
@@ -103,32 +101,35 @@ describe('in the title of a session', () => {
     async ([abilities, labels], { collector }) => {
       collector.respond(ABILITIES, abilities);
       await showTitle(buildSession());
-      expect(steeringButtons()).toEqual(labels);
+      expect(await steeringButtons()).toEqual(labels);
     },
   );
 
   it('Stop and Pause are unavailable between turns', async () => {
     await showTitle(buildSession({ state: 'your-turn', turn: buildTurn(3, 'finished') }));
-    expect([steeringButtons(), button('Stop').title]).toEqual([[], 'The agent is not working.']);
+    expect(await steeringButtons()).toEqual([]);
   });
 
   it('Stop and Pause disappear when the session ends', async () => {
     const session = buildSession();
     await showTitle(session);
     await showTitle({ ...session, state: 'ended' });
-    expect(steeringButtons()).toEqual([]);
+    expect(await steeringButtons()).toEqual([]);
   });
 
   it('Stop and Pause are unavailable while the page is disconnected', async () => {
     await showTitle(buildSession());
     await disconnect();
-    expect([steeringButtons(), button('Stop').title]).toEqual([[], 'Not connected.']);
+    expect([await steeringButtons(), button('Stop').title]).toEqual([
+      [],
+      expect.stringContaining('offline'),
+    ]);
   });
 
   it('a browser without a key gets neither Stop nor Pause', async () => {
-    hasKey.value = false;
+    isPaired.value = false;
     await showTitle(buildSession());
-    expect(steeringButtons()).toEqual([]);
+    expect(await steeringButtons()).toEqual([]);
   });
 
   it('a pending stop can be repeated only once its confirmation is overdue', async ({
@@ -137,8 +138,8 @@ describe('in the title of a session', () => {
     const session = buildSession(inPhase('cancelling'));
     now.value = NOW + CONFIRM_WITHIN_MS - 1;
     await showTitle(session);
-    await click('Stopping');
-    expect([steeringButtons(), collector.writes]).toEqual([['Stopping'], []]);
+    await click('Stopping…');
+    expect([await steeringButtons(), collector.writes]).toEqual([['Stopping…'], []]);
 
     now.value += 1;
     await settle();
@@ -150,19 +151,19 @@ describe('in the title of a session', () => {
     collector.respond(ABILITIES, { stop: 'after-call', pause: false });
     const session = buildSession({ doing: RUNNING_CALL });
     await showTitle(session);
-    expect(steeringButtons()).toEqual(['Stop after this call']);
+    expect(await steeringButtons()).toEqual(['Stop after this call']);
     await showTitle({ ...session, ...inPhase('paused') });
-    expect(steeringButtons()).toEqual(['Stop']);
+    expect(await steeringButtons()).toEqual(['Stop']);
 
     now.value += 2 * CONFIRM_WITHIN_MS;
     await showTitle({ ...session, ...inPhase('cancelling') });
-    expect(steeringButtons()).toEqual(['Stopping']);
+    expect(await steeringButtons()).toEqual(['Stopping…']);
   });
 
-  it('on a phone, Stop asks first, and stops only the turn that it asked about', async ({
+  it('on a phone, Stop asks first, and can stop only the turn that it asked about', async ({
     collector,
   }) => {
-    narrowWindow();
+    isPhone.value = true;
     const session = buildSession();
     await showTitle(session);
     await click('Stop');
@@ -170,8 +171,13 @@ describe('in the title of a session', () => {
     await click('Stop');
     expect(collector.writes).toEqual([]);
 
+    const confirm = () =>
+      click(within(screen.getByRole('dialog')).getByRole('button', { name: 'Stop' }));
     await showTitle({ ...session, turn: buildTurn(4) });
-    await click(within(screen.getByRole('dialog')).getByRole('button', { name: 'Stop' }));
+    await confirm();
+    expect(collector.writes).toEqual([]);
+    await showTitle(session);
+    await confirm();
     expect([collector.writes, screen.queryByRole('dialog')]).toEqual([
       [sent(session, 'stop', 3)],
       null,
@@ -181,11 +187,11 @@ describe('in the title of a session', () => {
 
 describe('in the conversation', () => {
   it.for([
-    ['now', inPhase('pausing'), 'Pauses before its next call'],
-    ['now', inPhase('paused'), 'Paused before this call'],
-    ['now', inPhase('cancelling'), 'Stopping'],
-    ['after-call', inPhase('cancelling'), 'Stops before its next call'],
-    ['after-call', { ...inPhase('cancelling'), doing: RUNNING_CALL }, 'Stops when make ends'],
+    ['now', inPhase('pausing'), 'Pauses before its next tool call'],
+    ['now', inPhase('paused'), 'Paused before its next tool call'],
+    ['now', inPhase('cancelling'), 'Stopping…'],
+    ['after-call', inPhase('cancelling'), 'Stops before its next tool call'],
+    ['after-call', { ...inPhase('cancelling'), doing: RUNNING_CALL }, 'Stops when make finishes'],
   ] as const)(
     'an agent that stops %s, given %j, is shown as "%s"',
     async ([stop, state, text], { collector }) => {
@@ -198,7 +204,7 @@ describe('in the conversation', () => {
   it('a stop that the agent never confirms is reported', async () => {
     now.value += CONFIRM_WITHIN_MS;
     await show(PhaseLine, { session: buildSession(inPhase('cancelling')) });
-    expect(pageText()).toContain('Stop is not confirmed');
+    expect(pageText()).toContain('wasn’t confirmed');
   });
 
   it('a paused turn offers Resume, unless it waits for a decision', async () => {
@@ -212,7 +218,7 @@ describe('in the conversation', () => {
 
 describe('in the row of a session', () => {
   async function openBox(session: Session): Promise<void> {
-    await show(RowAction, { session });
+    await show(RowActions, { session });
     await click(/: shop$/);
     await settle(500);
   }
@@ -231,22 +237,21 @@ describe('in the row of a session', () => {
     [{ agent: 'unknown' }, []],
     [{ agent: 'unknown', state: 'your-turn' }, []],
   ] as const)('the row of a session with %j offers %j', async ([state, labels]) => {
-    await show(RowAction, { session: buildSession(state) });
+    await show(RowActions, { session: buildSession(state) });
     expect(enabledButtons()).toEqual(labels);
   });
 
   it('the row offers nothing to a browser without a key', async () => {
-    hasKey.value = false;
-    await show(RowAction, { session: buildSession() });
+    isPaired.value = false;
+    await show(RowActions, { session: buildSession() });
     expect(enabledButtons()).toEqual([]);
   });
 
   it.for([
     ['Stop', 'stop', {}],
-    ['Pause', 'pause', {}],
     ['Resume', 'resume', inPhase('paused')],
   ] as const)(
-    '%s in the box sends %s, and closes the box',
+    '%s in the dialog sends %s, and closes the dialog',
     async ([label, command, phase], { collector }) => {
       const session = buildSession(phase);
       await openBox(session);
@@ -257,11 +262,11 @@ describe('in the row of a session', () => {
   );
 
   it.for([
-    ['now', RUNNING_CALL, 'shop? Changed files stay'],
+    ['now', RUNNING_CALL, 'Changed files stay'],
     ['after-call', RUNNING_CALL, 'The running call finishes first'],
-    ['after-call', null, 'It stops before its next call'],
+    ['after-call', null, 'It stops before its next tool call'],
   ] as const)(
-    'for an agent that stops %s and runs %j, the box says "%s"',
+    'for an agent that stops %s and runs %j, the dialog says "%s"',
     async ([stop, doing, text], { collector }) => {
       collector.respond(ABILITIES, { stop, pause: true });
       await openBox(buildSession({ doing }));
@@ -269,38 +274,39 @@ describe('in the row of a session', () => {
     },
   );
 
-  it('the box stays open if the stop is refused', async ({ collector }) => {
+  it('the dialog stays open if the stop is refused', async ({ collector }) => {
     collector.refuse(COMMANDS, 'the agent is gone');
     await openBox(buildSession());
     await click('Stop');
     expect(alertText()).toMatch(/^The agent is gone/);
   });
 
-  it('the box ignores the rest of the double click that opened it', async ({ collector }) => {
-    await show(RowAction, { session: buildSession() });
+  it('the dialog ignores the rest of the double click that opened it', async ({ collector }) => {
+    await show(RowActions, { session: buildSession() });
     await click('Stop: shop');
-    await click('Stop: shop', 2);
-    await click('Stop');
-    expect([collector.writes, enabledButtons()]).toEqual([[], ['Stop', 'Stop', 'Pause', 'Cancel']]);
+    await click('Stop', 2);
+    expect([collector.writes, dialogButtons()]).toEqual([[], ['Cancel', 'Stop']]);
   });
 
-  it('a box that was opened for one turn cannot stop or pause the next', async () => {
+  it('a dialog that was opened for one turn cannot stop the next', async () => {
     const session = buildSession();
     await openBox(session);
-    await show(RowAction, { session: { ...session, turn: buildTurn(4) } });
-    expect(pageText()).toContain('This turn has ended.');
-    expect(enabledButtons().slice(1)).toEqual(['Cancel']);
+    await show(RowActions, { session: { ...session, turn: buildTurn(4) } });
+    expect(pageText()).toContain('This turn has already ended.');
+    expect(dialogButtons()).toEqual(['Cancel']);
   });
 
-  it('the box has no Stop for a session that only its terminal can stop', async ({ collector }) => {
+  it('the dialog has no Stop for a session that only its terminal can stop', async ({
+    collector,
+  }) => {
     collector.respond(ABILITIES, { stop: null, pause: true });
     await openBox(buildSession());
-    expect(enabledButtons().slice(1)).toEqual(['Pause', 'Cancel']);
+    expect(dialogButtons()).toEqual(['Cancel']);
   });
 
-  it('the box can only be cancelled while the page is disconnected', async () => {
+  it('the dialog can only be cancelled while the page is disconnected', async () => {
     await openBox(buildSession());
     await disconnect();
-    expect(enabledButtons().slice(1)).toEqual(['Cancel']);
+    expect(dialogButtons()).toEqual(['Cancel']);
   });
 });

@@ -4,14 +4,12 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { expect, vi } from 'vitest';
 
-import { vapidKey } from '../../src/phone/push.js';
-import { settings } from '../../src/settings.js';
-import { ThisBrowser } from '../../src/setup/browser.js';
+import { preferences } from '../../src/data/preferences.js';
+import { vapidKey } from '../../src/pairing/push.js';
+import { BrowserNotifications } from '../../src/views/settings/notifications.js';
 import { alertText, click, it, show } from './support/fixtures.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
-
-vi.mock('../../src/browser-key.js', () => import('./support/browser-key.js'));
 
 const SUBSCRIPTION = { endpoint: 'https://push.example/1', keys: { p256dh: 'p', auth: 'a' } };
 
@@ -34,13 +32,13 @@ function stubBrowser(permission: NotificationPermission) {
   return registration;
 }
 
-const toggle = () => click(screen.getByRole('checkbox'));
+const toggle = () => click(screen.getByRole('switch'));
 
 it.beforeEach(() => {
-  const before = settings.value;
+  const before = preferences.value;
   vapidKey.value = 'key-of-the-collector';
   return () => {
-    settings.value = before;
+    preferences.value = before;
     vapidKey.value = undefined;
   };
 });
@@ -49,36 +47,36 @@ it('Web Push subscribes with the key of the collector, and turning it off undoes
   collector,
 }) => {
   const { pushManager, unregister } = stubBrowser('granted');
-  await show(ThisBrowser, {});
+  await show(BrowserNotifications, {});
   await toggle();
   expect(pushManager.subscribe.mock.calls).toMatchObject([
     [{ applicationServerKey: vapidKey.value }],
   ]);
-  expect(settings.value.push).toBe('on');
+  expect(preferences.value.push).toBe('on');
 
   await toggle();
   expect(collector.writes).toEqual([
     ['PUT /api/push', { body: SUBSCRIPTION }],
     ['DELETE /api/push', undefined],
   ]);
-  expect([settings.value.push, unregister.mock.calls.length]).toEqual(['off', 1]);
+  expect([preferences.value.push, unregister.mock.calls.length]).toEqual(['off', 1]);
 });
 
 it('Web Push stays off if the user denies the permission', async ({ collector }) => {
   stubBrowser('denied');
-  await show(ThisBrowser, {});
+  await show(BrowserNotifications, {});
   await toggle();
   expect(alertText()).toMatch(/^Allow notifications for this page/);
-  expect([collector.writes, settings.value.push]).toEqual([[], 'ask']);
+  expect([collector.writes, preferences.value.push]).toEqual([[], 'ask']);
 });
 
 it('Web Push stays off if the collector refuses the subscription', async ({ collector }) => {
   stubBrowser('granted');
   collector.refuse('PUT /api/push', 'unknown push service');
-  await show(ThisBrowser, {});
+  await show(BrowserNotifications, {});
   await toggle();
   expect(alertText()).toMatch(/^Unknown push service/);
-  expect(settings.value.push).toBe('ask');
+  expect(preferences.value.push).toBe('ask');
 });
 
 it.for([
@@ -89,8 +87,8 @@ it.for([
   async ([permission, isOn]) => {
     stubBrowser(permission);
     vapidKey.value = undefined;
-    await show(ThisBrowser, {});
+    await show(BrowserNotifications, {});
     await toggle();
-    expect(settings.value.notify).toBe(isOn);
+    expect(preferences.value.notify).toBe(isOn);
   },
 );

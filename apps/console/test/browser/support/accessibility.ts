@@ -22,11 +22,19 @@ const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr-only, .sr-only 
   return element.getBoundingClientRect().right > innerWidth + 1;
 }).map((element) => element.outerHTML.slice(0, 100))`;
 
+/** The panels clip what is too wide for them, so the page itself would never scroll. */
+const OVERFLOWS = `[document.documentElement, ...document.querySelectorAll('main, main *')].some((box) =>
+  (box.matches('html, main') || getComputedStyle(box).overflow === 'hidden auto') && box.scrollWidth > box.clientWidth + 1)`;
+
 /**
  * Returns violations of WCAG 2.2 AA in a part of the page. Checks it in both themes, on a wide
  * screen and on a phone, at 200 % and at 320 px.
  */
-export async function accessibilityIssues(page: Page, selector = 'html'): Promise<string[]> {
+export async function accessibilityIssues(
+  page: Page,
+  selector = 'html',
+  widths = [390, 1440],
+): Promise<string[]> {
   const issues: string[] = [];
   const resize = (width: number, height: number): Promise<unknown> =>
     page
@@ -36,12 +44,13 @@ export async function accessibilityIssues(page: Page, selector = 'html'): Promis
     await page.evaluate(await readFile(require.resolve('axe-core/axe.min.js'), 'utf8'));
   }
   // A window of 1440 × 900 has half as many pixels at 200 %.
-  for (const [width, height] of [
+  const small = [
     [320, 700],
     [720, 450],
-  ] as const) {
+  ] as const;
+  for (const [width, height] of widths.includes(390) ? small : []) {
     await resize(width, height);
-    if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) {
+    if (await page.evaluate<boolean>(OVERFLOWS)) {
       issues.push(`${width} px: scrolls sideways`);
     }
     issues.push(
@@ -53,7 +62,7 @@ export async function accessibilityIssues(page: Page, selector = 'html'): Promis
     dark: ['color-contrast', 'link-in-text-block'],
     light: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'],
   };
-  for (const width of [390, 1440]) {
+  for (const width of widths) {
     await resize(width, 900);
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });

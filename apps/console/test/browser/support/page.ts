@@ -3,21 +3,29 @@ import type { Locator, Page } from 'playwright-core';
 // By default, Playwright matches a name anywhere in the text, so "More" would also find "and 3
 // more" once that has loaded. These locators match a string exactly. Otherwise, pass a pattern.
 
-export function button(scope: Page | Locator, name: string | RegExp): Locator {
-  return scope.getByRole('button', { name, exact: true });
+type Scope = Page | Locator;
+type Role = Parameters<Page['getByRole']>[0];
+
+export function role(scope: Scope, kind: Role, name: string | RegExp): Locator {
+  return scope.getByRole(kind, { name, exact: true });
 }
 
-export function link(scope: Page | Locator, name: string | RegExp): Locator {
-  return scope.getByRole('link', { name, exact: true });
+export function button(scope: Scope, name: string | RegExp): Locator {
+  return role(scope, 'button', name);
 }
 
-export function heading(scope: Page | Locator, name: string | RegExp): Locator {
-  return scope.getByRole('heading', { name, exact: true });
+export function link(scope: Scope, name: string | RegExp): Locator {
+  return role(scope, 'link', name);
 }
 
-/** Waits until the page receives changes from the collector. */
-export function untilLive(page: Page): Promise<void> {
-  return page.getByText('Live', { exact: true }).waitFor();
+export function heading(scope: Scope, name: string | RegExp): Locator {
+  return role(scope, 'heading', name);
+}
+
+/** Chooses an item in the menu of a session. */
+export async function choose(page: Page, item: string | RegExp): Promise<void> {
+  await button(page, 'More actions').click();
+  await role(page, 'menuitem', item).click();
 }
 
 /** Goes to a view as a link does, without loading the page again. */
@@ -29,13 +37,23 @@ export async function navigate(page: Page, path: string): Promise<void> {
 }
 
 /** Presses a key, and waits until an element has the focus and shows it. */
-export async function press(page: Page, key: string, selector: string): Promise<void> {
+export async function press(page: Page, key: string, target: Locator): Promise<void> {
   await page.keyboard.press(key);
-  await page.locator(`${selector}:focus-visible`).waitFor();
+  await target.and(page.locator(':focus-visible')).waitFor();
   const isSeen = await page.evaluate(`(() => {
-    const { outlineStyle, boxShadow } = getComputedStyle(document.activeElement);
-    const { x, y, width, height } = document.activeElement.getBoundingClientRect();
-    return (outlineStyle !== 'none' || boxShadow.includes('inset')) && document.activeElement.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    const element = document.activeElement;
+    const hasRing = [null, '::after'].some((part) => getComputedStyle(element, part).outlineStyle !== 'none');
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return (hasRing || element.matches('input, textarea')) && element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
   })()`);
-  if (isSeen !== true) throw new Error(`the focus on ${selector} cannot be seen`);
+  if (isSeen !== true) throw new Error(`the focus after ${key} cannot be seen`);
+}
+
+/** Sets the scroll position of whatever scrolls an element. */
+export function scrollTo(inside: Locator, top: number): Promise<void> {
+  return inside.evaluate((element, wanted) => {
+    let box: Element | null = element;
+    while (box !== null && getComputedStyle(box).overflowY !== 'auto') box = box.parentElement;
+    box?.scrollTo(0, wanted);
+  }, top);
 }

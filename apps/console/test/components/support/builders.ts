@@ -1,11 +1,18 @@
 import type { KnownAgent, Session, SettingState, Turn } from '@aepkit/api';
 
-import type { Question } from '../../../src/live.js';
+import type { Question } from '../../../src/data/live.js';
 
 /** The time at which every test starts. */
 export const NOW = Date.UTC(2026, 0, 15, 12);
 
 let lastSessionId = 0;
+let lastAskerId = 0;
+
+/** Gives the next requests a new session, because the page answers each request only once. */
+export function nextAsker(): number {
+  lastAskerId += 1;
+  return lastAskerId;
+}
 
 export function buildAgent(overrides: Partial<KnownAgent> = {}): KnownAgent {
   return {
@@ -34,6 +41,11 @@ export function buildSession(overrides: Partial<Session> = {}): Session {
     sender: 'owner',
     name: 'shop',
     folder: '/code/shop',
+    project: null,
+    outcome: null,
+    tests: null,
+    changedFiles: 0,
+    seenAt: 0,
     pinned: false,
     state: 'working',
     inferred: false,
@@ -57,7 +69,7 @@ export const ALLOW_OR_DENY = [
 /** Returns an open request to run `make`, which aepkit can decide. */
 export function buildQuestion(overrides: Partial<Question> = {}): Question {
   return {
-    sessionId: 1,
+    sessionId: lastAskerId,
     session: 'abc',
     event: 'asked',
     agent: 'claude-code',

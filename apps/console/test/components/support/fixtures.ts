@@ -2,18 +2,21 @@
 // They check what a click sends. Anything that depends on layout or focus belongs in ../../browser.
 import type { Routes } from '@aepkit/api';
 import { ApiError } from '@aepkit/api/client';
+import { signal } from '@preact/signals';
 import { fireEvent, screen } from '@testing-library/dom';
 import { type ComponentType, h, render } from 'preact';
 import { act } from 'preact/test-utils';
 import { test, vi } from 'vitest';
 
-import { api } from '../../../src/api.js';
-import * as live from '../../../src/live.js';
-import { settingStates } from '../../../src/setup/values.js';
-import { hasKey } from './browser-key.js';
+import * as live from '../../../src/data/live.js';
+import { setSource, type Source } from '../../../src/data/source.js';
+import { isPhone } from '../../../src/ui/hooks.js';
+import { settingStates } from '../../../src/views/settings/values.js';
 import { buildAgent, NOW } from './builders.js';
 
 type Route = keyof Routes;
+
+export const isPaired = signal(true);
 
 /** Stands in for the API. A read without a response stays in flight, and a write succeeds. */
 export class FakeCollector {
@@ -46,17 +49,23 @@ export const it = test.extend<{ collector: FakeCollector }>({
     // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
     async ({}, use) => {
       vi.useFakeTimers({ now: NOW });
-      hasKey.value = true;
+      isPaired.value = true;
+      isPhone.value = false;
       live.now.value = NOW;
       live.connection.value = { live: true, since: NOW };
       live.agents.value = new Map([['claude-code', buildAgent()]]);
       live.sessions.value = new Map();
       for (const list of [live.questions, live.sent, live.settled]) list.value = [];
-      settingStates.value = undefined;
+      settingStates.value = {};
 
       const collector = new FakeCollector();
-      vi.spyOn(api, 'call').mockImplementation(collector.call as typeof api.call);
-      vi.stubGlobal('fetch', () => Promise.resolve(new Response()));
+      setSource({
+        call: collector.call as Source['call'],
+        send: () => new Promise(() => undefined),
+        isPaired: () => isPaired.value,
+        name: () => 'test',
+        isOutdated: () => Promise.resolve(false),
+      });
       await use(collector);
 
       await act(() => render(null, document.body));
@@ -94,17 +103,26 @@ export function button(name: string | RegExp): HTMLButtonElement {
 }
 
 /** Returns the labels of the buttons that aren't disabled. */
-export function enabledButtons(): string[] {
+export function enabledButtons(role = 'button'): string[] {
   return screen
-    .queryAllByRole('button')
+    .queryAllByRole(role)
     .filter((each) => each.closest('[disabled]') === null)
-    .map((each) => each.textContent);
+    .map(
+      (each) =>
+        each.textContent.replace(/(?:Ctrl|⌘) ↵$/, '') || (each.getAttribute('aria-label') ?? ''),
+    );
 }
 
 /** Clicks an element or the button with this name. `detail` is 2 for the rest of a double click. */
 export async function click(target: string | RegExp | Element, detail = 1): Promise<void> {
   fireEvent.click(target instanceof Element ? target : button(target), { detail });
   await settle();
+}
+
+/** Chooses an item in the menu that the button "More actions" opens. */
+export async function choose(name: string | RegExp): Promise<void> {
+  await click(/^More actions/);
+  await click(screen.getByRole('menuitem', { name }));
 }
 
 /** Replaces the text of the field with this label. */
@@ -125,9 +143,4 @@ export function pageText(): string {
 export async function disconnect(): Promise<void> {
   live.connection.value = { live: false, since: NOW };
   await settle();
-}
-
-/** Makes media queries for a narrow window match. */
-export function narrowWindow(): void {
-  vi.stubGlobal('matchMedia', () => ({ matches: true }));
 }

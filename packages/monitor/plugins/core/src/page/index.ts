@@ -51,8 +51,11 @@ const HEADERS = {
  */
 const VIEWS = {
   '/': 'index.html',
-  '/find': 'index.html',
-  '/trends': 'index.html',
+  '/sessions': 'index.html',
+  '/insights': 'index.html',
+  // `/events` belongs to the HTTP binding.
+  '/inspect': 'index.html',
+  '/welcome': 'index.html',
   '/settings': 'index.html',
   '/s/:key': 'nested.html',
 };

@@ -1,0 +1,51 @@
+// The source for a real collector: the one that served the page.
+import { createClient, type FetchInit } from '@aepkit/api/client';
+
+import { ROOT } from '../shell/route.js';
+import { accessToken, forgetToken, hasBrowserKey, loadBrowserKey } from './browser-key.js';
+import { preferences } from './preferences.js';
+import type { Source } from './source.js';
+
+/** Returns the source, and a promise that resolves once it knows whether this browser is paired. */
+export function connectToCollector(): { source: Source; ready: Promise<void> } {
+  const ready = loadBrowserKey();
+  let version: string | null | undefined;
+  const source: Source = {
+    ...createClient({
+      url: ROOT,
+      fetch: (url, init) => ready.then(() => fetchWithToken(withPerson(url), init)),
+    }),
+    isPaired: hasBrowserKey,
+    name: () => `aepkit ${hasBrowserKey() ? 'key' : 'open'}`,
+    async isOutdated() {
+      const { headers } = await fetch('assets/main.mjs', { method: 'HEAD', cache: 'no-store' });
+      version ??= headers.get('etag');
+      return headers.get('etag') !== version;
+    },
+  };
+  return { source, ready };
+}
+
+/** Limits a request to the chosen person. Routes without that parameter ignore it. */
+function withPerson(url: string): string {
+  const { person } = preferences.peek();
+  const address = new URL(url);
+  if (person !== '' && !address.searchParams.has('person')) {
+    address.searchParams.set('person', person);
+  }
+  return address.href;
+}
+
+async function fetchWithToken(url: string, init: FetchInit, isRetry = false): Promise<Response> {
+  const token = await accessToken();
+  const headers = new Headers(init.headers);
+  if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
+
+  const response = await fetch(url, { ...init, headers, credentials: 'omit' });
+  if (response.status !== 401 || token === undefined || isRetry) return response;
+
+  // The collector has restarted, or no longer knows this browser key. The retry signs in again, or
+  // goes without a token.
+  forgetToken(token);
+  return fetchWithToken(url, init, true);
+}

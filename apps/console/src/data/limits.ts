@@ -1,0 +1,32 @@
+// The figures that agents report: usage limits, context and cache.
+import type { Limits, Session, SessionGauges } from '@aepkit/api';
+import { coalesced, delay, systemTimers } from '@aepkit/utils';
+import { signal } from '@preact/signals';
+
+import { onChange } from './live.js';
+import { api } from './source.js';
+
+/** An agent reports its figures within this many milliseconds after a session changes. */
+const LATE_MS = 2000;
+
+/** Undefined until they're loaded. */
+export const limits = signal<Limits>();
+
+export function followLimits(): void {
+  onChange(
+    coalesced(async () => {
+      await load();
+      await delay(systemTimers, LATE_MS);
+      await load();
+    }),
+  );
+}
+
+async function load(): Promise<void> {
+  if (document.hidden) return;
+  limits.value = await api.call('GET /api/limits').catch(() => limits.peek());
+}
+
+export function findGauges({ agent, session }: Session): SessionGauges | undefined {
+  return limits.value?.sessions.find((each) => each.session === session && each.agent === agent);
+}

@@ -1,0 +1,67 @@
+import { useEffect, useMemo, useState } from 'preact/hooks';
+
+import { useLatest } from '../ui/hooks.js';
+import { deletions, sessions } from './live.js';
+import { type Loaded, useResource } from './load.js';
+
+/** A list reloads at most this often, however busy the agents are. */
+const RELOAD_MS = 2000;
+/** Someone who has loaded more pages than this is reading history, so the list stands still. */
+const MAX_LIVE_PAGES = 2;
+
+export interface Pages<Page> extends Loaded<readonly Page[]> {
+  /** Undefined once the last page is loaded. */
+  readonly loadMore: (() => void) | undefined;
+}
+
+/**
+ * Loads a list of sessions page by page, and again when sessions change.
+ *
+ * @param key identifies the list
+ * @param isHeld while true, only a deletion reloads it
+ */
+export function usePages<Page extends { readonly next?: string | undefined }>(
+  key: string,
+  loadPage: (before: string | undefined) => Promise<Page>,
+  isHeld: boolean,
+): Pages<Page> {
+  const list = useMemo(
+    () => ({ key, pages: [] as readonly Page[], wanted: 1, revision: '' }),
+    [key],
+  );
+  const revision = `${useChangeCount(isHeld || list.wanted > MAX_LIVE_PAGES)} ${deletions.value}`;
+
+  const load = async (): Promise<readonly Page[]> => {
+    const pages = list.revision === revision ? [...list.pages] : [];
+    while (pages.length < list.wanted && (pages.length === 0 || pages.at(-1)?.next !== undefined)) {
+      pages.push(await loadPage(pages.at(-1)?.next));
+    }
+    Object.assign(list, { pages, revision });
+    return pages;
+  };
+  const loaded = useResource(key, load, { revision });
+
+  const loadMore = (): void => {
+    if (list.wanted > list.pages.length) return;
+    list.wanted = list.pages.length + 1;
+    void loaded.reload();
+  };
+  const hasMore = !loaded.isStale && loaded.data?.at(-1)?.next !== undefined;
+  return { ...loaded, loadMore: hasMore ? loadMore : undefined };
+}
+
+/** Returns a number that goes up, at a limited rate, after sessions have changed. */
+export function useChangeCount(isHeld = false): number {
+  const [seen, setSeen] = useState({ count: 0, sessions: sessions.peek() });
+  const latest = useLatest(sessions.value);
+  const isDue = latest.current !== seen.sessions && !isHeld;
+  useEffect(() => {
+    if (!isDue) return undefined;
+    const timer = setTimeout(
+      () => setSeen({ count: seen.count + 1, sessions: latest.current }),
+      RELOAD_MS,
+    );
+    return () => clearTimeout(timer);
+  }, [isDue, seen, latest]);
+  return seen.count;
+}

@@ -1,0 +1,56 @@
+// What this browser remembers. The collector's own settings are in views/settings.
+import { ignoreErrors } from '@aepkit/utils';
+import { effect, signal } from '@preact/signals';
+
+export interface Preferences {
+  readonly theme: 'system' | 'light' | 'dark';
+  /** Whether single-key shortcuts are on. */
+  readonly keys: boolean;
+  /** Whether an open tab shows a notification for each request. */
+  readonly notify: boolean;
+  /** Whether the collector sends Web Push to this browser. `ask`: nobody has chosen yet. */
+  readonly push: 'ask' | 'on' | 'off';
+  /** The only person or sender whose sessions are shown. Empty: everyone. */
+  readonly person: string;
+  /** Whether the first run was finished or skipped. */
+  readonly isWelcomed: boolean;
+}
+
+const STORAGE_KEY = 'aepkit-settings';
+const DEFAULTS: Preferences = {
+  theme: 'system',
+  keys: true,
+  notify: false,
+  push: 'ask',
+  person: '',
+  isWelcomed: false,
+};
+
+export const preferences = signal<Preferences>(readPreferences());
+
+function readPreferences(): Preferences {
+  // If the storage is blocked or damaged, the defaults apply.
+  const stored = ignoreErrors(
+    () => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Preferences>,
+  );
+  return { ...DEFAULTS, ...stored };
+}
+
+/** Applies the preferences now and whenever they change, in this tab or another. */
+export function applyPreferences(): void {
+  addEventListener('storage', ({ key }) => {
+    if (key === STORAGE_KEY) preferences.value = readPreferences();
+  });
+  const { person } = preferences.value;
+  effect(() => {
+    // Everything that the page has loaded is about the previous person.
+    if (preferences.value.person !== person) setTimeout(() => location.reload());
+    document.documentElement.dataset.theme = preferences.value.theme;
+  });
+}
+
+/** Changes preferences in all tabs. */
+export function changePreferences(changes: Partial<Preferences>): void {
+  preferences.value = { ...preferences.value, ...changes };
+  ignoreErrors(() => localStorage.setItem(STORAGE_KEY, JSON.stringify(preferences.value)));
+}

@@ -1,0 +1,63 @@
+// The seam between the views and their data. Everything that the page reads or sends goes through
+// `api`, so a recording or a test double can stand in for the collector.
+import type { Routes } from '@aepkit/api';
+import { ApiError, type Client } from '@aepkit/api/client';
+import { CodedError } from '@aepkit/utils';
+import { signal } from '@preact/signals';
+
+import { sentence } from '../ui/format.js';
+import { aep } from './aep-command.js';
+
+type Api = Client<Routes, Response>;
+
+/** Where the page gets its data. */
+export interface Source extends Api {
+  /** Whether this browser may read text and answer agents. May read signals. */
+  readonly isPaired: () => boolean;
+  /** Tabs whose sources have the same name see the same data, so they share one stream. */
+  readonly name: () => string;
+  /** Whether the server has a newer version of the page than the one that's running. */
+  readonly isOutdated: () => Promise<boolean>;
+}
+
+/** The payload of an Event. Any member may be missing or have an unexpected type. */
+export type Payload = Readonly<Record<string, unknown>>;
+
+const current = signal<Source>();
+
+/** Connects the page to its data. Call it before the first render. */
+export function setSource(source: Source): void {
+  current.value = source;
+}
+
+export function getSource(): Source {
+  if (current.value === undefined) throw new Error('the page has no source');
+  return current.value;
+}
+
+/** The API of the current source. */
+export const api: Api = {
+  call: (name, ...rest) => getSource().call(name, ...rest),
+  send: (name, ...rest) => getSource().send(name, ...rest),
+};
+
+/** Whether this browser may read text and answer agents. */
+export function isPaired(): boolean {
+  return getSource().isPaired();
+}
+
+/** Returns the error if it comes from an error response. */
+export function asErrorResponse(error: unknown): ApiError | undefined {
+  return error instanceof ApiError && error.status !== undefined ? error : undefined;
+}
+
+/** Returns what went wrong, as a sentence. */
+export function errorText(error: unknown): string {
+  // The page threw it, with a message for people.
+  if (error instanceof CodedError && !(error instanceof ApiError)) return sentence(error.message);
+  const response = asErrorResponse(error);
+  if (response === undefined) return 'aepkit isn’t responding. Check that it’s running.';
+
+  const advice = response.code === 'invalid-response' ? `. Run ${aep.value} doctor to see why` : '';
+  return sentence(response.message + advice);
+}

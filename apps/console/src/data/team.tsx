@@ -1,0 +1,92 @@
+// The parts of the page for several senders: their names, and the choice of a person.
+import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import type { SenderInfo } from '@aepkit/api';
+import { signal } from '@preact/signals';
+
+import { changePreferences, preferences } from './preferences.js';
+import { api } from './source.js';
+
+const NAMES = new Map([
+  [OWNER, 'the owner'],
+  [UNKNOWN, 'an unknown sender'],
+  ['plugin:follow', 'a log file'],
+  [LOCAL_PROGRAMS, 'a local program'],
+  ['plugin:uplink', 'your team'],
+  ['plugin:upstream', 'an upstream'],
+]);
+
+const senders = signal<readonly SenderInfo[]>([]);
+/** Senders that {@link loadPeople} has asked for. A revoked token is in no response. */
+const asked = new Set<string | null>();
+
+/**
+ * Loads the people of all senders, unless each of these was known before. Rejects with ApiError.
+ */
+export async function loadPeople(wanted: readonly (string | null)[]): Promise<void> {
+  if (senders.value.length > 0 && wanted.every((sender) => asked.has(sender))) return;
+  senders.value = (await api.call('GET /api/senders')).senders;
+  for (const sender of wanted) asked.add(sender);
+}
+
+/**
+ * Returns the name to show beside a session or an answer. Undefined if it would say nothing, as for
+ * the owner of a collector without tokens.
+ */
+export function labelSender(sender: string): string | undefined {
+  const hasTokens = senders.value.some(
+    (each) => !NAMES.has(each.sender) && !isKeyless(each.sender),
+  );
+  return sender === UNKNOWN || (sender === OWNER && !hasTokens) ? undefined : nameSender(sender);
+}
+
+function isKeyless(sender: string): boolean {
+  return sender.split('@', 1)[0] === ANONYMOUS;
+}
+
+/** Returns the person of a sender, or else the sender in words. */
+export function nameSender(sender: string): string {
+  if (isKeyless(sender)) {
+    const deliverer = findDeliverer(sender);
+    return deliverer === sender ? 'no key' : `no key at ${deliverer}`;
+  }
+  return (
+    NAMES.get(sender) ?? senders.value.find((each) => each.sender === sender)?.person ?? sender
+  );
+}
+
+/**
+ * Returns who has sent a session: `sent by kim (kim-laptop)`. Undefined as for {@link labelSender}.
+ */
+export function describeSender(sender: string): string | undefined {
+  const name = labelSender(sender);
+  if (name === undefined) return undefined;
+  if (isKeyless(sender)) return `sent with ${name}`;
+  return name === sender || NAMES.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
+}
+
+/**
+ * Chooses the person whose sessions all views show. With one person, there is nothing to choose.
+ */
+export function PersonFilter() {
+  const chosen = preferences.value.person;
+  const withSessions = senders.value.filter(({ sessions }) => sessions > 0);
+  const people = new Set(withSessions.map(({ sender, person }) => person ?? sender));
+  if (chosen !== '') people.add(chosen);
+  else if (people.size < 2) return null;
+
+  return (
+    <select
+      class="field"
+      aria-label="Show the sessions of"
+      value={chosen}
+      onChange={({ currentTarget }) => changePreferences({ person: currentTarget.value })}
+    >
+      <option value="">Everyone</option>
+      {[...people].sort().map((person) => (
+        <option key={person} value={person}>
+          {nameSender(person).replace(/^(?:the|an) /, '')}
+        </option>
+      ))}
+    </select>
+  );
+}

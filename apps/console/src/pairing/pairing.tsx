@@ -1,0 +1,85 @@
+// The view of a browser that has no key yet.
+import './pairing.css';
+
+import { useState } from 'preact/hooks';
+
+import { aep } from '../data/aep-command.js';
+import { isCodeWaiting } from '../data/browser-key.js';
+import { Logo } from '../shell/logo.js';
+import { withValues } from '../ui/action.js';
+import { Button, CopyButton } from '../ui/button.js';
+
+/** Says how this browser gets a key. */
+export function Pairing() {
+  return (
+    <main class="pairing">
+      <Logo />
+      {isCodeWaiting ? <InstallFirst /> : <EnterCode />}
+    </main>
+  );
+}
+
+/** The page loads again with this fragment, and trades the code for a key. */
+function tradeHere(code: string): void {
+  location.hash = `code=${code}&here`;
+}
+
+function findCode(address: string): string | undefined {
+  return /#code=([\w-]+)/.exec(address)?.[1];
+}
+
+function InstallFirst() {
+  return (
+    <>
+      <h1>Add aepkit to your Home Screen</h1>
+      <p>On an iPhone, only Home Screen apps can send notifications.</p>
+      <ol class="stack">
+        <li>
+          <CopyButton text={location.href} variant="primary">
+            Copy this link
+          </CopyButton>
+        </li>
+        <li>Tap Share, then Add to Home Screen.</li>
+        <li>Open aepkit there. If it asks for the link, paste it.</li>
+      </ol>
+      <p>
+        <Button variant="ghost" onClick={() => tradeHere(findCode(location.href) ?? '')}>
+          Continue here, without notifications
+        </Button>
+      </p>
+    </>
+  );
+}
+
+function EnterCode() {
+  const [isWrong, setWrong] = useState(false);
+  const submit = withValues((values) => {
+    const code = findCode(values.get('address') as string);
+    setWrong(code === undefined);
+    if (code !== undefined) tradeHere(code);
+  });
+  return (
+    <>
+      <h1>Pair this browser</h1>
+      <p>
+        Run <code>{aep.value} access pair</code> and open the link that it prints.
+      </p>
+      <p>For a phone, scan the code under Settings › Devices on your computer.</p>
+      <form class="inline" onSubmit={submit}>
+        <input
+          class="field"
+          name="address"
+          autocomplete="off"
+          aria-label="Pairing link"
+          placeholder="Or paste the link"
+        />
+        <Button type="submit">Pair</Button>
+      </form>
+      {isWrong && (
+        <p class="bad" role="alert">
+          That link has no code. Copy the whole link and try again.
+        </p>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,185 @@
+// What an agent asks, and the answers that are safe to offer. Nobody may allow what they haven't
+// seen in full.
+import {
+  ALWAYS_ALLOW,
+  type Block,
+  describeObstacle,
+  findRule,
+  leavesSandbox,
+  type Preview,
+} from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
+import { ownString } from '@aepkit/utils';
+import { useMemo, useState } from 'preact/hooks';
+
+import { type Question, withAgentName } from '../data/live.js';
+import { isPaired } from '../data/source.js';
+import { OpenTerminal } from '../steering/terminal.js';
+import { Button } from '../ui/button.js';
+import { Icon } from '../ui/icon.js';
+import * as icons from '../ui/icons.js';
+import { Text } from '../ui/text.js';
+import { Actions, useCard } from './actions.js';
+import { Fields, readItems } from './fields.js';
+import { Options } from './options.js';
+import { type Part, toParts, truncateParts } from './parts.js';
+import { PreviewView } from './preview-view.js';
+import { mayDecide, toRealQuestion } from './use-preview.js';
+
+/** The agent words its reason freely. A long one must not push the input away from the buttons. */
+const MAX_REASON_CHARS = 400;
+/** The form for a question that has neither options nor fields. */
+const FREE_TEXT = [{ id: 'text', label: 'Your answer', required: true }];
+const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the terminal, or deny it.';
+
+/** Null if the collector has none, and undefined while that's unknown. */
+type MaybePreview = Preview | null | undefined;
+
+export function AgentRequest({ stored, preview }: { stored: Question; preview: MaybePreview }) {
+  const [isWhole, setWhole] = useState(false);
+  const question = useMemo(() => toRealQuestion(stored, preview), [stored, preview]);
+  const all = useMemo(() => toParts(findBlocks(question, preview)), [question, preview]);
+  const { parts, rest } = isWhole ? { parts: all, rest: undefined } : truncateParts(all);
+  const more =
+    rest === undefined ? undefined : { label: `Show ${rest}`, show: () => setWhole(true) };
+
+  const canAnswer = mayDecide(stored);
+  const blocker = canAnswer ? findBlocker(stored, preview) : undefined;
+  const showsBlocker = blocker !== undefined && preview !== undefined;
+  return (
+    <>
+      <div class="request-input">
+        {question.kind === 'permission' ? (
+          <PreviewView parts={parts} />
+        ) : (
+          <Prompt question={question} parts={parts} hasForm={canAnswer} />
+        )}
+        {more && (!canAnswer || blocker !== undefined) && (
+          <Button onClick={more.show}>{more.label}</Button>
+        )}
+        <Remarks question={question} />
+        {showsBlocker && <p class="dim">{blocker}</p>}
+      </div>
+      {canAnswer ? (
+        <Answers {...{ question, preview, more }} isBlocked={blocker !== undefined} />
+      ) : (
+        <Actions step="terminal">
+          <OpenTerminal sessionId={question.sessionId} />
+        </Actions>
+      )}
+    </>
+  );
+}
+
+interface AnswersProps {
+  readonly question: Question;
+  readonly preview: MaybePreview;
+  readonly isBlocked: boolean;
+  readonly more: Parameters<typeof Options>[0]['more'];
+}
+
+function Answers({ question, preview, isBlocked, more }: AnswersProps) {
+  const { decide } = useCard();
+  const payload = question.question;
+  const blocks = preview?.blocks ?? [];
+  const isFromHook = shownIn(payload) !== undefined;
+  const offered = readItems(payload?.options).filter(
+    ({ id }) => !isFromHook || id !== ALWAYS_ALLOW,
+  );
+  const fields = readItems(payload?.fields);
+  const isPlan = blocks[0]?.type === 'plan';
+
+  if (isBlocked || more !== undefined) {
+    const options = offered.filter(({ id }) => id === 'deny');
+    return (
+      <Options {...{ options, isPlan }} rule={undefined} more={isBlocked ? undefined : more}>
+        {isBlocked && preview !== undefined && <OpenTerminal sessionId={question.sessionId} />}
+      </Options>
+    );
+  }
+  if (fields.length > 0) {
+    return (
+      <Fields {...{ fields, blocks }} onSubmit={(values) => decide({ values })}>
+        {offered.map(({ id, label }) => (
+          <Button key={id} onClick={() => decide({ option: id })}>
+            <Text text={label} />
+          </Button>
+        ))}
+      </Fields>
+    );
+  }
+  if (offered.length === 0 && question.kind !== 'permission') {
+    return <Fields fields={FREE_TEXT} blocks={[]} onSubmit={decide} />;
+  }
+  // Only the collector that has the preview accepts a rule.
+  const rule = isFromHook && preview ? findRule(payload) : undefined;
+  return <Options options={offered} {...{ isPlan, rule, more }} />;
+}
+
+/** Returns why this page can't show all of a request, so that it can only be denied. */
+function findBlocker(stored: Question, preview: MaybePreview): string | undefined {
+  const { kind, command, question } = stored;
+  if (kind !== 'permission') {
+    const isStored = findPrompt(stored) !== undefined || readItems(question?.fields).length > 0;
+    return isStored
+      ? undefined
+      : 'Your privacy setting hides the question. Answer it in the terminal.';
+  }
+  if (command === null) return `Your privacy setting hides the details, ${IN_TERMINAL}`;
+  if (preview?.obstacle !== undefined) {
+    return describeObstacle(preview.obstacle).replace(/\.$/, `, ${IN_TERMINAL}`);
+  }
+  const place = shownIn(question);
+  if (place === 'terminal') return `Part of this is hidden, ${IN_TERMINAL}`;
+  if (place !== 'preview' || preview) return undefined;
+  return 'This is only part of the call. Allow it in the terminal, or in aepkit on the agent’s machine.';
+}
+
+function findPrompt({ question, text }: Question): string | undefined {
+  return ownString(question, 'prompt') ?? text ?? undefined;
+}
+
+/** Returns the preview of a permission prompt, or else the stored text. */
+function findBlocks(question: Question, preview: MaybePreview): readonly Block[] {
+  const isPermission = question.kind === 'permission';
+  if (isPermission && preview && preview.blocks.length > 0) return preview.blocks;
+  const text = isPermission ? question.command : findPrompt(question);
+  return typeof text === 'string' && isPaired() ? [{ type: 'command', name: '', text }] : [];
+}
+
+interface PromptProps {
+  readonly question: Question;
+  readonly parts: readonly Part[];
+  readonly hasForm: boolean;
+}
+
+function Prompt({ question, parts, hasForm }: PromptProps) {
+  const text = parts.flatMap(({ shown }) => shown.map((line) => line.text)).join('\n');
+  // The form shows its labels, and the same words needn't appear twice.
+  const labels = readItems(question.question?.fields).map(({ label }) => label);
+  if (text === '' || (hasForm && text === labels[0])) return null;
+  return (
+    <p class="request-prompt">
+      <Text text={withAgentName(text, question.agent)} />
+    </p>
+  );
+}
+
+function Remarks({ question: { reason, question } }: { question: Question }) {
+  const isCut = reason !== null && reason.length > MAX_REASON_CHARS;
+  return (
+    <>
+      {leavesSandbox(question) && (
+        <p class="inline bad">
+          <Icon svg={icons.shield} />
+          Can run outside the sandbox
+        </p>
+      )}
+      {reason !== null && (
+        <p class="dim">
+          Agent’s reason: <Text text={isCut ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason} />
+        </p>
+      )}
+    </>
+  );
+}

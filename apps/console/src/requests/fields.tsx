@@ -1,0 +1,183 @@
+// The questions of a request, one at a time. An agent can send any payload, so nothing in it is
+// trusted.
+import type { Block } from '@aepkit/preview';
+import { ownString } from '@aepkit/utils';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { Payload } from '../data/source.js';
+import { takeFocus, withValues } from '../ui/action.js';
+import { Button } from '../ui/button.js';
+import { visible } from '../ui/format.js';
+import { MarkedText } from '../ui/marked-text.js';
+import { Text } from '../ui/text.js';
+import { Actions, Primary } from './actions.js';
+
+/** An option of a request, a field of its form, or a choice in a field. */
+export type Item = Payload & { readonly id: string; readonly label: string };
+
+/** Returns the entries of a list that have an id. The id stands in for a missing label. */
+export function readItems(list: unknown): Item[] {
+  return (Array.isArray(list) ? list : []).flatMap((item: Payload | null) => {
+    const id = ownString(item, 'id');
+    return id === undefined ? [] : [{ ...item, id, label: ownString(item, 'label') ?? id }];
+  });
+}
+
+interface FieldsProps {
+  readonly fields: readonly Item[];
+  /** The blocks of the preview, which describe fields and choices. */
+  readonly blocks: readonly Block[];
+  readonly onSubmit: (values: Payload) => void;
+  /** The options of a request that also has fields. */
+  readonly children?: ComponentChildren;
+}
+
+export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
+  const [index, setIndex] = useState(0);
+  const [isMissing, setMissing] = useState(false);
+  const isLast = index === fields.length - 1;
+  // A browser can't require one of several checkboxes, or either a choice or free text.
+  const submit = withValues((form) => {
+    const field = fields[index];
+    if (field?.required === true && readField(field, form) === undefined) setMissing(true);
+    else if (!isLast) setIndex(index + 1);
+    else onSubmit(Object.fromEntries(fields.map((each) => [each.id, readField(each, form)])));
+  });
+
+  return (
+    <form class="stack" onSubmit={submit} onInput={() => setMissing(false)}>
+      {/* Earlier fields stay in the form, so that Back finds their answers. */}
+      {fields.map((field, position) => (
+        <fieldset
+          key={field.id}
+          class="field-set"
+          aria-label={field.label}
+          hidden={position !== index}
+        >
+          <p class="inline">
+            <b>
+              <Text text={field.label} />
+            </b>
+            {fields.length > 1 && (
+              <span class="number end small dim">
+                Question {position + 1} of {fields.length}
+              </span>
+            )}
+          </p>
+          <Description blocks={blocks} name={field.id} />
+          <Inputs field={field} blocks={blocks} />
+        </fieldset>
+      ))}
+      {isMissing && (
+        <p class="bad" role="alert">
+          This question needs an answer.
+        </p>
+      )}
+      <Actions step={String(index)}>
+        <Primary>{isLast ? 'Answer' : 'Next'}</Primary>
+        {index > 0 && <Button onClick={() => setIndex(index - 1)}>Back</Button>}
+        {children}
+      </Actions>
+    </form>
+  );
+}
+
+function Description({ blocks, name }: { blocks: readonly Block[]; name: string }) {
+  const block = blocks.find((each) => each.name === name);
+  if (block === undefined) return null;
+  return (
+    <small class="small dim">
+      <MarkedText text={block.text} />
+    </small>
+  );
+}
+
+/** Without a prefix, an input with an id such as `parentNode` would replace that form property. */
+function inputName(id: string): string {
+  return `field-${id}`;
+}
+
+function Inputs({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
+  const { id, label, type } = field;
+  const name = inputName(id);
+  if (type === 'boolean') {
+    return (
+      <label class="option">
+        <input type="checkbox" name={name} value="true" />
+        Yes
+      </label>
+    );
+  }
+  // The collector checks `min` and `max`, and the card shows its error.
+  if (type === 'number') {
+    return <input class="field" name={name} type="number" step="any" aria-label={label} />;
+  }
+  if (readItems(field.choices).length > 0) return <Choices field={field} blocks={blocks} />;
+  return <input class="field" name={name} autoComplete="off" aria-label={label} />;
+}
+
+/** `multi` allows several choices, and `other` allows free text. Nothing is preselected. */
+function Choices({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
+  const { id, choices, multi, other } = field;
+  const [isOther, setOther] = useState(false);
+  const kind = multi === true ? ({ type: 'checkbox' } as const) : ({ type: 'radio' } as const);
+  return (
+    <>
+      <div class="options">
+        {readItems(choices).map((choice) => (
+          <label key={choice.id} class="option">
+            <input
+              {...kind}
+              name={inputName(id)}
+              value={choice.id}
+              onChange={() => setOther(isOther && multi === true)}
+            />
+            <span>
+              <b>{visible(choice.label)}</b>
+              <Description blocks={blocks} name={`${id}/${choice.id}`} />
+            </span>
+          </label>
+        ))}
+        {other === true && (
+          <label class="option">
+            <input
+              {...kind}
+              name={inputName(id)}
+              value=""
+              onChange={({ currentTarget }) => setOther(currentTarget.checked)}
+            />
+            <span>
+              <b>Something else</b>
+              <small>Write your own answer</small>
+            </span>
+          </label>
+        )}
+      </div>
+      {isOther && (
+        <input
+          ref={takeFocus}
+          class="field"
+          name={`other-${id}`}
+          autoComplete="off"
+          aria-label="Your answer"
+        />
+      )}
+    </>
+  );
+}
+
+/** Returns the answer to a field. Undefined if it was left empty. */
+function readField({ id, type, multi, choices }: Item, form: FormData): unknown {
+  // An answer that equals the id of a choice means that choice (AEP-0006), so free text that equals
+  // such an id gets a trailing space.
+  const ids = readItems(choices).map((choice) => choice.id);
+  const typed = form.getAll(`other-${id}`) as string[];
+  const texts = typed.map((text) => (ids.includes(text) ? `${text} ` : text));
+  const values = [...form.getAll(inputName(id)), ...texts].filter((value) => value !== '');
+
+  if (type === 'boolean') return values.length > 0;
+  if (values.length === 0) return undefined;
+  if (multi === true) return values;
+  return type === 'number' ? Number(values[0]) : values.at(-1);
+}

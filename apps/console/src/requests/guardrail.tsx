@@ -1,0 +1,71 @@
+// The card on which a guardrail asks whether to continue. Neither answer is primary.
+import { GUARDRAIL_OPTIONS, type GuardrailReason, GUESS_NOTE } from '@aepkit/activity';
+import { formatCount } from '@aepkit/utils';
+
+import type { Question } from '../data/live.js';
+import { isPaired } from '../data/source.js';
+import { Button } from '../ui/button.js';
+import { formatCost, visible } from '../ui/format.js';
+import { Actions, useCard } from './actions.js';
+import { useRecentWork } from './context.js';
+import { readItems } from './fields.js';
+
+export function describeGuardrail(reason: GuardrailReason): string {
+  if (reason.rule === 'failures') return `Paused after ${reason.times} identical failures`;
+  const period = reason.rule === 'turn-cost' ? 'in this turn' : 'today';
+  return `Paused after spending ${formatCost(reason)} ${period}`;
+}
+
+interface GuardrailProps {
+  readonly question: Question;
+  readonly reason: GuardrailReason;
+  readonly hasTitle: boolean;
+}
+
+export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
+  const { decide } = useCard();
+  const offered = isPaired() ? readItems(question.question?.options).map(({ id }) => id) : [];
+  const upTo = reason.rule === 'failures' ? '' : `, up to $${reason.next}`;
+  return (
+    <>
+      <div class="request-input">
+        {!hasTitle && <b>{describeGuardrail(reason)}</b>}
+        {reason.rule === 'failures' ? (
+          <Failure question={question} reason={reason} />
+        ) : (
+          <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
+        )}
+      </div>
+      <Actions step="guardrail">
+        {[...GUARDRAIL_OPTIONS]
+          .filter(([id]) => offered.includes(id))
+          .map(([id, label]) => (
+            <Button key={id} onClick={() => decide({ option: id })}>
+              {id === 'go-on' ? label + upTo : label}
+            </Button>
+          ))}
+      </Actions>
+    </>
+  );
+}
+
+interface FailureProps {
+  readonly question: Question;
+  readonly reason: GuardrailReason & { rule: 'failures' };
+}
+
+function Failure({ question, reason }: FailureProps) {
+  const { failure } = useRecentWork(question);
+  const { failedBefore } = question;
+  const text = failedBefore?.times === reason.times ? failedBefore.text : null;
+  return (
+    <>
+      <pre class="well command">{visible(text ?? reason.tool)}</pre>
+      {failure?.errorLine && <pre class="bad">{visible(failure.errorLine)}</pre>}
+      <p class="dim">
+        If you continue, aepkit asks again after{' '}
+        {formatCount(reason.next - reason.times, 'more failure')}.
+      </p>
+    </>
+  );
+}

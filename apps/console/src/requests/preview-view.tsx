@@ -1,0 +1,82 @@
+// The input of a call: commands, files, plans and arguments.
+import type { BlockType } from '@aepkit/preview';
+import type { Line } from '@aepkit/preview/lines';
+import type { ComponentType } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+
+import { Diff, FilePath } from '../ui/diff.js';
+import { MarkedText } from '../ui/marked-text.js';
+import { LineCounts } from '../ui/work.js';
+import type { Part } from './parts.js';
+
+/** Says what happens to a file, if its lines don't. */
+const FILE_TAGS: Partial<Record<BlockType, string>> = {
+  create: 'New',
+  delete: 'Deleted',
+  replace: 'Replaced',
+  write: 'Whole file',
+};
+
+export function PreviewView({ parts }: { parts: readonly Part[] }) {
+  return parts.map((part, index) => <PartView key={index} {...part} />);
+}
+
+function PartView({ block: { type, name }, lines, shown }: Part) {
+  const text = shown.map((line) => line.text).join('\n');
+  if (type === 'plan') return <Plan text={text} />;
+  if (type === 'command') {
+    return (
+      <pre class="well command">
+        <MarkedText text={text} />
+      </pre>
+    );
+  }
+  if (type === 'argument') {
+    return (
+      <dl class="argument">
+        <dt class="dim">
+          <MarkedText text={name} />
+        </dt>
+        <dd>
+          <pre>
+            <MarkedText text={text === '' ? '""' : text} />
+          </pre>
+        </dd>
+      </dl>
+    );
+  }
+  return (
+    <div class="file">
+      <header>
+        <FilePath path={name} />
+        {type in FILE_TAGS && <span class="tag">{FILE_TAGS[type]}</span>}
+        <span class="end small">
+          <LineCounts linesAdded={count(lines, 'added')} linesRemoved={count(lines, 'removed')} />
+        </span>
+      </header>
+      <Diff lines={shown} path={name} />
+    </div>
+  );
+}
+
+function count(lines: readonly Line[], type: Line['type']): number {
+  return lines.filter((line) => line.type === type).length;
+}
+
+/** Shows the source of a plan until the script for Markdown has loaded, or if that fails. */
+function Plan({ text }: { text: string }) {
+  const [{ View }, setView] = useState<{ View: ComponentType<{ text: string }> }>({
+    View: MarkedText,
+  });
+  useEffect(() => {
+    import('../markdown/markdown.js').then(
+      ({ Markdown }) => setView({ View: Markdown }),
+      () => undefined,
+    );
+  }, []);
+  return (
+    <div class="markdown request-prompt" role="document" aria-label="Plan">
+      <View text={text} />
+    </div>
+  );
+}

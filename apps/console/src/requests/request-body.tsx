@@ -1,0 +1,85 @@
+// The open card of a request. It's the same on Now, in a session and in a phone's sheet.
+import './request-body.css';
+
+import { isTrusted } from '@aepkit/access/principal';
+import { readGuardrailReason } from '@aepkit/activity';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { connection, sessions } from '../data/live.js';
+import { team } from '../data/senders.js';
+import type { Payload } from '../data/source.js';
+import { useAction } from '../ui/action.js';
+import { classes } from '../ui/format.js';
+import { OnCard } from '../ui/marked-text.js';
+import { Card } from './actions.js';
+import { AgentRequest } from './agent-request.js';
+import { useClickGuard } from './click-guard.js';
+import { Context } from './context.js';
+import { describeGuardrail, Guardrail } from './guardrail.js';
+import { HowToAnswer } from './how-to-answer.js';
+import { decide, type Slot } from './queue-state.js';
+import { describeAction, mayDecide, usePreview } from './use-preview.js';
+
+interface RequestBodyProps {
+  readonly slot: Slot;
+  /** Renders the header. On Now, the session's row takes its place. */
+  readonly header?: (title: string) => ComponentChildren;
+  /** Adds the agent's last message and command, for a card outside its conversation. */
+  readonly hasContext?: boolean;
+  /** One more action, after those of the request. */
+  readonly children?: ComponentChildren;
+}
+
+export function RequestBody(props: RequestBodyProps) {
+  // A request that replaces another must inherit neither its preview nor its state.
+  return <Body key={props.slot.question.event} {...props} />;
+}
+
+function Body({ slot, header, hasContext = false, children }: RequestBodyProps) {
+  const { question } = slot;
+  const guard = useClickGuard();
+  const { run, isBusy, alert } = useAction();
+  const [isSent, setSent] = useState(false);
+  // A permission prompt must never look like anything else.
+  const reason = question.kind === 'other' ? readGuardrailReason(question.question) : undefined;
+  const preview = usePreview(question, reason === undefined && mayDecide(question));
+
+  const result = slot.result ?? (isBusy || isSent ? 'Sending…' : undefined);
+  const card = {
+    decide: (decision: Payload) => run(() => decide(question, decision).then(() => setSent(true))),
+    arm: guard.arm,
+    result,
+    note: [children, <HowToAnswer question={question} reason={reason} />],
+  };
+  const showsContext = hasContext && reason === undefined;
+  return (
+    <OnCard value>
+      {header?.(reason ? describeGuardrail(reason) : describeAction(question, preview))}
+      <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
+        {showsContext && <Context question={question} />}
+        <fieldset class="request-form" disabled={!connection.value.live || result !== undefined}>
+          <Sender sessionId={question.sessionId} />
+          <Card value={card}>
+            {reason ? (
+              <Guardrail question={question} reason={reason} hasTitle={header !== undefined} />
+            ) : (
+              <AgentRequest stored={question} preview={preview} />
+            )}
+          </Card>
+          {alert}
+        </fieldset>
+      </div>
+    </OnCard>
+  );
+}
+
+function Sender({ sessionId }: { sessionId: number }) {
+  const sender = sessions.value.get(sessionId)?.sender;
+  if (sender === undefined) return null;
+  if (!isTrusted(sender)) {
+    return <p class="bad">Sent without a key, so anyone could have written this.</p>;
+  }
+  const words = team.value?.describeSender(sender);
+  return words === undefined ? null : <p class="dim">This session is {words}.</p>;
+}

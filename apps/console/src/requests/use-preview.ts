@@ -1,0 +1,70 @@
+import { findToolAction, readPermission } from '@aepkit/activity';
+import { type BlockType, type Preview, withRealText } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
+import { ownString } from '@aepkit/utils';
+import { useRef } from 'preact/hooks';
+
+import { now, type Question } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { isPaired } from '../data/source.js';
+import { describeWant } from './wording.js';
+
+const RETRY_MS = 1000;
+
+/** Whether the agent takes a decision from this browser, rather than only from its terminal. */
+export function mayDecide({ respondVia, expiresAt }: Question): boolean {
+  return respondVia === 'control' && isPaired() && (expiresAt === null || now.value < expiresAt);
+}
+
+/**
+ * Loads the preview of a question, if this browser may answer it. Returns null if the collector
+ * has none, and undefined while that is unknown.
+ */
+export function usePreview(question: Question, isWanted: boolean): Preview | null | undefined {
+  const { session, event } = question;
+  const found = useRef<Preview | undefined>(undefined);
+  // A program sends its preview after its question, and again after a restart, as hooks do.
+  const isMissing = found.current === undefined && shownIn(question.question) === 'preview';
+  const { data, error } = useLoad(
+    'GET /api/preview',
+    isWanted && session !== undefined ? { session, event } : undefined,
+    { revision: isMissing && Math.floor(now.value / RETRY_MS) },
+  );
+  // The first one stays, so that the card never changes under the eyes of its reader.
+  found.current ??= data?.preview ?? undefined;
+  const hasResponse = data !== undefined || error !== undefined;
+  return found.current ?? (hasResponse ? null : undefined);
+}
+
+/** Returns a question with the unredacted text of its preview. */
+export function toRealQuestion(stored: Question, preview: Preview | null | undefined): Question {
+  if (!preview || stored.question === null) return stored;
+  const question = withRealText(stored.question, preview);
+  const prompt = ownString(preview.request, 'prompt');
+  if (stored.kind !== 'permission' || prompt === undefined) return { ...stored, question };
+  // With blocks, the prompt is only the heading above them.
+  const { what, why } = readPermission(preview.blocks.length > 0 ? `${prompt}\n` : prompt);
+  return { ...stored, question, command: what, reason: why };
+}
+
+const COMMAND_TITLE = 'Allow this command?';
+const TITLES: Partial<Record<BlockType, string>> = {
+  command: COMMAND_TITLE,
+  edit: 'Allow this edit?',
+  patch: 'Allow this edit?',
+  write: 'Write this file?',
+  create: 'Create this file?',
+  replace: 'Replace this file?',
+  delete: 'Delete this file?',
+  plan: 'Approve this plan?',
+};
+
+/** Returns the title of a card. Without a preview, only the tool's name says what it does. */
+export function describeAction(question: Question, preview: Preview | null | undefined): string {
+  const blocks = question.kind === 'permission' ? (preview?.blocks ?? []) : [];
+  const titles = blocks.flatMap(({ type }) => TITLES[type] ?? []);
+  if (titles.length > 1) return `Allow these ${titles.length} changes?`;
+  const { verb, object } = describeWant(question);
+  if (question.command !== null && findToolAction(question.tool ?? '') === 'command') return titles[0] ?? COMMAND_TITLE;
+  return titles[0] ?? `${verb} ${object}`.trim();
+}

@@ -1,0 +1,82 @@
+// The words for a request and for what became of it. Rows use them, so they load with the page.
+import {
+  computeOutcome,
+  findToolAction,
+  GUARDRAIL_SUBJECT,
+  type ToolAction,
+} from '@aepkit/activity';
+import type { Request } from '@aepkit/api';
+
+import { now, type Question } from '../data/live.js';
+import { team } from '../data/senders.js';
+import { formatAge, nameTool } from '../ui/format.js';
+
+/** `verb` is followed by the input of the call, or by `object` if that isn't stored. */
+interface Want {
+  readonly verb: string;
+  readonly object: string;
+}
+
+const QUESTION = { verb: 'Has a question', object: '' };
+const WANTS: Partial<Record<ToolAction, Want>> = {
+  command: { verb: 'Wants to run', object: 'a command' },
+  edit: { verb: 'Wants to edit', object: 'a file' },
+  read: { verb: 'Wants to read', object: 'a file' },
+  search: { verb: 'Wants to search', object: 'files' },
+  web: { verb: 'Wants to open', object: 'a web page' },
+  plan: { verb: 'Has a plan', object: '' },
+};
+
+export function describeWant({ kind, tool }: Pick<Question, 'kind' | 'tool'>): Want {
+  if (kind === 'other' && tool === GUARDRAIL_SUBJECT) {
+    return { verb: 'Paused by a guardrail', object: '' };
+  }
+  if (kind !== 'permission') return QUESTION;
+  if (tool === null) return { verb: 'Asks for permission', object: '' };
+  if (/^(?:write|create)_?(?:file)?$/i.test(tool))
+    return { verb: 'Wants to write', object: 'a file' };
+  return WANTS[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' };
+}
+
+/** Returns the time left to answer, as in `42s left`. Undefined without a running deadline. */
+export function describeDeadline({ expiresAt }: Question): string | undefined {
+  const left = (expiresAt ?? 0) - now.value;
+  return left > 0 ? `${formatAge(left)} left` : undefined;
+}
+
+const DECISIONS = new Map<string | null, string>([
+  ['allow', 'Allowed'],
+  ['always-allow', 'Always allowed'],
+  ['deny', 'Denied'],
+  ['deny-call', 'Denied'],
+  ['go-on', 'Continued'],
+  ['stop', 'Stopped'],
+]);
+/** Where a decision came from, by the name of its sender. */
+const PLACES = new Map<string | null, string>([
+  ['aep-cli', 'in the terminal'],
+  ['aepkit-notification', 'from a notification'],
+]);
+
+/** Returns who decided, as in `by kim`. Undefined if only one person uses the collector. */
+export function describeApprover({ approver }: Request): string | undefined {
+  const name = approver === null ? undefined : team.value?.labelSender(approver);
+  return name && `by ${name}`;
+}
+
+/** Returns what became of a request. Only what the agent has confirmed counts as a decision. */
+export function describeResult(request: Request | undefined, isFromHere: boolean): string {
+  const outcome = request && computeOutcome(request, now.value);
+  if (outcome === 'sent') return 'Sending…';
+  if (outcome === 'unconfirmed') return 'Not confirmed';
+  if (outcome === 'expired') return 'Nobody answered in time';
+  if (request === undefined || outcome !== 'answered') return 'No longer waiting';
+
+  const decision = DECISIONS.get(request.decision) ?? 'Answered';
+  const browser = isFromHere ? '' : 'elsewhere';
+  const place =
+    request.decidedVia === 'control'
+      ? (PLACES.get(request.decidedBy) ?? browser)
+      : 'in the terminal';
+  return `${decision} ${describeApprover(request) ?? place}`.trim();
+}

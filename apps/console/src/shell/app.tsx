@@ -1,0 +1,75 @@
+// The frame around every view, and the choice of the view.
+import './shell.css';
+
+import type { ComponentType } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+
+import { isCodeWaiting } from '../data/browser-key.js';
+import { needsPairing } from '../data/live.js';
+import { announcement } from '../ui/announce.js';
+import { lazy } from '../ui/lazy.js';
+import { Now } from '../views/now/now.js';
+import { Banners } from './banners.js';
+import { overlay, showOverlay } from './overlays.js';
+import { address } from './route.js';
+import { type Section, SECTIONS } from './sections.js';
+import { Sidebar } from './sidebar.js';
+
+// Only Now is part of the first load.
+const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
+  '/': Now,
+  '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions),
+  '/insights': lazy(async () => (await import('../views/insights/insights.js')).Insights),
+  '/inspect': lazy(async () => (await import('../views/events/events.js')).Events),
+  '/settings': lazy(async () => (await import('../views/settings/settings.js')).Settings),
+};
+const SessionPage = lazy(async () => (await import('../views/session/session.js')).SessionPage);
+const Welcome = lazy(async () => (await import('../views/welcome/welcome.js')).Welcome);
+const Pairing = lazy(async () => (await import('../pairing/pairing.js')).Pairing);
+const OVERLAYS = {
+  palette: lazy(async () => (await import('./palette.js')).Palette),
+  keys: lazy(async () => (await import('./keys-dialog.js')).KeysDialog),
+};
+
+export function App() {
+  const { pathname } = address.value;
+  const sessionId = /^\/s\/(\d+)$/.exec(pathname)?.[1];
+  // A session belongs to the section that it was opened from.
+  const section = useRef<Section>(SECTIONS[0]);
+  section.current = SECTIONS.find(({ path }) => path === pathname) ?? section.current;
+  const main = useFocusAfterNavigation(pathname);
+
+  if (needsPairing.value || isCodeWaiting) return <Pairing />;
+  if (pathname === '/welcome') return <Welcome />;
+  const View = VIEWS[section.current.path];
+  const Overlay = overlay.value && OVERLAYS[overlay.value];
+  return (
+    <div class="app" data-fullscreen={sessionId !== undefined || undefined}>
+      <Sidebar current={section.current} />
+      <main ref={main} tabIndex={-1}>
+        <Banners />
+        {sessionId === undefined ? (
+          <View />
+        ) : (
+          <SessionPage key={sessionId} sessionId={Number(sessionId)} />
+        )}
+      </main>
+      {Overlay && <Overlay onClose={() => showOverlay(undefined)} />}
+      <p class="sr-only" role="log" aria-label="Announcements">
+        {announcement}
+      </p>
+    </div>
+  );
+}
+
+/** Moves the focus to a new view, unless the view has placed it already. */
+function useFocusAfterNavigation(pathname: string) {
+  const main = useRef<HTMLElement>(null);
+  const previous = useRef(pathname);
+  useEffect(() => {
+    const hasFocus = main.current?.contains(document.activeElement) ?? true;
+    if (pathname !== previous.current && !hasFocus) main.current?.focus();
+    previous.current = pathname;
+  }, [pathname]);
+  return main;
+}

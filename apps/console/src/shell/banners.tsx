@@ -1,0 +1,82 @@
+// Bars above every view, which say why the page shows less than it could.
+import { signal } from '@preact/signals';
+import type { VNode } from 'preact';
+
+import { aep } from '../data/aep-command.js';
+import { codeError } from '../data/browser-key.js';
+import { connection, hasLoaded, isOutdated, listError } from '../data/live.js';
+import { dismissNotice, notices } from '../data/notices.js';
+import { isPaired } from '../data/source.js';
+import { retryNow } from '../data/stream.js';
+import { Button } from '../ui/button.js';
+import { formatTime, sentence } from '../ui/format.js';
+import * as icons from '../ui/icons.js';
+import { Banner } from '../ui/states.js';
+
+/** One more banner, from a script that loads on demand. */
+export const extraBanner = signal<VNode>();
+
+export function Banners() {
+  return (
+    <>
+      <Offline />
+      <ViewOnly />
+      {notices.value.map(({ id, text, remedy }) => (
+        <Banner
+          key={id}
+          icon={icons.warning}
+          role="alert"
+          action={<Action label="Dismiss" onClick={() => dismissNotice(id)} />}
+        >
+          {text} {remedy}
+        </Banner>
+      ))}
+      {extraBanner.value}
+      {isOutdated.value && (
+        <Banner
+          icon={icons.refresh}
+          action={<Action label="Reload" onClick={() => location.reload()} />}
+        >
+          aepkit was updated.
+        </Banner>
+      )}
+    </>
+  );
+}
+
+function Action({ label, onClick }: { label: string; onClick: () => void }) {
+  return (
+    <Button variant="ghost" onClick={onClick}>
+      {label}
+    </Button>
+  );
+}
+
+function Offline() {
+  const { live, since, hasFailed } = connection.value;
+  const error = listError.value;
+  if (error === undefined && (live || !hasFailed)) return null;
+  return (
+    <Banner icon={icons.unplug} action={<Action label="Retry" onClick={retryNow} />}>
+      <b>Reconnecting…</b> {error && `${sentence(error.message)}. `}
+      {hasLoaded.value && `Last updated ${formatTime(since, Date.now())}`}
+    </Banner>
+  );
+}
+
+function ViewOnly() {
+  if (isPaired()) return null;
+  if (codeError.value !== undefined) {
+    return (
+      <Banner icon={icons.warning} role="alert">
+        {codeError.value}
+      </Banner>
+    );
+  }
+  if (!hasLoaded.value) return null;
+  return (
+    <Banner icon={icons.eye}>
+      This browser is view-only. Run <code>{aep.value} open</code> to pair it.
+    </Banner>
+  );
+}

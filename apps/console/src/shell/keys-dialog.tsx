@@ -1,0 +1,56 @@
+import './palette.css';
+
+import { changePreferences, preferences } from '../data/preferences.js';
+import { Dialog } from '../ui/dialog.js';
+import { MOD } from '../ui/keys.js';
+import { SECTIONS } from './sections.js';
+
+const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: string[]])[]>> = {
+  Anywhere: [
+    ['Command palette', `${MOD} K`],
+    ['Search sessions', '/'],
+    ['Go to a view', ...SECTIONS.map(({ key }) => key)],
+    ['Oldest request', 'A'],
+    ['Press the primary button', `${MOD} ↵`],
+    ['Next or previous row', 'J', 'K'],
+    ['Open, or go back', '↵', 'Esc'],
+    ['Select a row in Sessions', 'X'],
+  ],
+  'In a session': [
+    ['Reply', 'R'],
+    ['Open terminal', 'T'],
+    ['Stop', `${MOD} .`],
+    ['Next tab', 'V'],
+    ['Next failure', 'E'],
+    ['Previous or next turn or file', '[', ']'],
+  ],
+};
+
+export function KeysDialog({ onClose }: { onClose: () => void }) {
+  const { keys } = preferences.value;
+  return (
+    <Dialog title="Keyboard shortcuts" class="shortcuts" onClose={onClose}>
+      {Object.entries(KEYS).map(([place, rows]) => (
+        <section key={place}>
+          <h3 class="caption">{place}</h3>
+          <dl>
+            {rows.map(([does, ...names]) => (
+              <div key={does}>
+                <dt>{does}</dt>
+                <dd>
+                  {names.map((name) => (
+                    <kbd key={name}>{name}</kbd>
+                  ))}
+                </dd>
+              </div>
+            ))}
+          </dl>
+        </section>
+      ))}
+      <label class="inline">
+        <input type="checkbox" checked={keys} onChange={() => changePreferences({ keys: !keys })} />
+        Use single-key shortcuts
+      </label>
+    </Dialog>
+  );
+}

@@ -1,0 +1,87 @@
+// The usage limits of the agents that report them.
+import { formatReset, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
+import type { AgentLimits } from '@aepkit/api';
+
+import { limits } from '../data/limits.js';
+import { minute } from '../data/live.js';
+import { classes, DAY_MS, formatAge, formatAgo, HOUR_MS } from '../ui/format.js';
+import { Agent } from '../ui/labels.js';
+import { Meter } from '../ui/marks.js';
+
+type Limit = AgentLimits['limits'][number];
+
+/** Before this part of a period has passed, its pace says too little about the rest. */
+const MIN_ELAPSED = 0.2;
+
+/** After its reset, a limit is unknown until the agent reports again. */
+function findPercent({ usedPercent, resetsAt }: Limit): number | undefined {
+  return resetsAt > minute.value ? roundPercent(usedPercent) : undefined;
+}
+
+/** Returns the limit that's closest to full. */
+export function findTightest({ limits: all }: AgentLimits): Limit | undefined {
+  const running = all.filter((limit) => findPercent(limit) !== undefined);
+  return running.toSorted((a, b) => b.usedPercent - a.usedPercent)[0];
+}
+
+/** Returns when a limit fills up at the pace of its period so far, if that's before its reset. */
+function predictFull({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
+  const start = resetsAt - windowMs;
+  const elapsed = updatedAt - start;
+  if (elapsed < MIN_ELAPSED * windowMs || usedPercent >= 100) return undefined;
+  const fullAt = start + (elapsed * 100) / usedPercent;
+  return fullAt > minute.value && fullAt < resetsAt ? fullAt : undefined;
+}
+
+function describeNext(agent: AgentLimits): string | undefined {
+  const running = agent.limits.filter((limit) => findPercent(limit) !== undefined);
+  const full = running.findLast(({ usedPercent }) => usedPercent >= 100);
+  const fullAt = Math.min(...running.map((each) => predictFull(each, agent.updatedAt) ?? Infinity));
+  if (!full && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
+  const next = full ?? running[0];
+  return next && `resets ${formatReset(next.resetsAt, minute.value)}`;
+}
+
+function nameWindow(windowMs: number): string {
+  // Vendors have reported periods that are a minute short.
+  const rounded = Math.round(windowMs / HOUR_MS) * HOUR_MS;
+  return rounded === 7 * DAY_MS ? 'Week' : formatAge(rounded || windowMs);
+}
+
+export function Limits() {
+  const agents = limits.value?.agents ?? [];
+  if (agents.length === 0) return null;
+  return (
+    <section class="limits" aria-label="Usage limits">
+      {agents.map((each) => (
+        <div key={each.agent} title={`Updated ${formatAgo(each.updatedAt, minute.value)}`}>
+          <p class="inline">
+            <Agent agent={each.agent} isDecorative />
+            <b class="cut">{each.title}</b>
+            <span class={classes('number end', isFull(findTightest(each)) ? 'bad' : 'dim')}>
+              {describeNext(each)}
+            </span>
+          </p>
+          {each.limits.map((limit) => (
+            <p key={limit.windowMs} class="limit">
+              {nameWindow(limit.windowMs)}
+              <Meter percent={findPercent(limit) ?? 0} class={isFull(limit) && 'bad'} />
+              <Percent limit={limit} />
+            </p>
+          ))}
+        </div>
+      ))}
+    </section>
+  );
+}
+
+function isFull(limit: Limit | undefined): boolean {
+  return limit !== undefined && findPercent(limit) === 100;
+}
+
+export function Percent({ limit }: { limit: Limit }) {
+  const percent = findPercent(limit);
+  if (percent === undefined) return <span title="Not reported since the reset">–</span>;
+  if (percent < NEARLY_FULL_PERCENT) return <span class="number">{percent}%</span>;
+  return <b class={classes('number', isFull(limit) && 'bad')}>{percent}%</b>;
+}

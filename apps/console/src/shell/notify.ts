@@ -1,0 +1,74 @@
+// Draws attention to requests: in the tab, to screen readers, and with browser notifications.
+import { isTrusted } from '@aepkit/access/principal';
+import { effect, untracked } from '@preact/signals';
+
+import { hasLoaded, type Question, questions, sessions } from '../data/live.js';
+import { preferences } from '../data/preferences.js';
+import { describeWant } from '../requests/wording.js';
+import { announce } from '../ui/announce.js';
+import { visible } from '../ui/format.js';
+import { projectName } from '../ui/labels.js';
+import { pageTitle } from './page.js';
+import { go } from './route.js';
+
+/** A request that follows another this quickly isn't announced to screen readers. */
+const MIN_SPEECH_MS = 5000;
+/** The highest number that the tab's icon can show. */
+const MAX_ICON = 9;
+
+export function announceRequests(): void {
+  effect(() => {
+    const { length } = questions.value;
+    const count = length === 0 ? '' : `(${length}) `;
+    document.title = count + [pageTitle.value, 'aepkit'].filter(Boolean).join(' · ');
+    const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
+    document.querySelector('link[rel=icon]')?.setAttribute('href', `assets/${icon}.svg`);
+  });
+
+  let known: ReadonlySet<string> | undefined;
+  let spokenAt = 0;
+  const report = (added: readonly Question[]): void => {
+    const [first] = added;
+    if (first === undefined) return;
+    if (Date.now() - spokenAt >= MIN_SPEECH_MS) {
+      spokenAt = Date.now();
+      announce(added.length === 1 ? describe(first) : `${added.length} new requests`);
+    }
+    if (preferences.value.notify && !document.hasFocus()) added.forEach(notify);
+  };
+  effect(() => {
+    if (!hasLoaded.value) return;
+    // Requests that were waiting before the page opened aren't news.
+    const added = questions.value.filter(({ event }) => known?.has(event) === false);
+    known = new Set(questions.value.map(({ event }) => event));
+    untracked(() => report(added));
+  });
+}
+
+/** Returns `shop wants to edit a file`. */
+function describe(question: Question): string {
+  const project = sessions.value.get(question.sessionId)?.project;
+  const { verb, object } = describeWant(question);
+  const who = project ? projectName(project) : visible(question.name);
+  return `${who} ${verb.charAt(0).toLowerCase()}${verb.slice(1)} ${object}`.trim();
+}
+
+function notify(question: Question): void {
+  const { sessionId, name, text, event } = question;
+  if (!isTrusted(sessions.value.get(sessionId)?.sender ?? '')) return;
+  try {
+    // All tabs use the same tag, so the browser shows the notification once.
+    const notification = new Notification(visible(name), {
+      body: [describe(question), text && visible(text)].filter(Boolean).join('\n'),
+      tag: event,
+      icon: 'assets/icon.svg',
+    });
+    notification.onclick = () => {
+      focus();
+      go('./');
+      notification.close();
+    };
+  } catch {
+    // On phones, the constructor is missing or throws.
+  }
+}

@@ -1,0 +1,81 @@
+// The navigation: a sidebar, or a tab bar on phones.
+import { questions } from '../data/live.js';
+import { projects } from '../data/projects.js';
+import { team } from '../data/senders.js';
+import { Key } from '../ui/button.js';
+import { classes, withQuery } from '../ui/format.js';
+import { useHeld, useInUse } from '../ui/hooks.js';
+import { Icon } from '../ui/icon.js';
+import * as icons from '../ui/icons.js';
+import { MOD } from '../ui/keys.js';
+import { ProjectLabel } from '../ui/labels.js';
+import { Limits } from './limits.js';
+import { Logo } from './logo.js';
+import { showOverlay } from './overlays.js';
+import { type Section, SECTIONS } from './sections.js';
+
+const MAX_PROJECTS = 6;
+
+export function Sidebar({ current }: { current: Section }) {
+  const links = SECTIONS.map((section) => (
+    <SectionLink key={section.path} section={section} isCurrent={section === current} />
+  ));
+  return (
+    <nav class="sidebar" aria-label="Main">
+      <Logo />
+      <button class="search" onClick={() => showOverlay('palette')}>
+        <Icon svg={icons.search} />
+        Search
+        <Key>{MOD} K</Key>
+      </button>
+      {team.value && <team.value.PersonFilter />}
+      {links.slice(0, -1)}
+      <Projects />
+      <Limits />
+      {links.at(-1)}
+    </nav>
+  );
+}
+
+function SectionLink({ section, isCurrent }: { section: Section; isCurrent: boolean }) {
+  const { path, name, icon } = section;
+  const count = path === '/' ? questions.value.length : 0;
+  return (
+    <a
+      class={classes('section', path === '/inspect' && 'not-phone')}
+      href={`.${path}`}
+      aria-current={isCurrent ? 'page' : undefined}
+    >
+      <Icon svg={icon} />
+      {name}
+      {count > 0 && (
+        <span class="count">
+          {count}
+          <span class="sr-only"> waiting</span>
+        </span>
+      )}
+    </a>
+  );
+}
+
+function Projects() {
+  const { isInUse, handlers } = useInUse();
+  const all = useHeld(projects.value, isInUse);
+  const rest = all.length - MAX_PROJECTS;
+  return (
+    <div class="projects" {...handlers}>
+      {all.length > 0 && <h2 class="caption">Projects</h2>}
+      {all.slice(0, MAX_PROJECTS).map(({ path }) => (
+        <a key={path} href={withQuery('sessions', { project: path })}>
+          <ProjectLabel path={path} />
+        </a>
+      ))}
+      {rest > 0 && (
+        <a class="more" href="sessions?group=project">
+          <Icon svg={icons.ellipsis} />
+          {rest} more
+        </a>
+      )}
+    </div>
+  );
+}

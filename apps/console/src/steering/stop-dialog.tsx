@@ -1,0 +1,47 @@
+import type { Session } from '@aepkit/api';
+import { useState } from 'preact/hooks';
+
+import { Button } from '../ui/button.js';
+import { Dialog } from '../ui/dialog.js';
+import { visible } from '../ui/format.js';
+import { describeStop, useSteering, waitsForCall } from './use-steering.js';
+
+/** Asks before stopping from a row, a key or a phone, where a slip is likely. */
+export function StopDialog({ session, onClose }: { session: Session; onClose: () => void }) {
+  const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
+  // The dialog stays open if the next turn starts, but it isn't about that one.
+  const [turn] = useState(openTurn);
+  const isOpen = turn !== undefined && turn === openTurn;
+  const canStop = isOpen && abilities !== undefined && abilities.stop !== null;
+  const isPaused = session.phase?.name === 'paused';
+
+  let explanation =
+    abilities?.stop === null ? 'This session can only be stopped in its terminal.' : '';
+  if (canStop) explanation = describeStop(session, abilities);
+  if (!isOpen) explanation = 'This turn has already ended.';
+
+  const actions = (
+    <>
+      {isOpen && isPaused && (
+        <Button disabledReason={disabledReason} onClick={() => send('resume', turn, onClose)}>
+          Resume
+        </Button>
+      )}
+      <Button
+        variant={isPaused ? 'secondary' : 'primary'}
+        disabled={!canStop}
+        disabledReason={disabledReason}
+        onClick={() => canStop && send('stop', turn, onClose)}
+      >
+        {canStop && waitsForCall(session, abilities) ? 'Stop after this call' : 'Stop'}
+      </Button>
+    </>
+  );
+  const title = `${isPaused ? 'Resume or stop' : 'Stop'} “${visible(session.name)}”`;
+  return (
+    <Dialog title={title} actions={actions} onClose={onClose}>
+      <p>{explanation}</p>
+      {alert}
+    </Dialog>
+  );
+}

@@ -1,0 +1,59 @@
+// Takes you from a session in the page back to its agent's terminal.
+import { useState } from 'preact/hooks';
+
+import { useLoad } from '../data/load.js';
+import { api, isPaired } from '../data/source.js';
+import { useAction } from '../ui/action.js';
+import { announce } from '../ui/announce.js';
+import { Button, CopyButton } from '../ui/button.js';
+import { Dialog } from '../ui/dialog.js';
+import { visible } from '../ui/format.js';
+import * as icons from '../ui/icons.js';
+
+/**
+ * `open` is undefined if the terminal is unknown. Render `feedback`, which says why it failed, or
+ * how to attach to a pane that no window shows.
+ */
+export function useTerminal(sessionId: number, revision?: unknown) {
+  const refresh = { revision, pauseMs: 1000 };
+  const { data } = useLoad('GET /api/sessions/{sessionId}/terminal', { sessionId }, refresh);
+  const { run, alert } = useAction();
+  const [command, setCommand] = useState<string | null>(null);
+  const terminal = isPaired() ? data?.terminal : undefined;
+
+  const focus = async (): Promise<void> => {
+    const result = await api.call('POST /api/sessions/{sessionId}/terminal/focus', { sessionId });
+    if (result.shown) announce('Opened the terminal');
+    else setCommand(result.attachCommand);
+  };
+  const dialog = terminal && command !== null && (
+    <Dialog
+      title={`This ${terminal.program} pane isn’t on screen`}
+      actions={<CopyButton variant="primary" text={command} />}
+      onClose={() => setCommand(null)}
+    >
+      <p>The agent is running in {visible(terminal.name)}. To attach to it, run:</p>
+      <pre class="well">{visible(command)}</pre>
+    </Dialog>
+  );
+  return {
+    open: terminal ? () => run(focus) : undefined,
+    resumeCommand: data?.resumeCommand ?? undefined,
+    feedback: [alert, dialog],
+  };
+}
+
+/** Renders nothing if the terminal is unknown. */
+export function OpenTerminal({ sessionId }: { sessionId: number }) {
+  const { open, feedback } = useTerminal(sessionId);
+  return (
+    <>
+      {open && (
+        <Button icon={icons.terminal} onClick={open}>
+          Open terminal
+        </Button>
+      )}
+      {feedback}
+    </>
+  );
+}

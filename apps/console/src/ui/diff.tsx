@@ -1,0 +1,126 @@
+// Lines of a file. Requests, Changes and exports share these, so nothing here reads live data.
+import './diff.css';
+
+import { markText } from '@aepkit/preview';
+import type { Line } from '@aepkit/preview/lines';
+import type { ComponentChildren } from 'preact';
+import { useContext, useMemo } from 'preact/hooks';
+
+import type { Token } from '../markdown/highlight.js';
+import { type Tokenize, useTokenizer } from '../markdown/syntax.js';
+import { splitPath } from './format.js';
+import { MarkedText, OnCard } from './marked-text.js';
+import { Text } from './text.js';
+
+const SIGNS: Partial<Record<Line['type'], string>> = { added: '+', removed: '−' };
+/** Some grammars take quadratic time, so a long hunk is coloured in pieces. */
+const PIECE_LINES = 100;
+const REDACTION = /\[REDACTED:[^\]]*\]/;
+
+/** A path with its file name in bold. It wraps, and is never cut. */
+export function FilePath({ path }: { path: string }) {
+  const { folder, base } = splitPath(path);
+  return (
+    <code class="file-path">
+      <MarkedText text={folder} />
+      <b>
+        <MarkedText text={base} />
+      </b>
+    </code>
+  );
+}
+
+/** Lines with their numbers and signs, which copying leaves out. `path` chooses the colours. */
+export function Diff({ lines, path }: { lines: readonly Line[]; path: string }) {
+  const language = /[^./\\]*$/.exec(path)?.[0].toLowerCase();
+  const tokenize = useTokenizer(language);
+  const tokens = useMemo(() => tokenize && colour(lines, tokenize), [lines, tokenize]);
+  const highest = lines.reduce(
+    (most, line) => Math.max(most, line.number ?? 0, line.oldNumber ?? 0),
+    0,
+  );
+  const width = highest === 0 ? '0px' : `${Math.max(3, String(highest).length) + 1.5}ch`;
+  const hasOld = lines.some((line) => 'oldNumber' in line);
+  return (
+    <div class="diff" style={{ '--new': width, '--old': hasOld ? width : '0px' }}>
+      {lines.map((line, index) => (
+        <div key={index} data-line={line.type}>
+          <i aria-hidden="true">{line.oldNumber}</i>
+          <i aria-hidden="true">{line.number}</i>
+          <i {...(line.type in SIGNS && { role: 'img', 'aria-label': line.type })}>
+            {SIGNS[line.type]}
+          </i>
+          <code>
+            <LineText line={line} tokens={tokens?.get(line)} />
+          </code>
+        </div>
+      ))}
+    </div>
+  );
+}
+
+/** Colours the old and the new side of each hunk separately, since each is code of its own. */
+function colour(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly Token[]> {
+  const pieces: Line[][] = [[]];
+  for (const line of lines) {
+    if (line.type === 'hunk' || pieces.at(-1)?.length === PIECE_LINES) pieces.push([]);
+    if (line.type !== 'hunk') pieces.at(-1)?.push(line);
+  }
+  const result = new Map<Line, readonly Token[]>();
+  for (const piece of pieces) {
+    for (const otherSide of ['added', 'removed']) {
+      const side = piece.filter(({ type }) => type !== otherSide);
+      const tokens = tokenize(side.map(({ text }) => text).join('\n'));
+      side.forEach((line, index) => result.set(line, tokens?.[index] ?? [{ text: line.text }]));
+    }
+  }
+  return result;
+}
+
+function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | undefined }) {
+  const { type, text, change, isRedacted } = line;
+  const isOnCard = useContext(OnCard);
+  // Only the collector can mark text as hidden. On a card, the same characters are the agent's.
+  if (isRedacted) return <Redacted text={text} />;
+  // Colours would draw the eye away from a suspicious character.
+  const isSuspicious = isOnCard && markText(text).some((segment) => segment.type !== 'text');
+  // What people read must be the line itself, whatever a grammar makes of it.
+  const isExact = tokens?.map((token) => token.text).join('') === text;
+  if (isSuspicious) return <MarkedText text={text} />;
+
+  const all = isExact ? tokens : [{ text }];
+  if (change === undefined) return drawRange(all, 0, text.length);
+  const Changed = type === 'added' ? 'ins' : 'del';
+  return (
+    <>
+      {drawRange(all, 0, change.start)}
+      <Changed>{drawRange(all, change.start, change.end)}</Changed>
+      {drawRange(all, change.end, text.length)}
+    </>
+  );
+}
+
+function drawRange(tokens: readonly Token[], start: number, end: number): ComponentChildren {
+  let offset = 0;
+  return tokens.map(({ text, kind }) => {
+    const part = text.slice(Math.max(0, start - offset), Math.max(0, end - offset));
+    offset += text.length;
+    if (part === '') return null;
+    return kind === undefined ? (
+      <Text text={part} />
+    ) : (
+      <span class={kind}>
+        <Text text={part} />
+      </span>
+    );
+  });
+}
+
+function Redacted({ text }: { text: string }) {
+  return text.split(REDACTION).map((part, index) => (
+    <>
+      {index > 0 && <span class="hidden-value">hidden</span>}
+      <Text text={part} />
+    </>
+  ));
+}

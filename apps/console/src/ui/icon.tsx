@@ -1,0 +1,39 @@
+import { h, type VNode } from 'preact';
+
+import { classes } from './format.js';
+
+const drawn = new Map<string, readonly VNode[]>();
+
+/** The content security policy forbids `innerHTML`, so an icon's shapes become virtual nodes. */
+function toShapes(svg: string): readonly VNode[] {
+  const shapes =
+    drawn.get(svg) ??
+    [...svg.matchAll(/<(\w+) ([^<>]*)\/>/g)].map(([, tag = '', attributes = '']) => {
+      const pairs = [...attributes.matchAll(/([\w-]+)="([^"]*)"/g)];
+      return h(tag, Object.fromEntries(pairs.map(([, name = '', value]) => [name, value])));
+    });
+  drawn.set(svg, shapes);
+  return shapes;
+}
+
+interface IconProps {
+  /** One of icons.ts. */
+  readonly svg: string;
+  /** Leave it out if the words beside the icon say the same. */
+  readonly label?: string | undefined;
+  readonly class?: string | undefined;
+}
+
+export function Icon({ svg, label, class: name }: IconProps) {
+  return (
+    <svg
+      class={classes('icon', name)}
+      viewBox="0 0 24 24"
+      role="img"
+      aria-label={label}
+      aria-hidden={label === undefined}
+    >
+      {toShapes(svg)}
+    </svg>
+  );
+}

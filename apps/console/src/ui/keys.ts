@@ -1,0 +1,92 @@
+// Keyboard shortcuts, and moving through lists. Elements opt in with attributes:
+// - `data-row`: a stop for J, K and the arrow keys.
+// - `data-list`: a list that's a single tab stop, apart from the controls of its current row.
+// - `data-keys`: a card or dialog in which Ctrl Enter presses the element with `data-primary`.
+import { preferences } from '../data/preferences.js';
+import { useListener } from './hooks.js';
+
+/** Actions by `KeyboardEvent.key`. The prefix `Mod+` means Ctrl, or ⌘ on a Mac. */
+export type Keys = Readonly<Record<string, (() => void) | undefined>>;
+
+/** The name of the modifier, for hints. */
+export const MOD = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘' : 'Ctrl';
+
+const OVERLAY = 'dialog[open], [role=menu]';
+const TEXT_BOX = 'select, textarea, input:not([type=checkbox], [type=radio])';
+const TABBABLE = ':is(a[href], button, input, textarea):not(:disabled, [tabindex="-1"])';
+
+/** Adds shortcuts while a component is shown. They take precedence over the global ones. */
+export function useKeys(keys: Keys): void {
+  useListener('keydown', (event) => runKey(keys, event));
+}
+
+/** Listens to the global shortcuts, and to the keys of lists and cards. */
+export function listenForKeys(keys: Keys): void {
+  const next = (): void => moveFocus(1);
+  const previous = (): void => moveFocus(-1);
+
+  addEventListener('keydown', (event) => {
+    const target = event.target as HTMLElement;
+    if (target.matches('[data-row]')) runKey({ ArrowDown: next, ArrowUp: previous }, event);
+    if (event.key === 'Tab') skipRestOfList(target, event.shiftKey);
+    if (nameKey(event) === 'Mod+Enter') pressPrimary(target, event);
+    runKey({ ...keys, j: next, k: previous }, event);
+    if (event.key === 'Escape' && target.matches(TEXT_BOX) && !target.closest(OVERLAY)) {
+      target.blur();
+    }
+  });
+}
+
+function nameKey({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): string {
+  // Windows reports AltGr, which many layouts need for [ and ], as Ctrl Alt.
+  if (altKey) return ctrlKey ? key : `Alt+${key}`;
+  return ctrlKey || metaKey ? `Mod+${key}` : key;
+}
+
+function runKey(keys: Keys, event: KeyboardEvent): void {
+  const name = nameKey(event);
+  const action = keys[name];
+  if (action === undefined || event.defaultPrevented || event.isComposing) return;
+  if (document.querySelector(OVERLAY) !== null) return;
+  if (!name.startsWith('Mod+') && (event.target as Element).matches(TEXT_BOX)) return;
+  if (name.length === 1 && !preferences.value.keys) return;
+  event.preventDefault();
+  action();
+}
+
+function pressPrimary(target: Element, event: KeyboardEvent): void {
+  const scope = target.closest('[data-keys]');
+  // On a link, the browser opens a new tab.
+  if (scope === null || event.defaultPrevented || target.matches('a')) return;
+  event.preventDefault();
+  if (!event.repeat) scope.querySelector<HTMLElement>('[data-primary]')?.click();
+}
+
+/** At the edge of a row, moves the focus to that edge of the list. The browser does the rest. */
+function skipRestOfList(target: Element, isBackward: boolean): void {
+  const row = target.closest('[data-list] > li');
+  const findEdge = (parent: Element | null | undefined) =>
+    findVisible(parent, TABBABLE).at(isBackward ? 0 : -1);
+  if (target.closest(OVERLAY) === null && findEdge(row) === target) {
+    findEdge(row?.parentElement)?.focus({ preventScroll: true });
+  }
+}
+
+function findVisible(parent: ParentNode | null | undefined, selector: string): HTMLElement[] {
+  const all = [...(parent?.querySelectorAll<HTMLElement>(selector) ?? [])];
+  return all.filter((element) => element.checkVisibility());
+}
+
+/** Moves the focus by one row. If no row has it, the first one in view gets it. */
+function moveFocus(step: 1 | -1): void {
+  const rows = findVisible(document, '[data-row]');
+  const index = rows.findIndex((row) => row === document.activeElement);
+  const next = index < 0 ? (rows.find(isInView) ?? rows[0]) : rows[index + step];
+  next?.focus({ preventScroll: true });
+  next?.scrollIntoView({ block: 'nearest' });
+}
+
+function isInView(row: Element): boolean {
+  const { left, top, height } = row.getBoundingClientRect();
+  return row.contains(document.elementFromPoint(left + 1, top + height / 2));
+}

@@ -1,0 +1,29 @@
+import { signal } from '@preact/signals';
+import type { ComponentType } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
+
+import { Failure } from './states.js';
+
+/** Returns a component whose script and styles load on first use, to keep the first load small. */
+export function lazy<Props extends object>(
+  load: () => Promise<ComponentType<Props>>,
+): ComponentType<Props> {
+  const script = signal<{ readonly Component?: ComponentType<Props>; readonly error?: unknown }>(
+    {},
+  );
+  const start = async (): Promise<void> => {
+    try {
+      script.value = { Component: script.peek().Component ?? (await load()) };
+    } catch (error) {
+      script.value = { error };
+    }
+  };
+
+  return function Lazy(props) {
+    const { Component, error } = script.value;
+    useLayoutEffect(() => void start(), []);
+    if (Component !== undefined) return <Component {...props} />;
+    // Browsers remember a failed import, and an upgrade renames the script, so reload the page.
+    return <Failure what="this part of the page" error={error} reload={() => location.reload()} />;
+  };
+}

@@ -1,0 +1,87 @@
+// Our own marks for states and agents. Each state has its own shape, so colour never works alone.
+import { findListState, LIST_STATE_NAMES } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import type { VNode } from 'preact';
+
+import AGENT_MARKS from './agent-marks.json' with { type: 'json' };
+import { classes } from './format.js';
+
+export const STATE_NAMES = {
+  ...LIST_STATE_NAMES,
+  paused: 'Paused',
+  idle: 'Idle',
+} as const;
+export type State = keyof typeof STATE_NAMES;
+
+/** Returns the state of a session as people see it. `idle` means that it has had no turn yet. */
+export function findState(session: Session): State {
+  const state = findListState(session) ?? 'idle';
+  return state === 'working' && session.phase?.name === 'paused' ? 'paused' : state;
+}
+
+const STATE_TONES: Partial<Record<State, string>> = {
+  'needs-you': 'ask',
+  done: 'good',
+  failed: 'bad',
+  crashed: 'bad',
+  limited: 'bad',
+};
+
+/** Returns the class that colours the name of a state. */
+export function findTone(state: State): string | undefined {
+  return STATE_TONES[state];
+}
+
+const RING = <circle cx="8" cy="8" r="6.5" />;
+const DISC = <circle class="solid" cx="8" cy="8" r="7.25" />;
+const DASHED = <circle cx="8" cy="8" r="6.5" stroke-dasharray="2.6 2.5" stroke-linecap="butt" />;
+const SHAPES: Readonly<Record<State, readonly VNode[]>> = {
+  'needs-you': [DISC, <path class="cutout" d="M8 4.6v4M8 11.3v.1" />],
+  working: [RING, <path class="solid" d="M8 8V4a4 4 0 1 1-3.46 6z" />],
+  paused: [RING, <path d="M6.4 5.8v4.4M9.6 5.8v4.4" />],
+  done: [RING, <path d="M5.4 8.2l1.8 1.8 3.4-3.8" />],
+  stopped: [RING, <rect class="solid" x="5.5" y="5.5" width="5" height="5" rx="1" />],
+  failed: [DISC, <path class="cutout" d="M5.7 5.7l4.6 4.6M10.3 5.7l-4.6 4.6" />],
+  crashed: [DISC, <path class="cutout solid" d="M9 3.2 4.8 8.8h2.7L7 12.8l4.2-5.6H8.5z" />],
+  limited: [RING, <path d="M5.2 8h5.6" />],
+  interrupted: [DASHED],
+  idle: [RING],
+};
+
+/** Pass `isDecorative` if the name of the state stands beside it. */
+export function StateMark({ state, isDecorative }: { state: State; isDecorative?: boolean }) {
+  return (
+    <svg class="state" data-state={state} viewBox="0 0 16 16" role="img" aria-hidden={isDecorative}>
+      {!isDecorative && <title>{STATE_NAMES[state]}</title>}
+      {SHAPES[state]}
+    </svg>
+  );
+}
+
+interface AgentMarkProps {
+  readonly agent: string;
+  readonly name: string;
+  readonly isDecorative?: boolean;
+}
+
+/** An agent that agent-marks.json doesn't have gets its initial. */
+export function AgentMark({ agent, name, isDecorative }: AgentMarkProps) {
+  const path = new Map(Object.entries(AGENT_MARKS)).get(agent);
+  return (
+    <svg class="agent" viewBox="0 0 14 14" role="img" aria-hidden={isDecorative}>
+      {!isDecorative && <title>{name}</title>}
+      {path === undefined ? (
+        <text x="7" y="12">
+          {/\p{L}|\d/u.exec(name)?.[0].toUpperCase()}
+        </text>
+      ) : (
+        <path fill-rule="evenodd" d={path} />
+      )}
+    </svg>
+  );
+}
+
+/** A bar beside a number that says the same. `percent` is from 0 to 100. */
+export function Meter({ percent, class: name }: { percent: number; class?: string | false }) {
+  return <span class={classes('meter', name)} style={{ '--value': `${percent}%` }} />;
+}

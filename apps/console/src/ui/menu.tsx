@@ -1,0 +1,132 @@
+import './overlay.css';
+
+import { type ComponentChildren, type ComponentProps, createContext } from 'preact';
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+import { Button } from './button.js';
+import { clamp, classes } from './format.js';
+import { useListener } from './hooks.js';
+import { Icon } from './icon.js';
+import * as icons from './icons.js';
+
+const MARGIN_PX = 8;
+const ITEM = '[role^=menuitem]:not(:disabled)';
+
+const CloseMenu = createContext<() => void>(() => undefined);
+
+interface MenuProps {
+  readonly label: string;
+  /** The props of the button that opens it. */
+  readonly button: ComponentProps<typeof Button>;
+  readonly children: ComponentChildren;
+}
+
+/** A button and its menu, which is a sheet on phones. */
+export function Menu({ label, button, children }: MenuProps) {
+  const [isOpen, setOpen] = useState(false);
+  const opener = useRef<HTMLButtonElement>(null);
+  const close = (): void => {
+    setOpen(false);
+    opener.current?.focus();
+  };
+  return (
+    <>
+      <Button
+        variant="ghost"
+        {...button}
+        ref={opener}
+        aria-haspopup="menu"
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      />
+      {isOpen && opener.current && (
+        <CloseMenu value={close}>
+          <Popup label={label} opener={opener.current} onClose={close}>
+            {children}
+          </Popup>
+        </CloseMenu>
+      )}
+    </>
+  );
+}
+
+interface PopupProps extends Omit<MenuProps, 'button'> {
+  readonly opener: HTMLElement;
+  readonly onClose: () => void;
+}
+
+function Popup({ label, opener, onClose, children }: PopupProps) {
+  const menu = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (menu.current === null) return;
+    const { left, bottom } = opener.getBoundingClientRect();
+    const x = clamp(left, MARGIN_PX, innerWidth - menu.current.offsetWidth - 2 * MARGIN_PX);
+    menu.current.style.setProperty('--x', `${x}px`);
+    menu.current.style.setProperty('--y', `${bottom + MARGIN_PX / 2}px`);
+    (menu.current.querySelector<HTMLElement>(ITEM) ?? menu.current).focus();
+  }, [opener]);
+  useListener('pointerdown', ({ target }) => {
+    if (![menu.current, opener].some((part) => part?.contains(target as Node))) onClose();
+  });
+
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const { key } = event;
+    if (key === 'Escape' || key === 'Tab') onClose();
+    const items = [...(menu.current?.querySelectorAll<HTMLElement>(ITEM) ?? [])];
+    const next = findNextItem(items, key);
+    next?.focus();
+    if (next !== undefined || key === 'Escape') event.preventDefault();
+  };
+  return (
+    <div ref={menu} class="menu" role="menu" aria-label={label} tabIndex={-1} onKeyDown={onKeyDown}>
+      {children}
+    </div>
+  );
+}
+
+/** The arrow keys wrap around, and a letter jumps to the next item that starts with it. */
+function findNextItem(items: readonly HTMLElement[], key: string): HTMLElement | undefined {
+  const index = items.findIndex((item) => item === document.activeElement);
+  const following = [...items.slice(index + 1), ...items.slice(0, index + 1)];
+  if (/^\w$/.test(key)) {
+    return following.find(({ textContent }) => textContent.toLowerCase().startsWith(key));
+  }
+  const byKey = { ArrowDown: following[0], ArrowUp: following.at(-2), Home: items[0] };
+  return new Map(Object.entries({ ...byKey, End: items.at(-1) })).get(key);
+}
+
+interface MenuItemProps {
+  readonly icon?: string;
+  readonly isDangerous?: boolean;
+  /** Makes it a checkbox, which leaves the menu open. */
+  readonly isChecked?: boolean;
+  readonly disabledReason?: string | undefined;
+  readonly onChoose: () => void;
+  readonly children: ComponentChildren;
+}
+
+export function MenuItem(props: MenuItemProps) {
+  const { icon, isDangerous, isChecked, disabledReason, onChoose, children } = props;
+  const close = useContext(CloseMenu);
+  const isCheckbox = isChecked !== undefined;
+  return (
+    <button
+      type="button"
+      class={classes('item', isDangerous && 'dangerous')}
+      role={isCheckbox ? 'menuitemcheckbox' : 'menuitem'}
+      aria-checked={isChecked}
+      tabIndex={-1}
+      disabled={disabledReason !== undefined}
+      title={disabledReason}
+      onClick={() => {
+        // The menu closes first, so that a dialog can return the focus to its button.
+        if (!isCheckbox) close();
+        onChoose();
+      }}
+    >
+      {isCheckbox && <Icon svg={icons.check} class="tick" />}
+      {icon !== undefined && <Icon svg={icon} />}
+      {children}
+    </button>
+  );
+}

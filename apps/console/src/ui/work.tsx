@@ -1,0 +1,63 @@
+// What came of a session or turn: tests, changed lines and commits. Unknown facts are left out.
+import type { Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+
+import { classes, formatNumber } from './format.js';
+import { Icon } from './icon.js';
+import * as icons from './icons.js';
+
+type TestRun = Pick<Session, 'tests' | 'testsPassed' | 'testsFailed'>;
+
+/** The last test run, for a list: `Tests passed`, `2 tests failed` or `Not retested`. */
+export function Tests({ tests, testsFailed }: TestRun) {
+  if (tests === null) return null;
+  if (tests === 'stale') return <span class="tests dim">Not retested</span>;
+  const failed = testsFailed === null ? 'Tests' : formatCount(testsFailed, 'test');
+  return tests === 'passed' ? (
+    <span class="tests with-icon">
+      <Icon svg={icons.check} class="good" />
+      Tests passed
+    </span>
+  ) : (
+    <span class="tests with-icon bad">
+      <Icon svg={icons.x} />
+      {failed} failed
+    </span>
+  );
+}
+
+/** A test run beside its command or label: `42 passed`, `2 failed`. */
+export function TestResult({ tests, testsPassed, testsFailed }: TestRun) {
+  if (tests === null) return null;
+  if (tests === 'stale') return <span class="dim">Not retested</span>;
+  const hasPassed = tests === 'passed';
+  const count = hasPassed ? testsPassed : testsFailed;
+  const word = hasPassed ? 'Passed' : 'Failed';
+  return (
+    <span class={classes('with-icon', hasPassed ? 'good' : 'bad')}>
+      <Icon svg={hasPassed ? icons.check : icons.x} />
+      {count === null ? word : `${formatNumber(count)} ${tests}`}
+    </span>
+  );
+}
+
+interface LineCountsProps {
+  readonly linesAdded: number | null;
+  readonly linesRemoved: number | null;
+}
+
+/** `+19 −4`. */
+export function LineCounts({ linesAdded, linesRemoved }: LineCountsProps) {
+  if (!linesAdded && !linesRemoved) return null;
+  return (
+    <span class="line-counts">
+      {!!linesAdded && <span class="added">+{formatNumber(linesAdded)}</span>}{' '}
+      {!!linesRemoved && <span class="removed">−{formatNumber(linesRemoved)}</span>}
+    </span>
+  );
+}
+
+export function describeCommit(work: Pick<Session, 'changedFiles' | 'uncommittedFiles'>) {
+  if (!work.changedFiles || work.uncommittedFiles === null) return undefined;
+  return work.uncommittedFiles === 0 ? 'Committed' : 'Uncommitted';
+}

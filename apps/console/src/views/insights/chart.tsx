@@ -1,0 +1,163 @@
+// Stacked bars by day. The chart is one tab stop: the arrow keys choose a bar, and Enter opens it.
+import { useState } from 'preact/hooks';
+
+import { minute } from '../../data/live.js';
+import { go } from '../../shell/route.js';
+import { clamp, classes, formatDate } from '../../ui/format.js';
+
+/** With more days than this, a bar covers several weeks. */
+const MAX_BARS = 92;
+/** A remainder of floating-point subtraction gets no part of a bar. */
+const NEGLIGIBLE = 1e-6;
+const TICKS = 4;
+const DATE_LABELS = 5;
+
+interface Period {
+  readonly since: number;
+  readonly until: number;
+}
+
+interface Series {
+  readonly name: string;
+  readonly color?: number | undefined;
+  /** One for each day. */
+  readonly values: readonly number[];
+}
+
+interface ChartProps {
+  readonly label: string;
+  readonly days: readonly Period[];
+  readonly series: readonly Series[];
+  readonly format: (value: number) => string;
+  readonly formatTick: (value: number) => string;
+  /** The daily average of the previous period. */
+  readonly average?: number | undefined;
+  readonly href: (period: Period) => string;
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+function toBars(days: readonly Period[], series: readonly Series[]) {
+  const size = days.length <= MAX_BARS ? 1 : 7 * Math.ceil(days.length / (7 * MAX_BARS));
+  return Array.from({ length: Math.ceil(days.length / size) }, (_, index) => {
+    const cut = <T,>(all: readonly T[]): T[] => all.slice(index * size, (index + 1) * size);
+    const since = cut(days)[0]?.since ?? 0;
+    const until = cut(days).at(-1)?.until ?? 0;
+    const dates = new Set([since, until - 1].map((time) => formatDate(time, minute.value)));
+    const values = series.map((each) => sum(cut(each.values)));
+    return { since, until, name: [...dates].join(' – '), values, total: sum(values) };
+  });
+}
+
+/** Returns round numbers from 0 to just above `highest`. */
+function findTicks(highest: number): number[] {
+  const rough = (highest || 1) / TICKS;
+  const power = 10 ** Math.floor(Math.log10(rough));
+  const step = power * ([1, 2, 5].find((factor) => factor * power >= rough) ?? 10);
+  return Array.from({ length: Math.ceil((highest || 1) / step) + 1 }, (_, index) => index * step);
+}
+
+export function Chart({ label, days, series, format, formatTick, average, href }: ChartProps) {
+  const [chosen, setChosen] = useState<number>();
+  const bars = toBars(days, series);
+  const line = bars.length === days.length ? average : undefined;
+  const ticks = findTicks(Math.max(line ?? 0, ...bars.map(({ total }) => total)));
+  const toPercent = (value: number): string => `${(100 * value) / (ticks.at(-1) ?? 1)}%`;
+  const labelEvery = bars.length > 14 ? 7 * Math.ceil(bars.length / (7 * DATE_LABELS)) : 2;
+  const index = Math.min(chosen ?? Infinity, bars.length - 1);
+  const bar = bars[index];
+
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const next = new Map([
+      ['ArrowLeft', index - 1],
+      ['ArrowRight', index + 1],
+      ['Home', 0],
+      ['End', Infinity],
+    ]).get(event.key);
+    if (next !== undefined) setChosen(clamp(next, 0, bars.length - 1));
+    else if (event.key === 'Enter' && bar) go(href(bar));
+    else return;
+    event.preventDefault();
+  };
+  return (
+    <div class="chart">
+      <div
+        class="plot"
+        role="slider"
+        tabIndex={0}
+        aria-label={label}
+        aria-valuemin={0}
+        aria-valuemax={bars.length - 1}
+        aria-valuenow={index}
+        aria-valuetext={bar && `${bar.name}: ${format(bar.total)}`}
+        onKeyDown={onKeyDown}
+        onFocus={() => setChosen(index)}
+        onBlur={() => setChosen(undefined)}
+        onPointerLeave={() => setChosen(undefined)}
+      >
+        {ticks.map((tick) => (
+          <div key={tick} class="tick" style={{ bottom: toPercent(tick) }}>
+            <span>{formatTick(tick)}</span>
+          </div>
+        ))}
+        {bars.map((each, position) => (
+          <div
+            key={each.since}
+            class={classes('bar', position === chosen && 'chosen')}
+            onPointerEnter={() => setChosen(position)}
+            onClick={() => go(href(each))}
+          >
+            {each.values.map(
+              (value, part) =>
+                value > NEGLIGIBLE && (
+                  <i
+                    key={part}
+                    data-color={series[part]?.color}
+                    style={{ height: toPercent(value) }}
+                  />
+                ),
+            )}
+            {(bars.length - 1 - position) % labelEvery === Math.floor(labelEvery / 2) && (
+              <span>{formatDate(each.since)}</span>
+            )}
+          </div>
+        ))}
+        {line !== undefined && <div class="average" style={{ bottom: toPercent(line) }} />}
+        {chosen !== undefined && bar && (
+          <div class={classes('tooltip', index < bars.length / 2 && 'at-end')}>
+            <b class="inline">
+              {bar.name} <span class="end">{format(bar.total)}</span>
+            </b>
+            {series.map(
+              ({ name, color }, part) =>
+                series.length > 1 &&
+                (bar.values[part] ?? 0) > NEGLIGIBLE && (
+                  <p key={name} class="inline">
+                    <span class="project" data-color={color}>
+                      <span class="cut">{name}</span>
+                    </span>
+                    <span class="end number">{format(bar.values[part] ?? 0)}</span>
+                  </p>
+                ),
+            )}
+          </div>
+        )}
+      </div>
+      {line !== undefined && <p class="legend">Daily average, previous {days.length} days</p>}
+      <div class="sr-only">
+        <table aria-label={label}>
+          <tbody>
+            {bars.map(({ name, total }) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                <td>{format(total)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,141 @@
+import { GUESS_NOTE } from '@aepkit/activity';
+import type { Cost, CostFinding, Insights } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+
+import { findProject } from '../../data/projects.js';
+import { readChoice, setQuery } from '../../shell/route.js';
+import { Segmented } from '../../ui/button.js';
+import { formatCost, visible } from '../../ui/format.js';
+import { projectName } from '../../ui/labels.js';
+import { Meter } from '../../ui/marks.js';
+import { Chart } from './chart.js';
+import { Section, Table, toSessions } from './section.js';
+
+const GROUPINGS = {
+  project: { label: 'Project', table: 'byProject' },
+  model: { label: 'Model', table: 'byModel' },
+  branch: { label: 'Branch', table: 'byBranch' },
+} as const;
+type Grouping = keyof typeof GROUPINGS;
+
+interface Row {
+  readonly name: string;
+  readonly color?: number | undefined;
+  readonly cost: Cost;
+  readonly previous: Cost | null;
+  readonly finding?: string;
+  readonly values: readonly number[];
+}
+
+export function CostSection({ data }: { data: Insights }) {
+  const { days, previous, byProject } = data.cost;
+  const hasProjects = byProject.rows.some(({ project }) => project !== null);
+  const grouping = hasProjects ? readChoice('by', ['project', 'model', 'branch']) : 'model';
+  const rows = toRows(data.cost, grouping);
+  const highest = Math.max(...rows.map(({ cost }) => cost.usd ?? 0));
+  const choices = Object.entries(GROUPINGS).map(([id, { label }]) => [id, label] as const);
+  const control = hasProjects && (
+    <Segmented
+      label="Cost by"
+      choices={choices}
+      value={grouping}
+      onChoose={(by) => setQuery({ by: by === 'project' ? null : by })}
+    />
+  );
+  const comparison = [
+    { title: 'Previous', kind: 'extra', cell: (row: Row) => formatCost(row.previous) },
+    { title: 'Change', cell: (row: Row) => formatChange(findChange(row.cost, row.previous)) },
+  ] as const;
+
+  return (
+    <Section title="Cost" finding={<Finding {...data.cost} />} control={control} isWide>
+      <div class="columns">
+        <Chart
+          label="Cost by day"
+          days={days}
+          series={rows}
+          format={formatCost}
+          formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
+          average={previous?.usd ? previous.usd / days.length : undefined}
+          href={(period) => toSessions(period, { finding: data.cost.finding, about: 'Had costs' })}
+        />
+        <Table
+          label={`Cost by ${grouping}`}
+          rows={rows}
+          href={({ finding, name }) =>
+            finding && toSessions(data, { finding, about: `Cost of ${name}` })
+          }
+          columns={[
+            {
+              title: GROUPINGS[grouping].label,
+              cell: ({ name, color }) => (
+                <span class="project" data-color={color}>
+                  <span class="cut">{name}</span>
+                </span>
+              ),
+            },
+            {
+              title: 'Share',
+              kind: 'bar',
+              cell: ({ cost, color }) => (
+                <span class="series" data-color={color}>
+                  <Meter percent={(100 * (cost.usd ?? 0)) / highest} />
+                </span>
+              ),
+            },
+            { title: 'Cost', cell: ({ cost }) => formatCost(cost) },
+            ...(previous === null ? [] : comparison),
+          ]}
+        />
+      </div>
+    </Section>
+  );
+}
+
+function toRows(cost: Insights['cost'], grouping: Grouping): Row[] {
+  const { rows, others } = cost[GROUPINGS[grouping].table];
+  const named = rows.map((row, index) => ({
+    ...row,
+    name: nameRow(row, grouping),
+    color: grouping === 'project' ? findProject(row.project ?? '')?.color : index,
+    values: row.dailyUsd,
+  }));
+  if (others === null) return named;
+  const values = cost.days.map((day, index) =>
+    Math.max(
+      0,
+      rows.reduce((rest, row) => rest - (row.dailyUsd[index] ?? 0), day.cost.usd ?? 0),
+    ),
+  );
+  return [...named, { ...others, name: formatCount(others.groups, 'other'), values }];
+}
+
+function nameRow({ project, branch, model }: CostFinding, grouping: Grouping): string {
+  if (grouping === 'model') return visible(model ?? 'Unknown model');
+  const name = project === null ? 'No project' : projectName(project);
+  return grouping === 'branch' && branch !== null ? `${name} · ${visible(branch)}` : name;
+}
+
+/** Returns a whole percentage. Undefined if there's nothing to compare with. */
+function findChange({ usd }: Cost, previous: Cost | null): number | undefined {
+  return usd !== null && previous?.usd ? Math.round(100 * (usd / previous.usd - 1)) : undefined;
+}
+
+function formatChange(percent: number | undefined): string {
+  if (percent === undefined) return '–';
+  return percent < 0 ? `−${-percent}%` : `+${percent}%`;
+}
+
+function Finding({ total, previous }: Insights['cost']) {
+  const change = findChange(total, previous);
+  return (
+    <>
+      {total.unpricedTokens > 0 && 'At least '}
+      <b>{formatCost({ ...total, unpricedTokens: 0 })}</b>
+      {!!change &&
+        `, ${change > 0 ? 'up' : 'down'} ${Math.abs(change)}% from ${formatCost(previous)}`}
+      . {total.estimatedUsd > 0 && 'Estimated at API prices; subscriptions are billed differently.'}{' '}
+      {total.guessedUsd > 0 && GUESS_NOTE}
+    </>
+  );
+}

@@ -1,0 +1,95 @@
+// A section is a heading, one sentence with the finding, and the evidence.
+import type { Insights } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+import { useId } from 'preact/hooks';
+
+import { classes, type QueryChanges, withQuery } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { readFilter } from '../sessions/filter.js';
+
+/** Returns the link to the sessions that a row or bar counts. */
+export function toSessions(
+  { since, until }: Pick<Insights, 'since' | 'until'>,
+  more: QueryChanges,
+): string {
+  const { project, agent, person } = readFilter();
+  return withQuery('sessions', { project, agent, person, since: since || null, until, ...more });
+}
+
+interface SectionProps {
+  readonly title: string;
+  readonly finding: ComponentChildren;
+  readonly isWide?: boolean;
+  readonly control?: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+export function Section({ title, finding, isWide, control, children }: SectionProps) {
+  const id = useId();
+  return (
+    <section class={classes(isWide && 'wide')} aria-labelledby={id}>
+      <header>
+        <div>
+          <h2 id={id}>{title}</h2>
+          <p>{finding}</p>
+        </div>
+        {control}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+export interface Column<Row> {
+  readonly title: string;
+  readonly cell: (row: Row) => ComponentChildren;
+  /** `text` is aligned left. `bar` and `extra` are left out on phones. Default: a number. */
+  readonly kind?: 'text' | 'bar' | 'extra';
+}
+
+interface TableProps<Row> {
+  readonly label: string;
+  readonly rows: readonly Row[];
+  /** The first column names the row, and is its link. */
+  readonly columns: readonly Column<Row>[];
+  readonly href: (row: Row) => string | undefined;
+  readonly class?: string;
+}
+
+export function Table<Row>({ label, rows, columns, href, class: name }: TableProps<Row>) {
+  const [first, ...others] = columns;
+  return (
+    <table class={classes('findings', name)} aria-label={label}>
+      <thead>
+        <tr>
+          {columns.map(({ title, kind }) => (
+            <th key={title} scope="col" data-kind={kind}>
+              <span class={classes(kind === 'bar' && 'sr-only')}>{title}</span>
+            </th>
+          ))}
+          <td />
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row, index) => (
+          <tr key={index}>
+            <th scope="row">
+              <RowLink href={href(row)}>{first?.cell(row)}</RowLink>
+            </th>
+            {others.map(({ title, kind, cell }) => (
+              <td key={title} data-kind={kind}>
+                {cell(row)}
+              </td>
+            ))}
+            <td>{href(row) && <Icon svg={icons.chevronRight} />}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function RowLink({ href, children }: { href: string | undefined; children: ComponentChildren }) {
+  return href === undefined ? <>{children}</> : <a href={href} data-row>{children}</a>;
+}

@@ -1,0 +1,103 @@
+import type { Insights, OftenAllowed } from '@aepkit/api';
+import { useState } from 'preact/hooks';
+
+import { agentName, findOfflineReason } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { preferences } from '../../data/preferences.js';
+import { api } from '../../data/source.js';
+import { Button } from '../../ui/button.js';
+import { formatDuration, formatNumber, MINUTE_MS, nameTool, visible } from '../../ui/format.js';
+import { readFilter } from '../sessions/filter.js';
+import { ChangeDialog } from '../settings/change-dialog.js';
+import { Chart } from './chart.js';
+import { Section, Table, toSessions } from './section.js';
+
+const MAX_ROWS = 5;
+
+export function Waiting({ data }: { data: Insights }) {
+  const { days, waitedMs, previousWaitedMs, medianMs, finding: id } = data.waiting;
+  const finding = (
+    <>
+      Agents waited <b>{formatDuration(waitedMs)}</b> for answers
+      {!!previousWaitedMs &&
+        `, ${waitedMs > previousWaitedMs ? 'up' : 'down'} from ${formatDuration(previousWaitedMs)}`}
+      .{medianMs !== null && ` You usually answer in ${formatDuration(medianMs)}.`}
+    </>
+  );
+  const format = (minutes: number): string => formatDuration(minutes * MINUTE_MS);
+  return (
+    <Section title="Time waiting on you" finding={finding} isWide>
+      <div class="columns">
+        <Chart
+          label="Waiting time by day"
+          days={days}
+          series={[{ name: 'Waited', values: days.map((day) => day.waitedMs / MINUTE_MS) }]}
+          format={format}
+          formatTick={format}
+          href={(period) => toSessions(period, { finding: id, about: 'Waited on you' })}
+        />
+        <Approved data={data} />
+      </div>
+    </Section>
+  );
+}
+
+/** The requests that the collector's owner has always allowed. */
+function Approved({ data }: { data: Insights }) {
+  const { project, agent = [], person = preferences.value.person } = readFilter();
+  const input = ['', 'owner'].includes(person) ? { since: data.since, folder: project } : undefined;
+  const all = useLoad('GET /api/allowed', input).data?.rows ?? [];
+  const rows = all.filter((row) => agent.length === 0 || agent.includes(row.agent));
+  if (input === undefined || rows.length === 0) return null;
+  return (
+    <Table
+      label="Approved every time"
+      rows={rows.slice(0, MAX_ROWS)}
+      href={({ text, agent: name }) =>
+        text === null
+          ? undefined
+          : toSessions(data, { agent: name, q: `"${text.replaceAll('"', ' ')}"` })
+      }
+      columns={[
+        {
+          title: 'Approved every time',
+          cell: ({ tool, text }) => <code>{text === null ? nameTool(tool) : visible(text)}</code>,
+        },
+        { title: 'Asked', cell: ({ times }) => formatNumber(times) },
+        { title: 'Waited', kind: 'extra', cell: (row) => formatDuration(row.waitedMs) },
+        {
+          title: 'Rule',
+          cell: (row) => <AlwaysAllow key={`${row.agent} ${row.text}`} row={row} />,
+        },
+      ]}
+    />
+  );
+}
+
+function AlwaysAllow({ row: { agent, text, offer } }: { row: OftenAllowed }) {
+  const [step, setStep] = useState<'asking' | 'added'>();
+  if (offer === null || text === null) return null;
+  if (step === 'added') return <span role="status">Rule added</span>;
+  return (
+    <>
+      <Button
+        variant="ghost"
+        disabledReason={findOfflineReason()}
+        onClick={() => setStep('asking')}
+      >
+        Always allow…
+      </Button>
+      {step === 'asking' && (
+        <ChangeDialog
+          title={`Always allow this in ${agentName(agent)}`}
+          action="Save rule"
+          preview={() => api.call('GET /api/rules/{agent}', { agent, command: text })}
+          apply={() => api.call('POST /api/rules/{agent}', { agent, body: { command: text } })}
+          onClose={(isApplied) => setStep(isApplied ? 'added' : undefined)}
+        >
+          {offer.effect}
+        </ChangeDialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,158 @@
+// Now: what needs you, whose turn it is, and what's working.
+import './now.css';
+
+import { findGroup } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+import { useId, useState } from 'preact/hooks';
+
+import { aep } from '../../data/aep-command.js';
+import { limits } from '../../data/limits.js';
+import { hasLoaded, lostCalls, minute, questions, sessions } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { useSlots } from '../../requests/queue-state.js';
+import { findTightest, Percent } from '../../shell/limits.js';
+import { PageHeader } from '../../shell/page.js';
+import { Button } from '../../ui/button.js';
+import { formatCost, HOUR_MS, MINUTE_MS, startOfDay } from '../../ui/format.js';
+import { useHeld, useInUse } from '../../ui/hooks.js';
+import * as icons from '../../ui/icons.js';
+import { Agent } from '../../ui/labels.js';
+import { lazy } from '../../ui/lazy.js';
+import { Banner, Loading } from '../../ui/states.js';
+import { AllClear } from './all-clear.js';
+import { Queue } from './queue.js';
+import { RowActions } from './row-actions.js';
+import { SessionRow } from './session-row.js';
+
+const COST_RELOAD_MS = 5000;
+
+const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsSheet);
+
+export function Now() {
+  const slots = useSlots();
+  const { isInUse, handlers } = useInUse();
+  const asking = new Set(slots.map(({ question }) => question.sessionId));
+  const { yourTurn, working } = useGroups(asking, isInUse);
+  const isClear = slots.length + yourTurn.length + working.length === 0;
+
+  return (
+    <>
+      <PageHeader title="Now" summary={useCostToday()}>
+        <LimitsButton />
+      </PageHeader>
+      <LostCalls />
+      <div class="scroll">
+        <div class="now">
+          {slots.length > 0 && (
+            <Group name="Needs you" count={questions.value.length}>
+              <Queue slots={slots} />
+            </Group>
+          )}
+          <div {...handlers}>
+            <Rows name="Your turn" rows={yourTurn} />
+            <Rows name="Working" rows={working} />
+          </div>
+          {!hasLoaded.value && <Loading />}
+          {hasLoaded.value && isClear && <AllClear />}
+        </div>
+      </div>
+    </>
+  );
+}
+
+/** Sorts the sessions that have no request. While `isHeld`, each row keeps its group and place. */
+function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
+  // `minute` is rounded up, so that no session stays longer than it should.
+  const groups = Map.groupBy(sessions.value.values(), (session) => {
+    const group = findGroup(session, minute.value + MINUTE_MS);
+    // A request loads a moment after its session, and the row shouldn't vanish in between.
+    return group === 'needs-you' ? 'working' : group;
+  });
+  const endOf = ({ turn, since }: Session): number => turn?.endedAt ?? since;
+  const startOf = ({ turn, since }: Session): number => turn?.startedAt ?? since;
+  const latest = {
+    yourTurn: (groups.get('your-turn') ?? []).sort((a, b) => endOf(b) - endOf(a)),
+    working: (groups.get('working') ?? []).sort((a, b) => startOf(a) - startOf(b)),
+  };
+
+  const held = useHeld(latest, isHeld);
+  const placed = new Set([...held.yourTurn, ...held.working].map(({ sessionId }) => sessionId));
+  const update = (group: keyof typeof latest): Session[] => {
+    const kept = held[group].map((each) => sessions.value.get(each.sessionId) ?? each);
+    const added = latest[group].filter(({ sessionId }) => !placed.has(sessionId));
+    return [...kept, ...added].filter(({ sessionId }) => !asking.has(sessionId));
+  };
+  return { yourTurn: update('yourTurn'), working: update('working') };
+}
+
+function Group(props: { name: string; count: number; children: ComponentChildren }) {
+  const id = useId();
+  return (
+    <section aria-labelledby={id}>
+      <h2 class="group">
+        <span id={id}>{props.name}</span>{' '}
+        {props.count > 0 && <span class="dim">{props.count}</span>}
+      </h2>
+      {props.children}
+    </section>
+  );
+}
+
+function Rows({ name, rows }: { name: string; rows: readonly Session[] }) {
+  if (rows.length === 0) return null;
+  return (
+    <Group name={name} count={rows.length}>
+      <ul class="card" data-list>
+        {rows.map((session) => (
+          <li key={session.sessionId}>
+            <SessionRow session={session}>
+              <RowActions session={session} />
+            </SessionRow>
+          </li>
+        ))}
+      </ul>
+    </Group>
+  );
+}
+
+function useCostToday(): string | undefined {
+  const input = hasLoaded.value ? { since: startOfDay(minute.value), limit: 1 } : undefined;
+  const refresh = { revision: sessions.value, pauseMs: COST_RELOAD_MS };
+  const cost = useLoad('GET /api/usage', input, refresh).data?.total.cost;
+  return cost?.usd ? `${formatCost(cost)} today` : undefined;
+}
+
+/** A phone has no sidebar, so the limits are in the header. */
+function LimitsButton() {
+  const [isOpen, setOpen] = useState(false);
+  const figures = (limits.value?.agents ?? []).flatMap((each) => {
+    const limit = findTightest(each);
+    return limit ? { agent: each.agent, limit } : [];
+  });
+  if (figures.length === 0) return null;
+  return (
+    <>
+      <Button variant="ghost" class="phone-only" onClick={() => setOpen(true)}>
+        <span class="sr-only">Usage limits</span>
+        {figures.slice(0, 2).map(({ agent, limit }) => (
+          <span key={agent} class="with-icon">
+            <Agent agent={agent} />
+            <Percent limit={limit} />
+          </span>
+        ))}
+      </Button>
+      {isOpen && <LimitsSheet onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function LostCalls() {
+  const lost = lostCalls.value;
+  if (lost === undefined || minute.value - lost.time > HOUR_MS) return null;
+  return (
+    <Banner icon={icons.warning}>
+      Some agent activity didn’t reach aepkit. Run <code>{aep.value} doctor</code> to see why.
+    </Banner>
+  );
+}

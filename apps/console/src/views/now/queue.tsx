@@ -1,0 +1,118 @@
+// The group "Needs you". A request is its session's row, opened.
+import '../../requests/request.css';
+
+import { shortenPaths } from '@aepkit/activity';
+import { useEffect, useRef, useState } from 'preact/hooks';
+
+import { connection, now, sessions } from '../../data/live.js';
+import { reviewWanted, type Slot } from '../../requests/queue-state.js';
+import { describeDeadline, describeWant } from '../../requests/wording.js';
+import { Button } from '../../ui/button.js';
+import { classes, formatAge, visible } from '../../ui/format.js';
+import { isPhone } from '../../ui/hooks.js';
+import { lazy } from '../../ui/lazy.js';
+import { toPlainLine } from '../../ui/text.js';
+import { Row } from './session-row.js';
+
+const RequestBody = lazy(async () => (await import('../../requests/request-body.js')).RequestBody);
+const RequestSheet = lazy(
+  async () => (await import('../../requests/request-card.js')).RequestSheet,
+);
+
+export function Queue({ slots }: { slots: readonly Slot[] }) {
+  const first = slots.find(({ isActive }) => isActive);
+  const oldest = slots.find(({ result }) => result === undefined);
+  return (
+    <div class="queue">
+      {slots.map((slot) => (
+        <Request key={slot.key} slot={slot} isFirst={slot === first} isOldest={slot === oldest} />
+      ))}
+    </div>
+  );
+}
+
+interface RequestProps {
+  readonly slot: Slot;
+  /** The first active card opens by itself. */
+  readonly isFirst: boolean;
+  /** The oldest waiting card answers to the key A. */
+  readonly isOldest: boolean;
+}
+
+function Request({ slot, isFirst, isOldest }: RequestProps) {
+  const { question, result, isActive } = slot;
+  const session = sessions.value.get(question.sessionId);
+  const card = useRef<HTMLElement>(null);
+  const [isChosen, setChosen] = useState(false);
+  const isOpen = isActive && !isPhone.value && (isFirst || isChosen);
+
+  // The card gets the focus rather than a button, so that Enter answers nothing.
+  const isWanted = isOldest && reviewWanted.value;
+  useEffect(() => {
+    if (!isWanted) return;
+    reviewWanted.value = false;
+    setChosen(true);
+    card.current?.focus();
+  }, [isWanted]);
+  const review = (click: Event): void => {
+    click.preventDefault();
+    setChosen(true);
+    card.current?.focus();
+  };
+
+  const deadline = result === undefined ? describeDeadline(question) : undefined;
+  return (
+    <article
+      ref={card}
+      class={classes('request', !isActive && 'answered')}
+      aria-label={visible(question.name)}
+      tabIndex={-1}
+      data-keys
+    >
+      <Row
+        sessionId={question.sessionId}
+        session={session}
+        name={question.name}
+        state={isActive ? 'needs-you' : 'working'}
+        time={
+          deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - question.askedAt)
+        }
+        summary={<Summary slot={slot} isOpen={isOpen} />}
+        onOpen={isPhone.value && isActive ? review : undefined}
+      >
+        {!isOpen && result === undefined && (
+          <Button class="not-phone" onClick={review}>
+            Review
+          </Button>
+        )}
+      </Row>
+      {isOpen && <RequestBody slot={slot} hasContext />}
+      {isPhone.value && isChosen && isActive && (
+        <RequestSheet slot={slot} session={session} onClose={() => setChosen(false)} />
+      )}
+    </article>
+  );
+}
+
+function Summary({ slot: { question, result }, isOpen }: { slot: Slot; isOpen: boolean }) {
+  const { verb, object } = describeWant(question);
+  const { text, command, folder = null } = question;
+  if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
+
+  const showsResult = result !== undefined && !isOpen;
+  const input = object === '' ? null : (command ?? text);
+  return (
+    <>
+      {showsResult ? (
+        <b>{result} ·</b>
+      ) : (
+        <b class="ask">
+          {verb}
+          {input === null && ` ${object}`}
+        </b>
+      )}{' '}
+      {input !== null && <code>{visible(shortenPaths(input.slice(0, 300), folder))}</code>}
+      {object === '' && !isOpen && text !== null && toPlainLine(text)}
+    </>
+  );
+}

@@ -1,0 +1,64 @@
+// The buttons of a row. They appear on hover and focus, and only if the agent supports them.
+import type { Session } from '@aepkit/api';
+import { useState } from 'preact/hooks';
+
+import { agents, findOfflineReason, now } from '../../data/live.js';
+import { api, isPaired } from '../../data/source.js';
+import { useAction } from '../../ui/action.js';
+import { Button } from '../../ui/button.js';
+import { classes, visible } from '../../ui/format.js';
+import * as icons from '../../ui/icons.js';
+import { lazy } from '../../ui/lazy.js';
+import { isUnread } from './session-row.js';
+
+const StopDialog = lazy(async () => (await import('../../steering/stop-dialog.js')).StopDialog);
+const ReplyDialog = lazy(async () => (await import('../../reply/reply-dialog.js')).ReplyDialog);
+const DIALOGS = { Stop: StopDialog, Resume: StopDialog, Reply: ReplyDialog };
+type Action = keyof typeof DIALOGS;
+
+function findAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
+  // Only the owner's sessions run on the collector's machine.
+  const known = sender === 'owner' ? agents.value.get(agent) : undefined;
+  if (state === 'working' && known?.canStop) return phase?.name === 'paused' ? 'Resume' : 'Stop';
+  const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
+  return isIdle && known?.takesReplies ? 'Reply' : undefined;
+}
+
+export function RowActions({ session }: { session: Session }) {
+  // An open dialog stays if the session changes its state.
+  const [open, setOpen] = useState<Action>();
+  const { run, alert } = useAction();
+  if (!isPaired()) return null;
+
+  const { sessionId, name, lastAt } = session;
+  const action = findAction(session);
+  const Dialog = open && DIALOGS[open];
+  const body = { seenAt: Math.max(now.peek(), lastAt) };
+  const dismiss = () => api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });
+  return (
+    <>
+      {alert}
+      <div class={classes('row-actions not-phone', action === 'Resume' && 'always')}>
+        {action && (
+          <Button
+            label={`${action}: ${visible(name)}`}
+            disabledReason={findOfflineReason()}
+            onClick={() => setOpen(action)}
+          >
+            {action}
+          </Button>
+        )}
+        {isUnread(session) && (
+          <Button
+            variant="ghost"
+            icon={icons.x}
+            label="Dismiss"
+            disabledReason={findOfflineReason()}
+            onClick={() => run(dismiss)}
+          />
+        )}
+      </div>
+      {Dialog && <Dialog session={session} onClose={() => setOpen(undefined)} />}
+    </>
+  );
+}

@@ -1,0 +1,171 @@
+// A session as a row of two lines: what it's about, and how the work is going.
+import { findToolAction, formatReset, shortenPaths, type ToolAction } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+
+import { limits } from '../../data/limits.js';
+import { agentName, minute, now } from '../../data/live.js';
+import { team } from '../../data/senders.js';
+import { sessionHref } from '../../shell/route.js';
+import {
+  formatAge,
+  formatCalls,
+  formatCost,
+  formatDuration,
+  nameTool,
+  visible,
+} from '../../ui/format.js';
+import { Agent, ProjectLabel } from '../../ui/labels.js';
+import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
+import { toPlainLine } from '../../ui/text.js';
+import { describeCommit, LineCounts, Tests } from '../../ui/work.js';
+
+/** After this long without an Event, a working session says so. It may be in one long call. */
+const SILENT_MS = 300_000;
+/** If the same call took at least this long before, the row says so. */
+const LONG_CALL_MS = 10_000;
+
+/** Whether a session has a result that nobody has opened. */
+export function isUnread({ outcome, turn, seenAt }: Session): boolean {
+  // Whoever stops a turn knows how it ended.
+  return outcome !== null && outcome !== 'stopped' && (turn?.endedAt ?? 0) > seenAt;
+}
+
+export function SessionRow(props: { session: Session; children: ComponentChildren }) {
+  const { session } = props;
+  const state = findState(session);
+  const isBusy = session.state === 'working' || session.state === 'asks-you';
+  return (
+    <Row
+      {...props}
+      sessionId={session.sessionId}
+      name={session.name}
+      state={state}
+      time={<Age since={session.turn?.endedAt ?? session.since} />}
+      summary={isBusy ? <Doing session={session} /> : <Result session={session} state={state} />}
+    />
+  );
+}
+
+/** Only this part renders each second, and only during the first minutes. */
+function Age({ since }: { since: number }) {
+  const clock = minute.value - since < SILENT_MS ? now : minute;
+  return <>{formatAge(clock.value - since)}</>;
+}
+
+interface RowProps {
+  readonly sessionId: number;
+  /** A request can be known before its session. */
+  readonly session: Session | undefined;
+  readonly name: string;
+  readonly state: State;
+  readonly summary: ComponentChildren;
+  readonly time: ComponentChildren;
+  readonly onOpen?: ((click: Event) => void) | undefined;
+  /** The row's buttons. */
+  readonly children: ComponentChildren;
+}
+
+export function Row(props: RowProps) {
+  const { sessionId, session, name, state, summary, time, onOpen, children } = props;
+  return (
+    <div class="row">
+      <StateMark state={state} />
+      <div class="what">
+        <div>
+          <a class="title" href={sessionHref(sessionId)} data-row onClick={onOpen}>
+            <span class="cut">{visible(name)}</span>
+            {session && isUnread(session) && <i class="unread" role="img" aria-label="Unread" />}
+          </a>
+          <p class="summary cut">{summary}</p>
+        </div>
+        {children}
+      </div>
+      {session && <Facts session={session} />}
+      <div class="when">
+        <time>{time}</time>
+        {!!session?.cost?.usd && <span class="cost number">{formatCost(session.cost)}</span>}
+      </div>
+    </div>
+  );
+}
+
+function Facts({ session }: { session: Session }) {
+  const { project, branch, tests, changedFiles, turn, sender, callsPending } = session;
+  const person = team.value?.labelSender(sender);
+  // Test commands can only be recognized if their text is stored.
+  const isUntested = tests === null && !!changedFiles && !!turn?.prompt && !callsPending;
+  return (
+    <>
+      <div class="where">
+        <ProjectLabel path={project} />
+        <span class="branch cut">{visible([person, branch].filter(Boolean).join(' · '))}</span>
+      </div>
+      <div class="result">
+        {isUntested ? <span class="untested dim">No tests run</span> : <Tests {...session} />}
+        {!!changedFiles && (
+          <span class="changed">
+            <LineCounts {...session} />
+            <span class="commit">{describeCommit(session)}</span>
+          </span>
+        )}
+      </div>
+      <Agent agent={session.agent} />
+    </>
+  );
+}
+
+const DOING: Partial<Record<ToolAction, readonly [verb: string, object: string]>> = {
+  command: ['Running', 'a command'],
+  edit: ['Editing', 'a file'],
+  read: ['Reading', 'a file'],
+  search: ['Searching', 'files'],
+  web: ['Fetching', 'from the web'],
+  delegate: ['Running a subagent', ''],
+};
+const PHASES = { cancelling: 'Stopping…', pausing: 'Pausing…', paused: 'Paused' };
+
+function Doing({ session: { doing, phase, turn, lastAt, folder } }: { session: Session }) {
+  if (phase !== undefined) return <b>{PHASES[phase.name]}</b>;
+  const silentMs = minute.value - lastAt;
+  const silence = silentMs >= SILENT_MS && `No activity for ${formatAge(silentMs)}`;
+  const calls = turn !== null && turn.calls !== 0 && formatCalls(turn);
+  if (doing === null) return <>{joinFacts([silence || 'Working', calls])}</>;
+
+  const { tool, text, startedAt, usualMs } = doing;
+  const [verb, object] = DOING[findToolAction(tool)] ?? [`Using ${nameTool(tool)}`, ''];
+  const usually = (usualMs ?? 0) >= LONG_CALL_MS ? `, usually ${formatDuration(usualMs ?? 0)}` : '';
+  return (
+    <>
+      {verb} {text === null ? object : <code>{visible(shortenPaths(text, folder))}</code>} ·{' '}
+      {joinFacts([
+        silence || formatDuration(now.value - startedAt) + usually,
+        text === null && calls,
+      ])}
+    </>
+  );
+}
+
+function joinFacts(facts: readonly (string | false)[]): string {
+  return facts.filter(Boolean).join(' · ');
+}
+
+function Result({ session, state }: { session: Session; state: State }) {
+  const { turn, agent } = session;
+  if (turn === null) return 'Waiting for the first prompt';
+  const text = turn.error ?? turn.answer;
+  const words = text === null ? turn.calls !== 0 && formatCalls(turn) : toPlainLine(text);
+  const detail = (state === 'limited' && describeReset(agent)) || words;
+  return (
+    <>
+      <b class={findTone(state)}>{STATE_NAMES[state]}</b>
+      {detail && ` · ${detail}`}
+    </>
+  );
+}
+
+function describeReset(agent: string): string | false {
+  const all = limits.value?.agents.find((each) => each.agent === agent)?.limits ?? [];
+  const full = all.findLast((each) => each.usedPercent >= 100 && each.resetsAt > minute.value);
+  return !!full && `${agentName(agent)} resets at ${formatReset(full.resetsAt, minute.value)}`;
+}

@@ -1,0 +1,98 @@
+// How changed files look. Exports share this file, so it reads neither the URL nor live data.
+import './changes.css';
+
+import type { ChangedFile, ChangedFiles, Diff as StoredDiff } from '@aepkit/api';
+import { describeDiff, describeSequence } from '@aepkit/api/client';
+import { hunksToLines } from '@aepkit/preview/lines';
+import { useMemo } from 'preact/hooks';
+
+import { Diff, FilePath } from '../../../ui/diff.js';
+import { formatClock, visible } from '../../../ui/format.js';
+import { Address } from '../../../ui/marked-text.js';
+import { toPlainLine } from '../../../ui/text.js';
+import { LineCounts } from '../../../ui/work.js';
+
+const TAGS = { added: 'New', deleted: 'Deleted', renamed: 'Renamed', modified: undefined };
+const SHORT_HASH = 7;
+
+/** The content of a file's header. */
+export function FileTitle({ file }: { file: ChangedFile }) {
+  const { name, oldName, change, isUncommitted, byCommand } = file;
+  return (
+    <>
+      <h2>
+        <FilePath path={name ?? ''} />
+      </h2>
+      <LineCounts {...file} />
+      {TAGS[change] && <span class="tag">{TAGS[change]}</span>}
+      {oldName !== null && <span class="small dim">from {visible(oldName)}</span>}
+      {isUncommitted && <span class="tag">Uncommitted</span>}
+      <span class="end small dim">{byCommand && 'Changed by a shell command'}</span>
+    </>
+  );
+}
+
+/** The net diff of a file, or its edits in order if they can't be combined. */
+export function FileDiffs({ file }: { file: ChangedFile }) {
+  const { name, diffs } = file;
+  const sequence = describeSequence(file);
+  return (
+    <>
+      {sequence && <p>{sequence}</p>}
+      {diffs.map((diff, index) => (
+        <>
+          {diffs.length > 1 && (
+            <h3 class="caption edit-number">
+              Edit {index + 1} of {diffs.length}
+            </h3>
+          )}
+          <FileDiff diff={diff} path={name ?? ''} />
+        </>
+      ))}
+    </>
+  );
+}
+
+export function FileDiff({ diff, path }: { diff: StoredDiff; path: string }) {
+  const { hunks } = diff;
+  const lines = useMemo(
+    () =>
+      hunksToLines(hunks.map((hunk) => ({ ...hunk, lines: hunk.lines.map((line) => line ?? '') }))),
+    [hunks],
+  );
+  const note = describeDiff(diff);
+  return (
+    <>
+      {note && <p>{note}</p>}
+      <Diff lines={lines} path={path} />
+    </>
+  );
+}
+
+export function Commits({ commits, pullRequests }: Pick<ChangedFiles, 'commits' | 'pullRequests'>) {
+  if (commits.length + pullRequests.length === 0) return null;
+  return (
+    <section class="commits">
+      <h2 class="caption">{pullRequests.length === 0 ? 'Commits' : 'Commits and pull requests'}</h2>
+      {commits.map(({ hash, title, time }, index) => (
+        <div key={index}>
+          <p>{toPlainLine(title ?? '')}</p>
+          <p class="small dim">
+            {hash !== null && (
+              <>
+                <code>{visible(hash.slice(0, SHORT_HASH))}</code> ·{' '}
+              </>
+            )}
+            {formatClock(time)}
+          </p>
+        </div>
+      ))}
+      {pullRequests.map(({ url, title }, index) => (
+        <div key={index}>
+          <p>{toPlainLine(title ?? 'Pull request')}</p>
+          <p class="small dim">{url !== null && <Address href={url} />}</p>
+        </div>
+      ))}
+    </section>
+  );
+}

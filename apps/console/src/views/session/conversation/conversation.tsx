@@ -1,0 +1,217 @@
+// All turns in one scroll. Earlier items load as you go up.
+import type { ConversationItem, Session } from '@aepkit/api';
+import { useSignal } from '@preact/signals';
+import type { RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+
+import { useLoad } from '../../../data/load.js';
+import { useSlots } from '../../../requests/queue-state.js';
+import { RequestCard } from '../../../requests/request-card.js';
+import { address, setQuery } from '../../../shell/route.js';
+import { isNarrow, useLatest, useListener } from '../../../ui/hooks.js';
+import { useKeys } from '../../../ui/keys.js';
+import { Empty, Failure, Loading } from '../../../ui/states.js';
+import { Details } from '../details.js';
+import { useFollow, useNewCount } from '../follow.js';
+import { Footer, Latest, NoText, RequestLink, type TabProps } from '../shared.js';
+import { Items } from './item.js';
+import { MAX_ITEMS } from './items.js';
+import { PhaseLine } from './phase-line.js';
+import { hasEnd, type Place, useWindow, type Window } from './window.js';
+
+/** More items load when the edge of the loaded ones is this near, in pixels. */
+const NEAR_PX = 1500;
+/** The room above an item that the view has jumped to. */
+const LEAD_PX = 16;
+
+export function Conversation(props: TabProps) {
+  const { session } = props;
+  const { sessionId } = session;
+  const place = usePlace();
+  const { loaded, error, load } = useWindow(sessionId, place, session);
+  const scroller = useRef<HTMLDivElement>(null);
+  const list = useRef<HTMLDivElement>(null);
+  const visibleTurn = useSignal<number>();
+  const isCurrent = loaded?.start.place === place;
+  const isWhole = isCurrent && (hasEnd(loaded) || loaded.textState !== 'shown');
+
+  const { isFollowing, follow, ...following } = useFollow(scroller, {
+    startsAtEnd: isEnd(place),
+    hasEnd: isWhole,
+  });
+  const newCount = useNewCount(loaded?.total ?? 0, isFollowing);
+  useKeepPlace({ scroller, list, loaded, isFollowing });
+  useLayoutEffect(() => follow(isEnd(place)), [follow, place]);
+  // So much has arrived that a jump is quicker than loading through it.
+  const isFarBehind = isCurrent && loaded.total - loaded.from - loaded.items.length > MAX_ITEMS;
+  useEffect(() => {
+    if (isFollowing && isFarBehind) seek({});
+  }, [isFollowing, isFarBehind]);
+  const toEnd = (): void => (isWhole ? follow(true) : seek({}));
+
+  const measure = (): void => {
+    if (!list.current || !scroller.current || !isCurrent || loaded.textState !== 'shown') return;
+    const viewport = scroller.current.getBoundingClientRect();
+    visibleTurn.value = findVisibleTurn(list.current, viewport, loaded.items, place.turn);
+    if (error !== undefined) return;
+    const { top, bottom } = list.current.getBoundingClientRect();
+    if (loaded.from > 0 && top > viewport.top - NEAR_PX) load('earlier');
+    if (!isWhole && bottom < viewport.bottom + NEAR_PX) load('later');
+  };
+  useListener('scroll', measure);
+  useEffect(measure);
+  useSeekKeys(session, place, visibleTurn.value);
+
+  return (
+    <div class="split">
+      <div class="pane">
+        <div
+          ref={scroller}
+          class="scroll"
+          role="region"
+          aria-label="Conversation"
+          tabIndex={0}
+          {...following.props}
+        >
+          <div class="thread">
+            <div ref={list} aria-busy={!isCurrent}>
+              {loaded?.textState === 'shown' && <Items session={session} loaded={loaded} />}
+            </div>
+            {error === undefined && <Placeholder session={session} loaded={loaded} />}
+            <Failure
+              what="the conversation"
+              error={isCurrent ? undefined : error}
+              reload={() => load('changes')}
+            />
+            {isWhole && session.phase && <PhaseLine session={session} />}
+            {(isWhole || error !== undefined) && <Requests sessionId={sessionId} />}
+          </div>
+        </div>
+        <Footer session={session}>
+          {isCurrent && !isFollowing && <RequestLink sessionId={sessionId} onJump={toEnd} />}
+          {isCurrent && !isFollowing && (newCount > 0 || !isWhole) && (
+            <Latest count={newCount} onClick={toEnd} />
+          )}
+        </Footer>
+      </div>
+      {!isNarrow.value && (
+        <aside class="rail" aria-label="Details" tabIndex={0}>
+          <Details {...props} turn={visibleTurn.value} />
+        </aside>
+      )}
+    </div>
+  );
+}
+
+/** Returns the most exact place that the URL names. Every navigation gives a new object. */
+function usePlace(): Place {
+  const { searchParams } = address.value;
+  return useMemo(() => {
+    const at = searchParams.get('at');
+    if (at !== null) return { at };
+    const call = Number(searchParams.get('call'));
+    return call > 0 ? { call } : { turn: Number(searchParams.get('turn')) || undefined };
+  }, [searchParams]);
+}
+
+function seek({ turn, call }: Place): void {
+  setQuery({ turn, call, at: null });
+}
+
+function isEnd({ turn, call, at }: Place): boolean {
+  return (turn ?? call ?? at) === undefined;
+}
+
+function useSeekKeys({ sessionId, turns, failedCalls }: Session, place: Place, turn = turns): void {
+  const after = place.call ?? 0;
+  const input = failedCalls ? { sessionId, outcome: ['failed'], after, limit: 1 } : undefined;
+  const next = useLoad('GET /api/sessions/{sessionId}/calls', input, { revision: failedCalls });
+  const failure = next.isStale ? undefined : next.data?.rows[0];
+  useKeys({
+    '[': () => seek({ turn: Math.max(1, turn - 1) }),
+    ']': () => seek(turn < turns ? { turn: turn + 1 } : {}),
+    e: failure && (() => seek({ call: failure.number })),
+  });
+}
+
+function Placeholder({ session, loaded }: { session: Session; loaded: Window | undefined }) {
+  if (loaded === undefined) return <Loading />;
+  if (session.turns === 0 && loaded.total === 0)
+    return <Empty title="Waiting for the first prompt" />;
+  if (loaded.textState !== 'shown') return <NoText state={loaded.textState} />;
+  if (session.callsPending) return <p class="aside">Tool calls are still being imported.</p>;
+  return null;
+}
+
+function Requests({ sessionId }: { sessionId: number }) {
+  const slots = useSlots(sessionId).filter(({ isActive }) => isActive);
+  const box = useRef<HTMLDivElement>(null);
+  const focus = (): void => box.current?.querySelector('article')?.focus();
+  useKeys({ a: slots.length > 0 ? focus : undefined });
+  return (
+    <div ref={box} class="requests">
+      {slots.map((slot) => (
+        <RequestCard key={slot.key} slot={slot} />
+      ))}
+    </div>
+  );
+}
+
+/** Returns the index of the first child that ends below a line of the window. */
+function findChildAt({ children }: Element, y: number): number {
+  let low = 0;
+  let high = children.length - 1;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if ((children[middle]?.getBoundingClientRect().bottom ?? 0) > y) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** Returns the chosen turn if it's in view, and otherwise the lowest one in view. */
+function findVisibleTurn(
+  list: Element,
+  { top, bottom }: DOMRect,
+  items: readonly ConversationItem[],
+  chosen: number | undefined,
+): number | undefined {
+  const shown = items.slice(findChildAt(list, top + 1), findChildAt(list, bottom - 1) + 1);
+  return (shown.find(({ turn }) => turn === chosen) ?? shown.at(-1))?.turn ?? undefined;
+}
+
+interface KeepPlace {
+  readonly scroller: RefObject<HTMLElement | null>;
+  /** Has one child for each item. */
+  readonly list: RefObject<HTMLElement | null>;
+  readonly loaded: Window | undefined;
+  readonly isFollowing: boolean;
+}
+
+/**
+ * Scrolls to the item of a new place. After any other load, the first item in view stays where it
+ * was. Not all browsers do that for us.
+ */
+function useKeepPlace({ scroller, list, loaded, isFollowing }: KeepPlace): void {
+  const findTop = (element: Element | null | undefined): number =>
+    element?.getBoundingClientRect().top ?? 0;
+  // During the render, the page still has the old items.
+  const [state] = useState<{ loaded?: Window | undefined }>({});
+  const isNew = state.loaded !== loaded;
+  const hasNewStart = state.loaded?.start !== loaded?.start;
+  const anchor =
+    isNew && list.current?.children[findChildAt(list.current, findTop(scroller.current))];
+  const anchorTop = anchor ? findTop(anchor) : 0;
+
+  const adjust = useLatest(() => {
+    state.loaded = loaded;
+    const index = loaded?.items.findIndex(({ id }) => id === loaded.start.id) ?? -1;
+    const target = hasNewStart && list.current?.children[index];
+    if (target) {
+      scroller.current?.scrollBy(0, findTop(target) - findTop(scroller.current) - LEAD_PX);
+    } else if (!isFollowing && anchor && anchor.isConnected) {
+      scroller.current?.scrollBy(0, findTop(anchor) - anchorTop);
+    }
+  });
+  useLayoutEffect(() => adjust.current(), [adjust, loaded]);
+}

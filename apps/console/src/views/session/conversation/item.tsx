@@ -1,0 +1,214 @@
+// The items of a conversation in the page. Steps and long texts load their rest on demand.
+import type { ConversationItem, Cost, Session } from '@aepkit/api';
+import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
+import type { ComponentChildren } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+
+import { now, questions } from '../../../data/live.js';
+import { useLoad } from '../../../data/load.js';
+import { Markdown } from '../../../markdown/markdown.js';
+import { describeApprover } from '../../../requests/wording.js';
+import { sessionHref } from '../../../shell/route.js';
+import { Button, LinkButton } from '../../../ui/button.js';
+import { formatDuration } from '../../../ui/format.js';
+import { Await, Failure } from '../../../ui/states.js';
+import { More, sizeAfter, truncate } from '../../../ui/text.js';
+import { CallDetails } from '../call-details.js';
+import {
+  CallLine,
+  FoldLine,
+  isStep,
+  Message,
+  StepError,
+  type StepItem,
+  StepLine,
+} from './parts.js';
+import { CONVERSATION, FIRST_CHARS, type Window } from './window.js';
+
+const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
+const FIRST_CALLS = 30;
+const COSTS_RELOAD_MS = 5000;
+
+/** Renders exactly one element for each item. That of a folded or hidden item is empty. */
+export function Items({ session, loaded: { items, start } }: { session: Session; loaded: Window }) {
+  const { sessionId } = session;
+  const [openFolds, setOpenFolds] = useState<readonly string[]>([]);
+  const costs = useTurnCosts(session);
+  const targetFold = items.find(({ id }) => id === start.id)?.fold?.id;
+  const marksTarget = start.place.turn === undefined;
+  const isAsking = questions.value.some((each) => each.sessionId === sessionId);
+
+  const seenFolds = new Set<string>();
+  return items.map((item) => {
+    const { id, fold } = item;
+    let content: ComponentChildren = null;
+    if (fold !== undefined && fold.id !== targetFold && !openFolds.includes(fold.id)) {
+      content = !seenFolds.has(fold.id) && (
+        <button
+          class="step"
+          data-row
+          aria-expanded={false}
+          onClick={() => setOpenFolds([...openFolds, fold.id])}
+        >
+          <FoldLine steps={fold.steps} />
+        </button>
+      );
+      seenFolds.add(fold.id);
+    } else if (!(isAsking && 'request' in item && item.request?.outcome === 'open')) {
+      // While a request waits, its card stands in for its step.
+      const cost = item.kind === 'end' ? costs.get(item.turn) : undefined;
+      content = <Item sessionId={sessionId} item={item} cost={cost} />;
+    }
+    return (
+      <div
+        key={id}
+        data-item={isStep(item) ? 'step' : item.kind}
+        aria-current={(marksTarget && id === start.id) || undefined}
+      >
+        {content}
+      </div>
+    );
+  });
+}
+
+function useTurnCosts({ sessionId, inputTokens, outputTokens, turn }: Session) {
+  // An agent can state a cost without tokens when a turn ends.
+  const revision = `${inputTokens + outputTokens} ${turn?.endedAt}`;
+  const input = { by: 'turn', sessionId, limit: 1000 } as const;
+  const { data } = useLoad('GET /api/usage', input, { revision, pauseMs: COSTS_RELOAD_MS });
+  return useMemo(() => new Map(data?.rows.map((row) => [row.turn ?? null, row.cost])), [data]);
+}
+
+interface ItemProps<Kind = ConversationItem> {
+  readonly sessionId: number;
+  readonly item: Kind;
+}
+
+/** Renders again only if its item has changed. */
+function Item({ sessionId, item, cost }: ItemProps & { cost: Cost | undefined }) {
+  return useMemo(() => {
+    if (isStep(item)) return <Step sessionId={sessionId} item={item} />;
+    const changes = sessionHref(sessionId, { tab: 'changes', turn: item.turn });
+    return (
+      <Message item={item} cost={cost} approver={findApprover(item)} changesHref={changes}>
+        {'text' in item && <LongText sessionId={sessionId} item={item} />}
+      </Message>
+    );
+  }, [sessionId, item, cost]);
+}
+
+function findApprover(item: ConversationItem): string | undefined {
+  return 'request' in item && item.request !== null ? describeApprover(item.request) : undefined;
+}
+
+function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { chars: number }>>) {
+  const [clicks, setClicks] = useState(0);
+  const size = sizeAfter(clicks, FIRST_TEXT);
+  const isCut = item.chars > FIRST_CHARS;
+  const chars = Math.min(size.chars, WHOLE_TEXT_CHARS);
+  const input = { sessionId, item: item.id, count: 1, chars };
+  const longer = useLoad(CONVERSATION, isCut && clicks > 0 ? input : undefined);
+
+  const loaded = longer.data?.items.find(({ id }) => id === item.id);
+  const text = loaded !== undefined && 'text' in loaded ? loaded.text : item.text;
+  if (text === null) return null;
+  const shown = truncate(text, size);
+  return (
+    <>
+      <Markdown text={shown} />
+      <More
+        rest={text.slice(shown.length)}
+        missing={Math.max(0, item.chars - text.length)}
+        onClick={() => setClicks(clicks + 1)}
+      />
+      <Failure what="the rest" {...longer} />
+    </>
+  );
+}
+
+interface DisclosureProps {
+  readonly line: ComponentChildren;
+  /** Shown below the line while it's closed. */
+  readonly teaser?: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+/** A step opens in place, and never by itself. */
+function Disclosure({ line, teaser, children }: DisclosureProps) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button class="step" data-row aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {line}
+      </button>
+      {isOpen ? <div class="step-content">{children}</div> : teaser}
+    </>
+  );
+}
+
+function Step({ sessionId, item }: ItemProps<StepItem>) {
+  const isRunning = 'call' in item && item.call.outcome === 'running';
+  const time = isRunning ? formatDuration(now.value - item.call.startedAt) : undefined;
+  const line = <StepLine item={item} approver={findApprover(item)} time={time} />;
+  if (item.kind === 'commit' || item.kind === 'pull-request') return <p class="step">{line}</p>;
+  return (
+    <Disclosure line={line} teaser={item.kind === 'call' && <StepError call={item.call} />}>
+      {'text' in item && item.text !== null && (
+        <div class="markdown">
+          <LongText sessionId={sessionId} item={item} />
+        </div>
+      )}
+      {item.kind === 'call' && item.count === 1 && <CallDetails call={item.call} />}
+      {'count' in item && (item.kind !== 'call' || item.count > 1) && (
+        <Calls sessionId={sessionId} item={item} />
+      )}
+    </Disclosure>
+  );
+}
+
+/** The calls of a step. If there are very many, Timeline has the rest. */
+function Calls({ sessionId, item }: ItemProps) {
+  const [count, setCount] = useState(FIRST_CALLS);
+  const loaded = useLoad(
+    'GET /api/sessions/{sessionId}/conversation/{item}/calls',
+    { sessionId, item: item.id, count },
+    { revision: item },
+  );
+  const showsAll = (total: number): boolean =>
+    item.kind === 'edits' || (total === 1 && item.kind !== 'subagent');
+  return (
+    <Await what="these tool calls" loaded={loaded}>
+      {({ calls, total }) => (
+        <>
+          {calls.map((call) =>
+            showsAll(total) ? (
+              <CallDetails key={call.number} call={call} />
+            ) : (
+              <Disclosure
+                key={call.number}
+                line={<CallLine call={call} />}
+                teaser={<StepError call={call} />}
+              >
+                <CallDetails call={call} />
+              </Disclosure>
+            ),
+          )}
+          {total > calls.length && count < MAX_PAGE_ROWS && (
+            <Button variant="ghost" onClick={() => setCount(MAX_PAGE_ROWS)}>
+              Show {formatCount(total - calls.length, 'more tool call')}
+            </Button>
+          )}
+          {total > calls.length && calls.length === MAX_PAGE_ROWS && (
+            <LinkButton
+              variant="ghost"
+              href={sessionHref(sessionId, { tab: 'timeline', turn: item.turn })}
+            >
+              See the rest on Timeline
+            </LinkButton>
+          )}
+        </>
+      )}
+    </Await>
+  );
+}

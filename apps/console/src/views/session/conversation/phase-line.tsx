@@ -1,0 +1,48 @@
+import type { Session } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+
+import { now } from '../../../data/live.js';
+import { isOverdue, useSteering } from '../../../steering/use-steering.js';
+import { Button } from '../../../ui/button.js';
+import { formatDuration, visible } from '../../../ui/format.js';
+import { StateMark } from '../../../ui/marks.js';
+
+/** The last line of a conversation while its turn is asked to stop or pause. */
+export function PhaseLine({ session }: { session: Session }) {
+  const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
+  const { phase, doing, state } = session;
+  if (phase === undefined) return null;
+
+  let words: ComponentChildren;
+  if (phase.name === 'paused') {
+    words = 'Paused before its next tool call';
+  } else if (isOverdue(session, abilities)) {
+    words = <span class="bad">The stop wasn’t confirmed. Check the terminal.</span>;
+  } else if (phase.name === 'cancelling' && abilities?.stop !== 'after-call') {
+    words = 'Stopping…';
+  } else if (phase.name === 'cancelling' && doing !== null) {
+    words = (
+      <>
+        Stops when <code>{visible(doing.text ?? doing.tool)}</code> finishes
+      </>
+    );
+  } else {
+    words = `${phase.name === 'pausing' ? 'Pauses' : 'Stops'} before its next tool call`;
+  }
+  const canResume = abilities?.pause && state === 'working' && phase.name !== 'cancelling';
+  return (
+    <div class="aside wrap">
+      <StateMark state={phase.name === 'paused' ? 'paused' : 'working'} isDecorative />
+      <span class="cut" role="status">
+        {words}
+      </span>
+      {canResume && openTurn !== undefined && (
+        <Button disabledReason={disabledReason} onClick={() => send('resume', openTurn)}>
+          Resume
+        </Button>
+      )}
+      <time class="end small">{formatDuration(now.value - phase.since)}</time>
+      {alert}
+    </div>
+  );
+}

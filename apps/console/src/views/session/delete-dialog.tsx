@@ -1,0 +1,46 @@
+import type { Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+
+import { api } from '../../data/source.js';
+import { useAction } from '../../ui/action.js';
+import { announce } from '../../ui/announce.js';
+import { Button } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
+import { visible } from '../../ui/format.js';
+
+interface DeleteDialogProps {
+  readonly sessions: readonly Session[];
+  readonly onClose: () => void;
+  readonly onDeleted: () => void;
+}
+
+export function DeleteDialog({ sessions, onClose, onDeleted }: DeleteDialogProps) {
+  const { run, isBusy, alert } = useAction();
+  const [only] = sessions.length === 1 ? sessions : [];
+  const what = only ? `“${visible(only.name)}”` : formatCount(sessions.length, 'session');
+  const turns = sessions.reduce((total, session) => total + session.turns, 0);
+  const remove = async (): Promise<void> => {
+    const sessionIds = sessions.map(({ sessionId }) => sessionId);
+    await api.call('POST /api/delete', { body: { sessionIds } });
+    announce(`Deleted ${what}`);
+    onDeleted();
+  };
+
+  const confirm = (
+    <Button variant="primary" onClick={() => run(remove)}>
+      {isBusy ? 'Deleting…' : 'Delete'}
+    </Button>
+  );
+  return (
+    <Dialog title={`Delete ${what}`} actions={confirm} onClose={onClose}>
+      <p>
+        This permanently deletes {formatCount(turns, 'turn')} from aepkit, including text, tool
+        calls and costs. Your files and the agent’s own transcripts aren’t touched.
+      </p>
+      {sessions.some(({ state }) => state === 'working' || state === 'asks-you') && (
+        <p class="dim">A running agent keeps going, and aepkit records what it does next.</p>
+      )}
+      {alert}
+    </Dialog>
+  );
+}

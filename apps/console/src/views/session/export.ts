@@ -1,0 +1,23 @@
+// Takes sessions elsewhere: to the clipboard, or into a file.
+import type { Session } from '@aepkit/api';
+
+import { api } from '../../data/source.js';
+import { download } from '../../ui/clipboard.js';
+
+export async function fetchMarkdown({ sessionId }: Session): Promise<string> {
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  return markdown ?? '';
+}
+
+export async function exportAsHtml({ sessionId, name }: Session): Promise<void> {
+  const { renderDocument } = await import('../../export/document.js');
+  const file = `${name.replace(/[^\p{L}\p{N}]+/gu, '-')}.html`;
+  download(file, 'text/html', await renderDocument(api, { sessionId }));
+}
+
+/** Saves several sessions as one Markdown file. */
+export async function exportAsMarkdown(sessions: readonly Session[]): Promise<void> {
+  const documents: string[] = [];
+  for (const session of sessions) documents.push(await fetchMarkdown(session));
+  download('sessions.md', 'text/markdown', documents.join('\n\n---\n\n'));
+}

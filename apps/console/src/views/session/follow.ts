@@ -1,0 +1,77 @@
+// Keeps the end of a session in view while its agent works.
+import type { RefObject } from 'preact';
+import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+/** A list counts as scrolled to its end if it's this close, in pixels. */
+const END_PX = 8;
+
+function isAtEnd({ scrollTop, clientHeight, scrollHeight }: Element): boolean {
+  return scrollTop + clientHeight >= scrollHeight - END_PX;
+}
+
+/**
+ * Scrolls along with new content until the user scrolls up, selects text or opens something.
+ * Spread `props` on the scrolling element, which must have a single child.
+ *
+ * @param hasEnd whether the last rows are loaded
+ */
+export function useFollow(
+  scroller: RefObject<HTMLElement | null>,
+  { startsAtEnd, hasEnd }: { startsAtEnd: boolean; hasEnd: boolean },
+) {
+  const [isFollowing, setFollowing] = useState(startsAtEnd);
+  // Events can come between a change and its render.
+  const state = useRef({ isFollowing, top: 0 }).current;
+
+  const hasGoneUp = useCallback(
+    (box: Element) => box.scrollTop < state.top && !isAtEnd(box),
+    [state],
+  );
+  const keepAtEnd = useCallback(() => {
+    const box = scroller.current;
+    // The scroll event comes a frame later.
+    if (box === null || !state.isFollowing || hasGoneUp(box)) return;
+    if (getSelection()?.type === 'Range' && box.contains(getSelection()?.anchorNode ?? null))
+      return;
+    box.scrollTo(0, box.scrollHeight);
+    state.top = box.scrollTop;
+  }, [scroller, state, hasGoneUp]);
+  const follow = useCallback(
+    (value: boolean) => {
+      Object.assign(state, { isFollowing: value, top: 0 });
+      setFollowing(value);
+      keepAtEnd();
+    },
+    [state, keepAtEnd],
+  );
+
+  useLayoutEffect(keepAtEnd);
+  useEffect(() => {
+    const observer = new ResizeObserver(keepAtEnd);
+    for (const box of [scroller.current, scroller.current?.firstElementChild]) {
+      if (box) observer.observe(box);
+    }
+    return () => observer.disconnect();
+  }, [scroller, keepAtEnd]);
+
+  const props = {
+    onScroll({ currentTarget }: { currentTarget: Element }) {
+      const stays = state.isFollowing && !hasGoneUp(currentTarget);
+      state.isFollowing = stays || (hasEnd && isAtEnd(currentTarget));
+      state.top = currentTarget.scrollTop;
+      setFollowing(state.isFollowing);
+    },
+    // What a click opens must stay in its place.
+    onClick({ target }: Event) {
+      if ((target as Element).closest('[data-row], [data-item] button')) follow(false);
+    },
+  };
+  return { isFollowing, follow, props };
+}
+
+/** Returns how much a count has grown since the view stopped following. */
+export function useNewCount(count: number, isFollowing: boolean): number {
+  const seen = useRef(count);
+  if (isFollowing || seen.current === 0) seen.current = count;
+  return count - seen.current;
+}

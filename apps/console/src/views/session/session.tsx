@@ -1,0 +1,114 @@
+// One session. The URL says which tab is open, and at which turn, call or file.
+import './session.css';
+
+import type { SessionDetails, Turn } from '@aepkit/api';
+import { useEffect } from 'preact/hooks';
+
+import { deletions, now, sessions } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { api, asErrorResponse, isPaired } from '../../data/source.js';
+import { PageHeader, Tabs } from '../../shell/page.js';
+import { go, readQuery, sessionHref } from '../../shell/route.js';
+import { LinkButton } from '../../ui/button.js';
+import { useKeys } from '../../ui/keys.js';
+import { lazy } from '../../ui/lazy.js';
+import { Await, Empty } from '../../ui/states.js';
+import { LineCounts } from '../../ui/work.js';
+import { Conversation } from './conversation/conversation.js';
+import { Header } from './header.js';
+
+const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
+const Timeline = lazy(async () => (await import('./timeline/timeline.js')).Timeline);
+
+/** The collector reports a busy session up to four times a second. */
+const RELOAD_MS = 500;
+const TABS = ['conversation', 'changes', 'timeline'] as const;
+type Tab = (typeof TABS)[number];
+
+export function SessionPage({ sessionId }: { sessionId: number }) {
+  // An old session isn't in `sessions`. It's reloaded after any deletion, in case it's gone.
+  const revision = sessions.value.get(sessionId) ?? deletions.value;
+  const refresh = { revision, pauseMs: RELOAD_MS };
+  const details = useLoad('GET /api/sessions/{sessionId}', { sessionId }, refresh);
+  useMarkSeen(sessionId);
+
+  if (asErrorResponse(details.error)?.status === 404) {
+    return (
+      <>
+        <PageHeader title="Session" />
+        <Empty
+          title="Session not found"
+          action={<LinkButton href="sessions">All sessions</LinkButton>}
+        >
+          It may have been deleted.
+        </Empty>
+      </>
+    );
+  }
+  return (
+    <Await what="this session" loaded={details}>
+      {(data) => <SessionView details={data} reload={details.reload} />}
+    </Await>
+  );
+}
+
+/** Marks a session as seen when you arrive and when you leave. */
+function useMarkSeen(sessionId: number): void {
+  const mayMark = isPaired();
+  useEffect(() => {
+    if (!mayMark) return undefined;
+    const markSeen = (): void => {
+      // `now` can be a second behind a result that has just arrived.
+      const seenAt = Math.max(now.peek(), sessions.peek().get(sessionId)?.lastAt ?? 0);
+      const input = { sessionId, body: { seenAt } };
+      api.call('PUT /api/sessions/{sessionId}/marks', input).catch(() => undefined);
+    };
+    markSeen();
+    return markSeen;
+  }, [sessionId, mayMark]);
+}
+
+/** Without a tab in the URL, a session that has no text opens on Timeline. */
+function findTab(turns: readonly Turn[]): Tab {
+  const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
+  const fallback = hasText || turns.length === 0 ? 'conversation' : 'timeline';
+  return TABS.find((tab) => tab === readQuery('tab')) ?? fallback;
+}
+
+function SessionView({ details, reload }: { details: SessionDetails; reload: () => unknown }) {
+  const { session, turns } = details;
+  const { sessionId } = session;
+  const tab = findTab(turns);
+  const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
+  useKeys({ v: () => go(toHref(TABS[TABS.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
+
+  // The session's own counts are sums of edits. The tab shows the net change, as its content does.
+  const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = session;
+  const files = useLoad(
+    'GET /api/sessions/{sessionId}/files',
+    { sessionId, count: 5000 },
+    { revision: [changedFiles, linesAdded, linesRemoved, uncommittedFiles, session.state].join() },
+  );
+  const contents = {
+    conversation: 'Conversation',
+    changes: (
+      <>
+        Changes <span class="small">{files.data && <LineCounts {...files.data} />}</span>
+      </>
+    ),
+    timeline: 'Timeline',
+  };
+
+  const View = { conversation: Conversation, changes: Changes, timeline: Timeline }[tab];
+  return (
+    <>
+      <Header {...details} files={files} onChange={reload} />
+      <Tabs
+        label="Session"
+        tabs={TABS.map((id) => ({ id, href: toHref(id), content: contents[id] }))}
+        current={tab}
+      />
+      <View session={session} turns={turns} files={files} />
+    </>
+  );
+}

@@ -1,0 +1,82 @@
+// What the tabs of a session have in common.
+import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+
+import { aep } from '../../data/aep-command.js';
+import { questions } from '../../data/live.js';
+import type { Loaded } from '../../data/load.js';
+import { ReplyBox } from '../../reply/reply-box.js';
+import { describeWant } from '../../requests/wording.js';
+import { go, sessionHref } from '../../shell/route.js';
+import { Button, LinkButton } from '../../ui/button.js';
+import * as icons from '../../ui/icons.js';
+import { useKeys } from '../../ui/keys.js';
+import { StateMark } from '../../ui/marks.js';
+import { Empty } from '../../ui/states.js';
+
+export interface TabProps {
+  /** A new object means that the session has changed. */
+  readonly session: Session;
+  /** The latest turns, the latest first. */
+  readonly turns: readonly Turn[];
+  readonly files: Loaded<ChangedFiles>;
+}
+
+/** Says why a tab has no text. */
+export function NoText({ state }: { state: Exclude<Conversation['textState'], 'shown'> }) {
+  if (state === 'hidden') {
+    return (
+      <Empty title="This browser can’t read conversations">
+        Run <code>{aep.value} open</code> to pair it.
+      </Empty>
+    );
+  }
+  const action = <LinkButton href="settings?tab=privacy">Open Privacy settings</LinkButton>;
+  return (
+    <Empty title="Conversations aren’t being saved" action={action}>
+      Only names, times and counts were stored for this session.
+    </Empty>
+  );
+}
+
+interface RequestLinkProps {
+  readonly sessionId: number;
+  /** Default: opens the conversation. */
+  readonly onJump?: () => void;
+}
+
+/** Leads to a request that's out of sight. */
+export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
+  const question = questions.value.find((each) => each.sessionId === sessionId);
+  const jump =
+    onJump ?? (() => go(sessionHref(sessionId, { tab: 'conversation' }), { replace: true }));
+  useKeys({ a: question && jump });
+  if (question === undefined) return null;
+  const { verb, object } = describeWant(question);
+  return (
+    <Button class="request-link" onClick={jump}>
+      <StateMark state="needs-you" />
+      {verb} {object}
+    </Button>
+  );
+}
+
+/** Offers to return to the end. */
+export function Latest({ count, onClick }: { count: number; onClick: () => void }) {
+  return (
+    <Button icon={icons.arrowDown} onClick={onClick}>
+      {count > 0 ? `${count} new` : 'Latest'}
+    </Button>
+  );
+}
+
+/** The bottom of a tab. `children` float above it, so that they move nothing when they appear. */
+export function Footer({ session, children }: { session?: Session; children: ComponentChildren }) {
+  return (
+    <div class="session-footer">
+      <div class="floating">{children}</div>
+      {/* Only the owner's sessions run on the collector's machine. */}
+      {session?.sender === 'owner' && <ReplyBox session={session} />}
+    </div>
+  );
+}

@@ -1,0 +1,162 @@
+// The whole session on one axis. It shortens long pauses, so times go through `interpolate`.
+import type { Session, Timeline, Turn } from '@aepkit/api';
+import type { Signal } from '@preact/signals';
+import type { TargetedPointerEvent } from 'preact';
+
+import { minute } from '../../../data/live.js';
+import { useLoad } from '../../../data/load.js';
+import { clamp, formatCalls, formatDuration, formatWhen } from '../../../ui/format.js';
+import { isPhone } from '../../../ui/hooks.js';
+
+/** The start and end of a period. */
+export type Span = readonly [from: number, to: number];
+
+const RELOAD_MS = 5000;
+/** Sizes in the units of the SVG. */
+const BAR_WIDTH = 4;
+const BAR_HEIGHT = 26;
+const MIN_SPAN_WIDTH = 6;
+/** A bar needs at least this many calls for its full height, so that a calm session looks calm. */
+const FULL_BAR_CALLS = 4;
+const TURNS_BY_KEY = new Map([
+  ['ArrowLeft', -1],
+  ['ArrowDown', -1],
+  ['ArrowRight', 1],
+  ['ArrowUp', 1],
+]);
+const LEGEND = { calls: 'Tool calls', failures: 'Failed', waits: 'Waiting on you' };
+
+interface StripProps {
+  readonly session: Session;
+  readonly turns: readonly Turn[];
+  /** The times of the first and last row in view. */
+  readonly visibleSpan: Signal<Span | undefined>;
+  readonly turn: number;
+  readonly onSeek: (time: number) => void;
+  readonly onStep: (turns: number) => void;
+}
+
+/** Calls are bars, failures hang below the line, and waits are blocks. Drag it to scroll. */
+export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: StripProps) {
+  const { data } = useLoad(
+    'GET /api/sessions/{sessionId}/overview',
+    { sessionId: session.sessionId },
+    { revision: `${session.lastAt} ${session.state}`, pauseMs: RELOAD_MS },
+  );
+  if (data === undefined || data.axis.length < 2) return <div class="strip" />;
+
+  const { axis, calls, waits } = data;
+  const width = data.bars * BAR_WIDTH;
+  const toX = (time: number): number => interpolate(axis, time) * width;
+  const toBlock = ([from, to]: Span, top: number, bottom: number): string => {
+    const left = Math.min(toX(from), width - MIN_SPAN_WIDTH);
+    return `M${left} ${top}H${Math.max(left + MIN_SPAN_WIDTH, toX(to))}V${bottom}H${left}z`;
+  };
+  const toBar = (index: number, height: number): string =>
+    `M${index * BAR_WIDTH} 0v${-height}h${BAR_WIDTH - 1}V0z`;
+  const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(([, count]) => count));
+  const drawWaits = (isOpen: boolean): string =>
+    waits
+      .filter(([, until]) => (until === null) === isOpen)
+      .map(([from, until]) => toBlock([from, until ?? Infinity], -10, 0))
+      .join('');
+
+  const seek = ({ currentTarget, clientX, pointerId }: TargetedPointerEvent<Element>): void => {
+    currentTarget.setPointerCapture(pointerId);
+    const box = currentTarget.getBoundingClientRect();
+    const timeByPlace = axis.map(([time, x]) => [x, time] as const);
+    onSeek(interpolate(timeByPlace, (clientX - box.left) / box.width));
+  };
+  const step = (event: KeyboardEvent): void => {
+    const count = TURNS_BY_KEY.get(event.key);
+    if (count === undefined) return;
+    event.preventDefault();
+    onStep(count);
+  };
+  return (
+    <div
+      class="strip"
+      role="slider"
+      tabIndex={0}
+      aria-label="Turn"
+      aria-valuemin={1}
+      aria-valuemax={session.turns}
+      aria-valuenow={turn}
+      aria-valuetext={`Turn ${turn} of ${session.turns}. In total: ${formatCalls(session)}, ${formatDuration(session.waitedMs)} waiting on you`}
+      onKeyDown={step}
+      onPointerDown={seek}
+      onPointerMove={(event) => {
+        if (event.currentTarget.hasPointerCapture(event.pointerId)) seek(event);
+      }}
+    >
+      <svg viewBox={`0 -52 ${width} 72`} preserveAspectRatio="none" aria-hidden="true">
+        <path
+          class="axis"
+          d={`M0 .5h${width}${turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-52`).join('')}`}
+        />
+        <Marker visibleSpan={visibleSpan} draw={(span) => toBlock(span, -32, 12)} />
+        <path class="waits" d={drawWaits(false)} />
+        <path class="waiting" d={drawWaits(true)} />
+        <path
+          class="calls"
+          d={calls.map(([index, count]) => toBar(index, Math.max(2, count * scale))).join('')}
+        />
+        <path
+          class="failures"
+          d={calls.map(([index, , failed]) => (failed > 0 ? toBar(index, -8) : '')).join('')}
+        />
+      </svg>
+      <TurnTimes turns={turns} axis={axis} />
+      <p class="legend" aria-hidden="true">
+        {Object.entries(LEGEND).map(([name, label]) => (
+          <>
+            <svg viewBox="0 0 8 8">
+              <rect class={name} width="8" height="8" rx="2" />
+            </svg>
+            {label}
+          </>
+        ))}
+        <span class="end not-phone">Long pauses are shortened</span>
+      </p>
+    </div>
+  );
+}
+
+/** Only this part renders again while the list scrolls. */
+function Marker(props: Pick<StripProps, 'visibleSpan'> & { draw: (span: Span) => string }) {
+  const span = props.visibleSpan.value;
+  return span ? <path class="window" d={props.draw(span)} /> : null;
+}
+
+/** When the turns started. A label is left out if it's too close to the last one or the edge. */
+function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
+  const room = isPhone.value ? 0.2 : 0.12;
+  let lastX = -1;
+  return turns.toReversed().map(({ number, startedAt }) => {
+    const x = interpolate(axis, startedAt);
+    if (Math.min(x - lastX, 1 - x) < room) return null;
+    lastX = x;
+    return (
+      <time key={number} style={{ left: `${x * 100}%` }} aria-hidden="true">
+        {formatWhen(startedAt, minute.value)}
+      </time>
+    );
+  });
+}
+
+/** Returns the turn at a time. `turns` has the latest one first. */
+export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefined {
+  return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
+}
+
+/**
+ * Returns the y for an x on the lines between points, which are sorted by x. Beyond them, it is the
+ * y of the nearest point.
+ */
+function interpolate(points: readonly (readonly [x: number, y: number])[], x: number): number {
+  const lastBefore = points.findLastIndex(([at]) => at <= x);
+  const before = Math.max(0, lastBefore);
+  const [x1 = 0, y1 = 0] = points[before] ?? [];
+  const [x2, y2] = points[before + 1] ?? [x1, y1];
+  return x1 === x2 ? y1 : y1 + clamp((x - x1) / (x2 - x1), 0, 1) * (y2 - y1);
+}

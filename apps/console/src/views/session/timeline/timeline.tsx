@@ -1,0 +1,215 @@
+// The tool calls of one turn with their durations, below a strip of the whole session.
+import './timeline.css';
+
+import type { Session, Turn } from '@aepkit/api';
+import { type Signal, useSignal } from '@preact/signals';
+import { useRef, useState } from 'preact/hooks';
+
+import { now, questions } from '../../../data/live.js';
+import { useLoad } from '../../../data/load.js';
+import { readChoice, readNumber, setQuery } from '../../../shell/route.js';
+import { Button, Segmented } from '../../../ui/button.js';
+import { isPhone } from '../../../ui/hooks.js';
+import * as icons from '../../../ui/icons.js';
+import { useKeys } from '../../../ui/keys.js';
+import { Empty, Failure, Loading } from '../../../ui/states.js';
+import { toPlainLine } from '../../../ui/text.js';
+import { VirtualList } from '../../../ui/virtual-list.js';
+import { useFollow, useNewCount } from '../follow.js';
+import { Footer, Latest, RequestLink, type TabProps } from '../shared.js';
+import { CallPanel } from './call-panel.js';
+import { RowView } from './row.js';
+import { fetchRows, type RowSelection, useRows } from './rows.js';
+import { type Span, Strip, turnAt } from './strip.js';
+
+const ROWS = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
+const FILTERS = ['all', 'failed', 'repeated', 'slow'] as const;
+const FILTER_NAMES = { all: 'All', failed: 'Failed', repeated: 'Repeated', slow: 'Slow' };
+
+export function Timeline({ session, turns }: TabProps) {
+  const call = readNumber('call');
+  const number = readNumber('turn') ?? turns[0]?.number;
+  const turn = useTurn(session, turns, number);
+  const [seekTime, setSeekTime] = useState<number>();
+  // A signal, so that scrolling renders only the strip's marker.
+  const visibleSpan = useSignal<Span>();
+
+  const seek = (wanted: number | undefined, time?: number): void => {
+    setSeekTime(time);
+    setQuery({ turn: wanted, call: null });
+  };
+  const stepBy = (count: number): void => {
+    const wanted = (number ?? 1) + count;
+    if (wanted >= 1 && wanted <= session.turns) seek(wanted);
+  };
+  useKeys({
+    '[': () => stepBy(-1),
+    ']': () => stepBy(1),
+    Escape: call === undefined ? undefined : () => setQuery({ call: null }),
+  });
+
+  return (
+    <div class="split">
+      <div class="pane">
+        {number === undefined ? (
+          <Empty title="Waiting for the first prompt" />
+        ) : (
+          <Strip
+            {...{ session, turns, visibleSpan }}
+            turn={number}
+            onSeek={(time) => seek(turnAt(turns, time)?.number, Math.round(time))}
+            onStep={stepBy}
+          />
+        )}
+        {turn && (
+          <TurnRows
+            key={turn.number}
+            {...{ session, turn, call, seekTime, visibleSpan }}
+            onStep={stepBy}
+          />
+        )}
+      </div>
+      {call !== undefined && <CallPanel key={call} session={session} number={call} />}
+    </div>
+  );
+}
+
+/** A long session comes with its latest turns only. */
+function useTurn({ sessionId }: Session, turns: readonly Turn[], number: number | undefined) {
+  const listed = turns.find((turn) => turn.number === number);
+  const isOlder = number !== undefined && listed === undefined;
+  const input = isOlder ? { sessionId, after: number - 1, limit: 1 } : undefined;
+  const { data } = useLoad('GET /api/sessions/{sessionId}/turns', input);
+  return listed ?? data?.rows.find((turn) => turn.number === number);
+}
+
+interface TurnRowsProps {
+  readonly session: Session;
+  /** A new object loads the rows again. */
+  readonly turn: Turn;
+  readonly call: number | undefined;
+  /** When it changes, the list scrolls to the rows of this time. */
+  readonly seekTime: number | undefined;
+  readonly visibleSpan: Signal<Span | undefined>;
+  readonly onStep: (count: number) => void;
+}
+
+function TurnRows({ session, turn, call, seekTime, visibleSpan, onStep }: TurnRowsProps) {
+  const { sessionId } = session;
+  const filter = readChoice('only', FILTERS);
+  // A fold is one row for several similar calls. The number of its first call identifies it.
+  const openFolds = useSignal<readonly number[]>([]);
+  const selection = { sessionId, turn: turn.number, only: filter === 'all' ? undefined : [filter] };
+  const rows = useRows(selection, openFolds.value, turn);
+
+  // Only the collector knows the index of a call's row.
+  const place = call === undefined ? { time: seekTime } : { call };
+  const hasTarget = (seekTime ?? call) !== undefined;
+  const query = { ...selection, ...place, open: openFolds.peek(), count: 1 };
+  const target = useLoad(ROWS, hasTarget && rows.total ? query : undefined).data?.from;
+
+  const scroller = useRef<HTMLDivElement>(null);
+  const startsAtEnd = turn.endedAt === null && !hasTarget;
+  const { isFollowing, follow, props } = useFollow(scroller, { startsAtEnd, hasEnd: true });
+  const newCount = useNewCount(turn.calls ?? 0, isFollowing);
+  useKeys({ e: () => void goToFailure(selection, call) });
+
+  // While the agent waits for a decision, the bars stand still.
+  const askedAt = questions.value.findLast((each) => each.sessionId === sessionId)?.askedAt;
+  const end = turn.endedAt ?? Math.max(turn.startedAt, askedAt ?? now.value);
+  const onVisibleRange = (first: number, last: number): void => {
+    rows.setVisibleRange(first, last);
+    const span: Span = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];
+    if (span.join() !== visibleSpan.peek()?.join()) visibleSpan.value = span;
+  };
+  const rowAt = (index: number) => {
+    const row = rows.at(index);
+    return (
+      row && (
+        <RowView
+          row={row}
+          folder={session.folder}
+          span={[turn.startedAt, end]}
+          openFolds={openFolds}
+        />
+      )
+    );
+  };
+
+  return (
+    <>
+      <TurnBar {...{ session, turn, onStep }} counts={rows.counts} />
+      <div ref={scroller} class="scroll" {...props}>
+        <div>
+          <Failure what="tool calls" {...rows} />
+          {rows.total === undefined && rows.error === undefined && <Loading />}
+          {rows.total === 0 && <NoRows session={session} filter={filter} />}
+          <VirtualList
+            label="Tool calls"
+            {...{ scroller, target, onVisibleRange }}
+            total={rows.total ?? 0}
+            rowHeight={isPhone.value ? 44 : 30}
+            row={rowAt}
+          />
+        </div>
+      </div>
+      <Footer session={session}>
+        <RequestLink sessionId={sessionId} />
+        {newCount > 0 && <Latest count={newCount} onClick={() => follow(true)} />}
+      </Footer>
+    </>
+  );
+}
+
+interface TurnBarProps extends Pick<TurnRowsProps, 'session' | 'turn' | 'onStep'> {
+  readonly counts: ReturnType<typeof useRows>['counts'];
+}
+
+function TurnBar({ session, turn: { number, prompt }, counts, onStep }: TurnBarProps) {
+  const choices = FILTERS.map((id) => {
+    const count = id === 'all' ? undefined : counts?.[id];
+    return [id, count ? `${FILTER_NAMES[id]} ${count}` : FILTER_NAMES[id]] as const;
+  });
+  return (
+    <div class="page-bar turn-bar">
+      <Button
+        variant="ghost"
+        icon={icons.chevronLeft}
+        label="Previous turn"
+        disabled={number <= 1}
+        onClick={() => onStep(-1)}
+      />
+      <Button
+        variant="ghost"
+        icon={icons.chevronRight}
+        label="Next turn"
+        disabled={number >= session.turns}
+        onClick={() => onStep(1)}
+      />
+      <h2 class="cut">
+        Turn {number} of {session.turns} <span class="dim">{toPlainLine(prompt ?? '')}</span>
+      </h2>
+      <Segmented
+        label="Show"
+        choices={choices}
+        value={readChoice('only', FILTERS)}
+        onChoose={(only) => setQuery({ only: only === 'all' ? null : only })}
+      />
+    </div>
+  );
+}
+
+function NoRows({ session, filter }: { session: Session; filter: (typeof FILTERS)[number] }) {
+  if (session.callsPending) return <Empty title="Tool calls are still being imported" />;
+  return <Empty title={`No ${filter === 'all' ? '' : filter} tool calls in this turn`} />;
+}
+
+/** Opens the failed call after the chosen one. */
+async function goToFailure(selection: RowSelection, chosen = 0): Promise<void> {
+  // The response starts with the last failure up to `call`, so the next one can be its second row.
+  const query = { only: ['failed'], call: chosen, count: 2 } as const;
+  const response = await fetchRows({ ...selection, ...query }).catch(() => undefined);
+  const failures = response?.rows.flatMap((row) => (row.kind === 'call' ? (row.call ?? []) : []));
+  const failure = failures?.find(({ number }) => number > chosen);
+  if (failure !== undefined) setQuery({ turn: failure.turn, call: failure.number });
+}

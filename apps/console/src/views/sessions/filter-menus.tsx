@@ -1,0 +1,173 @@
+// The filters above Sessions and Insights. They offer only values that exist, with counts.
+import './filter-menus.css';
+
+import type { Facets } from '@aepkit/api';
+import { PLACES } from '@aepkit/api/client';
+import type { ComponentChildren } from 'preact';
+
+import { agentName, minute } from '../../data/live.js';
+import { team } from '../../data/senders.js';
+import { readNumber, readQuery, setQuery } from '../../shell/route.js';
+import { Button } from '../../ui/button.js';
+import { formatDate, formatNumber, type QueryChanges, visible } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { projectName } from '../../ui/labels.js';
+import { STATE_NAMES } from '../../ui/marks.js';
+import { Menu, MenuItem } from '../../ui/menu.js';
+import { PERIODS, readList } from './filter.js';
+
+const FACETS = {
+  project: { label: 'Project', name: projectName },
+  branch: { label: 'Branch', name: visible },
+  agent: { label: 'Agent', name: agentName },
+  outcome: {
+    label: 'Outcome',
+    name: (value: string) => new Map(Object.entries(STATE_NAMES)).get(value) ?? value,
+  },
+  person: { label: 'Person', name: (value: string) => team.value?.nameSender(value) ?? value },
+};
+
+export const PLACE_NAMES: Readonly<Record<(typeof PLACES)[number], string>> = {
+  title: 'Title',
+  prompt: 'You',
+  answer: 'Agent',
+  command: 'Command',
+  path: 'File',
+  output: 'Output',
+  error: 'Error',
+  question: 'Request',
+  thinking: 'Thinking',
+};
+
+interface FilterProps {
+  readonly label: string;
+  /** What's chosen, in words. Empty if nothing is. */
+  readonly value: string;
+  /** Removes the filter. */
+  readonly clear: QueryChanges;
+  /** The items of its menu. Without them, it can only be removed. */
+  readonly children?: ComponentChildren;
+}
+
+export function Filter({ label, value, clear, children }: FilterProps) {
+  const words = (
+    <>
+      <span class="dim">{label}</span> <span class="cut">{value}</span>
+    </>
+  );
+  const closed = [label, <Icon svg={icons.chevronDown} />];
+  return (
+    <div class="filter" data-chosen={value !== '' || undefined}>
+      {children === undefined ? (
+        <p>{words}</p>
+      ) : (
+        <Menu label={label} button={{ children: value === '' ? closed : words }}>
+          {children}
+        </Menu>
+      )}
+      {value !== '' && (
+        <Button
+          variant="ghost"
+          icon={icons.x}
+          label={`Clear ${label}`}
+          onClick={() => setQuery(clear)}
+        />
+      )}
+    </div>
+  );
+}
+
+interface ListFilterProps {
+  readonly name: string;
+  readonly label: string;
+  readonly choices: readonly { value: string; sessions?: number }[];
+  readonly toName: (value: string) => string;
+}
+
+function ListFilter({ name, label, choices, toName }: ListFilterProps) {
+  const chosen = readList(name);
+  // With one value, there's nothing to choose.
+  if (chosen.length === 0 && choices.length < 2) return null;
+  const toggle = (value: string): void => {
+    const others = name === 'person' ? [] : chosen.filter((each) => each !== value);
+    setQuery({ [name]: chosen.includes(value) ? others : [...others, value] });
+  };
+  return (
+    <Filter label={label} value={chosen.map(toName).join(', ')} clear={{ [name]: null }}>
+      {choices.map(({ value, sessions }) => (
+        <MenuItem key={value} isChecked={chosen.includes(value)} onChoose={() => toggle(value)}>
+          <span class="cut">{toName(value)}</span>{' '}
+          {sessions !== undefined && <span class="end number dim">{formatNumber(sessions)}</span>}
+        </MenuItem>
+      ))}
+    </Filter>
+  );
+}
+
+export function FacetFilter({
+  name,
+  facets,
+}: {
+  name: keyof typeof FACETS;
+  facets: Facets | undefined;
+}) {
+  const { label, name: toName } = FACETS[name];
+  return <ListFilter {...{ name, label, toName }} choices={facets?.[name] ?? []} />;
+}
+
+export function PlaceFilter() {
+  const toName = (value: string): string =>
+    new Map(Object.entries(PLACE_NAMES)).get(value) ?? value;
+  return (
+    <ListFilter
+      name="place"
+      label="Found in"
+      choices={PLACES.map((value) => ({ value }))}
+      toName={toName}
+    />
+  );
+}
+
+export function DateFilter() {
+  const clear = { days: null, since: null, until: null };
+  return (
+    <Filter label="Date" value={describeDates()} clear={clear}>
+      {[...PERIODS].map(([days, name]) => (
+        <MenuItem key={days} onChoose={() => setQuery({ ...clear, days })}>
+          {name}
+        </MenuItem>
+      ))}
+    </Filter>
+  );
+}
+
+function describeDates(): string {
+  const days = readNumber('days');
+  if (days !== undefined) return PERIODS.get(days) ?? `Last ${days} days`;
+  const [since, until] = ['since', 'until'].map(readNumber);
+  const from = since && formatDate(since, minute.value);
+  const to = until && formatDate(until - 1, minute.value);
+  if (!to) return from ? `Since ${from}` : '';
+  if (!from) return `Until ${to}`;
+  return from === to ? to : `${from} – ${to}`;
+}
+
+/** The filters that only a link sets: a finding of Insights, and a changed file. */
+export function LinkedFilters() {
+  const changed = readQuery('changed');
+  return (
+    <>
+      {readQuery('finding') !== undefined && (
+        <Filter
+          label="Insight"
+          value={visible(readQuery('about') ?? 'Selected')}
+          clear={{ finding: null, about: null }}
+        />
+      )}
+      {changed !== undefined && (
+        <Filter label="Changed" value={visible(changed)} clear={{ changed: null }} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,49 @@
+// The filter of Sessions and Insights, as the URL has it. Its names are those of the API.
+import type { SessionFilter } from '@aepkit/api';
+import { LIST_STATES } from '@aepkit/api/client';
+
+import { minute } from '../../data/live.js';
+import { address, readNumber, readQuery } from '../../shell/route.js';
+import { startOfDay } from '../../ui/format.js';
+
+export const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** Values of the parameter `days`. */
+export const PERIODS = new Map([
+  [1, 'Today'],
+  [7, 'Last 7 days'],
+  [30, 'Last 30 days'],
+  [90, 'Last 90 days'],
+]);
+
+export function readList(name: string): string[] {
+  return address.value.searchParams.getAll(name);
+}
+
+/** Returns the start of a period of whole days that ends today. */
+export function startOfPeriod(days: number): number {
+  return Math.max(0, startOfDay(minute.value, 1 - days));
+}
+
+export function readFilter(): SessionFilter {
+  const days = readNumber('days');
+  return {
+    project: readList('project'),
+    branch: readList('branch'),
+    agent: readList('agent'),
+    outcome: LIST_STATES.filter((state) => readList('outcome').includes(state)),
+    person: readQuery('person'),
+    since: days === undefined ? readNumber('since') : startOfPeriod(days),
+    until: readNumber('until'),
+  };
+}
+
+const FILTER_NAMES =
+  'project branch agent outcome person days since until place finding about changed'.split(' ');
+
+export function isFiltered(): boolean {
+  return FILTER_NAMES.some((name) => readQuery(name) !== undefined);
+}
+
+/** Query changes that remove every filter, but keep the search. */
+export const NO_FILTERS = Object.fromEntries(FILTER_NAMES.map((name) => [name, null]));

@@ -1,0 +1,221 @@
+// All sessions that pass the filter, in one virtual list: by day, or by project.
+import type { Cost, Facets, Session, SessionFilter } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+
+import { minute, sessions as liveSessions } from '../../data/live.js';
+import { usePages } from '../../data/pages.js';
+import { findProject } from '../../data/projects.js';
+import { api } from '../../data/source.js';
+import { address, readChoice, setQuery } from '../../shell/route.js';
+import { Button, LinkButton } from '../../ui/button.js';
+import {
+  formatCost,
+  formatDate,
+  formatNumber,
+  startOfDay,
+  visible,
+  withQuery,
+} from '../../ui/format.js';
+import { isPhone, useInUse } from '../../ui/hooks.js';
+import { ProjectLabel } from '../../ui/labels.js';
+import { Await, Empty, Failure } from '../../ui/states.js';
+import { VirtualList } from '../../ui/virtual-list.js';
+import { isFiltered, NO_FILTERS } from './filter.js';
+import { Line } from './line.js';
+import type { Selection } from './selection.js';
+
+const PAGE_SESSIONS = 200;
+const PER_PROJECT = 5;
+/** The next page loads when the end of the list is this many rows away. */
+const NEAR_ROWS = 60;
+const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
+
+type Entry =
+  | { kind: 'session'; session: Session }
+  | { kind: 'day'; name: string; count: number; cost?: Cost | undefined }
+  | { kind: 'project'; path: string | null; count: number; cost?: Cost | undefined }
+  | { kind: 'more'; path: string; count: number };
+
+/** Where the list was scrolled to when a session was opened from it. */
+let lastPlace = { key: '', top: 0 };
+
+interface HistoryProps {
+  readonly query: SessionFilter & { finding: string | undefined };
+  readonly facets: Facets | undefined;
+  readonly selection: Selection;
+  readonly onSummary: (summary: string | undefined) => void;
+}
+
+export function History({ query, facets, selection, onSummary }: HistoryProps) {
+  const isByProject = readChoice('group', ['day', 'project']) === 'project';
+  const input = {
+    ...query,
+    limit: PAGE_SESSIONS,
+    perProject: isByProject ? PER_PROJECT : undefined,
+  };
+  const key = JSON.stringify(input);
+  const { isInUse, handlers } = useInUse();
+  const pages = usePages(
+    key,
+    (before) => api.call('GET /api/sessions', { ...input, before }),
+    isInUse,
+  );
+
+  const today = startOfDay(minute.value);
+  const rows = useMemo(() => {
+    // A session that becomes active between two pages can be on both.
+    const all = pages.data?.flatMap((page) => page.sessions) ?? [];
+    return [...new Map(all.map((each) => [each.sessionId, each])).values()];
+  }, [pages.data]);
+  const entries = useMemo(
+    () => (isByProject ? groupByProject(rows, facets) : groupByDay(rows, facets, today)),
+    [rows, facets, isByProject, today],
+  );
+
+  const total = pages.data?.[0]?.total;
+  const projects = total?.projects ? ` in ${formatCount(total.projects, 'project')}` : '';
+  const summary = total && formatCount(total.sessions, 'session') + projects;
+  useEffect(() => onSummary(summary), [onSummary, summary]);
+
+  const scroller = useRef<HTMLDivElement>(null);
+  const isReady = !pages.isStale;
+  useLayoutEffect(() => {
+    if (isReady) scroller.current?.scrollTo(0, lastPlace.key === key ? lastPlace.top : 0);
+  }, [key, isReady]);
+  const onScroll = (): void => {
+    if (isReady) lastPlace = { key, top: scroller.current?.scrollTop ?? 0 };
+  };
+
+  const listed = entries.flatMap((entry) => (entry.kind === 'session' ? entry.session : []));
+  const drawRow = (index: number) => {
+    const entry = entries[index];
+    if (entry?.kind !== 'session') return entry && <Heading entry={entry} />;
+    // A held list keeps its order, but its rows stay up to date.
+    const live = liveSessions.value.get(entry.session.sessionId);
+    const session = live && live.lastAt >= entry.session.lastAt ? live : entry.session;
+    return (
+      <Line
+        session={session}
+        among={listed}
+        selection={selection}
+        showsDay={isByProject || session.pinned}
+      />
+    );
+  };
+  return (
+    <div
+      ref={scroller}
+      class="scroll history"
+      data-by-project={isByProject || undefined}
+      aria-busy={pages.isStale}
+      onScroll={onScroll}
+      {...handlers}
+    >
+      <Await what="sessions" loaded={pages}>
+        {([first]) => (
+          <>
+            {!!first?.rebuilding && (
+              <p class="list-note">
+                {formatCount(first.rebuilding, 'older session')} will appear once the upgrade has
+                read them.
+              </p>
+            )}
+            {entries.length === 0 && <NoSessions />}
+            <VirtualList
+              label="Sessions"
+              scroller={scroller}
+              total={entries.length}
+              rowHeight={isPhone.value ? 60 : 36}
+              row={drawRow}
+              onVisibleRange={(_first, last) => {
+                if (last > entries.length - NEAR_ROWS) pages.loadMore?.();
+              }}
+            />
+            {pages.loadMore && <Failure what="older sessions" {...pages} />}
+          </>
+        )}
+      </Await>
+    </div>
+  );
+}
+
+function groupByDay(rows: readonly Session[], facets: Facets | undefined, today: number): Entry[] {
+  const days = new Map(facets?.day.map((day) => [startOfDay(day.lastAt), day]));
+  const groups = Map.groupBy(rows, ({ pinned, lastAt }) =>
+    pinned ? 'pinned' : startOfDay(lastAt),
+  );
+  return [...groups].flatMap(([day, sessions], index): Entry[] => {
+    const facet = day === 'pinned' ? undefined : days.get(day);
+    // The last group may continue on the next page.
+    const isOpen = facet !== undefined && index === groups.size - 1;
+    const count = isOpen
+      ? Math.max(sessions.length, facet.sessions - facet.pinned)
+      : sessions.length;
+    const name = day === 'pinned' ? 'Pinned' : nameDay(day, today);
+    return [{ kind: 'day', name, count, cost: facet?.cost }, ...sessions.map(toEntry)];
+  });
+}
+
+function nameDay(day: number, today: number): string {
+  if (day === today) return 'Today';
+  if (day === startOfDay(today, -1)) return 'Yesterday';
+  return `${WEEKDAYS[new Date(day).getDay()] ?? ''}, ${formatDate(day, today)}`;
+}
+
+function groupByProject(rows: readonly Session[], facets: Facets | undefined): Entry[] {
+  const projects = new Map(facets?.project.map((project) => [project.value, project]));
+  return [...Map.groupBy(rows, ({ project }) => project)].flatMap(([path, sessions]): Entry[] => {
+    const { sessions: count = sessions.length, cost } = projects.get(path ?? '') ?? {};
+    const more =
+      path !== null && count > sessions.length ? [{ kind: 'more', path, count } as const] : [];
+    return [{ kind: 'project', path, count, cost }, ...sessions.map(toEntry), ...more];
+  });
+}
+
+function toEntry(session: Session): Entry {
+  return { kind: 'session', session };
+}
+
+function Heading({ entry }: { entry: Exclude<Entry, { kind: 'session' }> }) {
+  if (entry.kind === 'more') {
+    const href = withQuery(`sessions${address.value.search}`, { project: entry.path, group: null });
+    return (
+      <a class="show-all" href={href} data-row>
+        Show all {formatNumber(entry.count)}
+      </a>
+    );
+  }
+  const path = entry.kind === 'project' ? entry.path : null;
+  const worktrees = path === null ? 0 : (findProject(path)?.worktrees.length ?? 0);
+  return (
+    <div class="list-heading">
+      <h2 class="inline">
+        {entry.kind === 'day' && entry.name}
+        {entry.kind === 'project' &&
+          (path === null ? 'No project' : <ProjectLabel path={path} />)}{' '}
+        <span class="dim">{formatNumber(entry.count)}</span>
+      </h2>
+      <span class="cut small dim not-phone">
+        {path !== null && visible(path)}
+        {worktrees > 0 && ` · ${formatCount(worktrees, 'worktree')}`}
+      </span>
+      <span class="end number dim">{!!entry.cost?.usd && formatCost(entry.cost)}</span>
+    </div>
+  );
+}
+
+function NoSessions() {
+  if (isFiltered()) {
+    const clear = <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
+    return <Empty title="No sessions match these filters" action={clear} />;
+  }
+  return (
+    <Empty
+      title="No sessions yet"
+      action={<LinkButton href="settings?tab=privacy">Import history</LinkButton>}
+    >
+      Start an agent in any terminal, or import your past sessions.
+    </Empty>
+  );
+}

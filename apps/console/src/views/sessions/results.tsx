@@ -1,0 +1,148 @@
+// Search results: each session once, with its best hits.
+import type { SearchResult, SessionFilter } from '@aepkit/api';
+import { PLACES } from '@aepkit/api/client';
+import { describePending } from '@aepkit/api/import-text';
+import { formatCount } from '@aepkit/utils';
+import { useEffect } from 'preact/hooks';
+
+import { useLoad } from '../../data/load.js';
+import { usePages } from '../../data/pages.js';
+import { api } from '../../data/source.js';
+import { readChoice, readQuery, sessionHref, setQuery } from '../../shell/route.js';
+import { Button } from '../../ui/button.js';
+import { formatNumber, visible } from '../../ui/format.js';
+import { Await, Empty, Failure } from '../../ui/states.js';
+import { isFiltered, NO_FILTERS, readList } from './filter.js';
+import { PLACE_NAMES } from './filter-menus.js';
+import { Line } from './line.js';
+import type { Selection } from './selection.js';
+
+const CODE_PLACES: readonly string[] = ['command', 'path', 'output', 'error'];
+
+interface ResultsProps {
+  readonly filter: SessionFilter;
+  readonly selection: Selection;
+  readonly onSummary: (summary: string | undefined) => void;
+}
+
+export function Results({ filter, selection, onSummary }: ResultsProps) {
+  const text = readQuery('q');
+  const input = {
+    ...filter,
+    text,
+    changed: readQuery('changed'),
+    place: PLACES.filter((place) => readList('place').includes(place)),
+    sort: readChoice('sort', ['best', 'latest']),
+  };
+  // A search is costly, and results shouldn't change while they're being read.
+  const pages = usePages(
+    JSON.stringify(input),
+    (before) => api.call('GET /api/search', { ...input, before }),
+    true,
+  );
+  const [first] = pages.data ?? [];
+  const results = pages.data?.flatMap((page) => page.results) ?? [];
+  const among = results.map(({ session }) => session);
+
+  const summary = first && describeTotal(first.total);
+  useEffect(() => onSummary(summary), [onSummary, summary]);
+  return (
+    <div class="scroll" aria-busy={pages.isStale}>
+      <Await what="results" loaded={pages}>
+        {() => (
+          <>
+            {!!first?.pendingSessions && (
+              <p class="list-note">{describePending(first.pendingSessions)}</p>
+            )}
+            {results.length === 0 && !pages.loadMore && <NoResults text={text} />}
+            <ol class="results" aria-label="Results" data-list>
+              {results.map((result) => (
+                <li key={result.session.sessionId}>
+                  <Line session={result.session} among={among} selection={selection} showsDay>
+                    <Marked text={result.session.name} matches={result.titleMatches} />
+                  </Line>
+                  <Hits {...result} />
+                </li>
+              ))}
+            </ol>
+            {pages.loadMore && <Failure what="more results" {...pages} />}
+            {pages.loadMore && (
+              <p class="list-note">
+                <Button onClick={pages.loadMore}>
+                  {pages.data?.at(-1)?.total.hasOlder ? 'Include older' : 'Show more'}
+                </Button>
+              </p>
+            )}
+          </>
+        )}
+      </Await>
+    </div>
+  );
+}
+
+function describeTotal({
+  hits,
+  sessions,
+  hasOlder,
+}: {
+  hits: number;
+  sessions: number;
+  hasOlder: boolean;
+}) {
+  const matches = hits === 0 ? '' : `${formatNumber(hits)} ${hits === 1 ? 'match' : 'matches'} in `;
+  return `${hasOlder ? 'At least ' : ''}${matches}${formatCount(sessions, 'session')}`;
+}
+
+function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
+  if (hits.length === 0) return null;
+  const rest = count - hits.length;
+  return (
+    <div class="hits">
+      {hits.map(({ event, place, text, matches }) => {
+        const Text = CODE_PLACES.includes(place) ? 'code' : 'span';
+        return (
+          <a
+            key={`${event} ${place}`}
+            href={sessionHref(sessionId, { tab: 'conversation', at: event })}
+            data-row
+          >
+            <span class="small dim">{PLACE_NAMES[place]}</span>{' '}
+            <Text class="cut">
+              <Marked text={text} matches={matches} />
+            </Text>
+          </a>
+        );
+      })}
+      {rest > 0 && (
+        <p class="small dim">
+          {formatNumber(rest)}
+          {isCapped && '+'} more in this session
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Marked({ text, matches }: { text: string; matches: SearchResult['titleMatches'] }) {
+  const parts = matches.map(([start, end], index) => [
+    visible(text.slice(matches[index - 1]?.[1] ?? 0, start)),
+    <mark>{visible(text.slice(start, end))}</mark>,
+  ]);
+  return <>{[parts, visible(text.slice(matches.at(-1)?.[1] ?? 0))]}</>;
+}
+
+function NoResults({ text }: { text: string | undefined }) {
+  const input = isFiltered() && text !== undefined ? { text, limit: 1 } : undefined;
+  const elsewhere = useLoad('GET /api/search', input).data?.total.sessions ?? 0;
+  const clear = isFiltered() && <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
+  return (
+    <Empty
+      title={text === undefined ? 'No results' : `No results for “${visible(text.trim())}”`}
+      action={clear}
+    >
+      {input &&
+        elsewhere > 0 &&
+        `Without filters, there ${elsewhere === 1 ? 'is' : 'are'} ${formatCount(elsewhere, 'session')}.`}
+    </Empty>
+  );
+}

@@ -1,0 +1,71 @@
+// Selecting rows to export or delete them.
+import type { Session } from '@aepkit/api';
+import { useState } from 'preact/hooks';
+
+import { findOfflineReason } from '../../data/live.js';
+import { preferences } from '../../data/preferences.js';
+import { isPaired } from '../../data/source.js';
+import { useAction } from '../../ui/action.js';
+import { Button } from '../../ui/button.js';
+import * as icons from '../../ui/icons.js';
+import { useKeys } from '../../ui/keys.js';
+import { DeleteDialog } from '../session/delete-dialog.js';
+import { exportAsMarkdown } from '../session/export.js';
+
+export type Selection = ReturnType<typeof useSelection>;
+
+export function useSelection() {
+  const [sessions, setSessions] = useState<readonly Session[]>([]);
+  const has = ({ sessionId }: Session): boolean =>
+    sessions.some((each) => each.sessionId === sessionId);
+
+  /** With `among`, it also selects the rows between this one and the last one selected. */
+  const toggle = (session: Session, among: readonly Session[] = []): void => {
+    if (has(session)) {
+      setSessions(sessions.filter((each) => each.sessionId !== session.sessionId));
+      return;
+    }
+    const ends = [sessions.at(-1), session].map((end) =>
+      among.findIndex((each) => each.sessionId === end?.sessionId),
+    );
+    const range = ends.includes(-1) ? [] : among.slice(Math.min(...ends), Math.max(...ends) + 1);
+    const between = range.filter((each) => !has(each) && each.sessionId !== session.sessionId);
+    setSessions([...sessions, ...between, session]);
+  };
+  const isPossible = isPaired();
+  const onKey = ({ key, ctrlKey, metaKey, shiftKey }: KeyboardEvent, session: Session): void => {
+    // Shift Enter is a click, so selecting also works with single keys turned off.
+    const isX = key === 'x' && !ctrlKey && !metaKey && !shiftKey && preferences.value.keys;
+    if (isX && isPossible) toggle(session);
+  };
+  return { sessions, isPossible, has, toggle, onKey, clear: () => setSessions([]) };
+}
+
+export function SelectionBar({ selection: { sessions, clear } }: { selection: Selection }) {
+  const [isDeleting, setDeleting] = useState(false);
+  const { run, isBusy, alert } = useAction();
+  useKeys({ Escape: clear });
+  const disabledReason = findOfflineReason();
+  return (
+    <div class="page-bar" role="toolbar" aria-label="Selection">
+      <b role="status">{sessions.length} selected</b>
+      <Button
+        icon={icons.download}
+        disabledReason={disabledReason}
+        onClick={() => run(() => exportAsMarkdown(sessions))}
+      >
+        {isBusy ? 'Exporting…' : 'Export as Markdown'}
+      </Button>
+      <Button icon={icons.trash} disabledReason={disabledReason} onClick={() => setDeleting(true)}>
+        Delete…
+      </Button>
+      {alert}
+      <Button variant="ghost" class="end" onClick={clear}>
+        Clear selection
+      </Button>
+      {isDeleting && (
+        <DeleteDialog sessions={sessions} onClose={() => setDeleting(false)} onDeleted={clear} />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,152 @@
+// The whole history. Search, filters and grouping live in the URL.
+import './sessions.css';
+
+import type { Facets } from '@aepkit/api';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+import { useLoad } from '../../data/load.js';
+import { useChangeCount } from '../../data/pages.js';
+import { isPaired } from '../../data/source.js';
+import { PageHeader } from '../../shell/page.js';
+import { address, readChoice, readQuery, setQuery } from '../../shell/route.js';
+import { Button, Key, Segmented } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
+import { isPhone } from '../../ui/hooks.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { useKeys } from '../../ui/keys.js';
+import { isFiltered, readFilter, ZONE } from './filter.js';
+import { DateFilter, FacetFilter, LinkedFilters, PlaceFilter } from './filter-menus.js';
+import { History } from './history.js';
+import { ImportBanner } from './import-banner.js';
+import { Results } from './results.js';
+import { SelectionBar, useSelection } from './selection.js';
+
+const TYPING_MS = 200;
+const GROUPS = [
+  ['day', 'Day'],
+  ['project', 'Project'],
+] as const;
+const SORTS = [
+  ['best', 'Best match'],
+  ['latest', 'Newest'],
+] as const;
+
+export function Sessions() {
+  const [summary, setSummary] = useState<string>();
+  const selection = useSelection();
+  const filter = readFilter();
+  const query = { ...filter, finding: readQuery('finding') };
+  const revision = useChangeCount();
+  const facets = useLoad('GET /api/facets', { ...query, zone: ZONE }, { revision }).data;
+  const isSearch = isPaired() && (readQuery('q') ?? readQuery('changed')) !== undefined;
+
+  return (
+    <>
+      <PageHeader title="Sessions" summary={summary} />
+      {selection.sessions.length > 0 ? (
+        <SelectionBar selection={selection} />
+      ) : (
+        <div class="page-bar sessions-bar">
+          {isPaired() && <SearchBox />}
+          <Controls facets={facets} isSearch={isSearch} />
+        </div>
+      )}
+      <ImportBanner />
+      {isSearch ? (
+        <Results filter={filter} selection={selection} onSummary={setSummary} />
+      ) : (
+        <History {...{ query, facets, selection }} onSummary={setSummary} />
+      )}
+    </>
+  );
+}
+
+function SearchBox() {
+  const input = useRef<HTMLInputElement>(null);
+  const [draft, setDraft] = useState<string>();
+  useKeys({ '/': () => input.current?.select() });
+  const isWanted = address.value.hash === '#search';
+  useLayoutEffect(() => {
+    if (isWanted) input.current?.focus();
+  }, [isWanted]);
+  useEffect(() => {
+    if (draft === undefined) return undefined;
+    const timer = setTimeout(() => {
+      setQuery({ q: draft.trim() === '' ? null : draft, finding: null, about: null });
+      setDraft(undefined);
+    }, TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [draft]);
+
+  return (
+    <label class="field search-box">
+      <Icon svg={icons.search} />
+      <input
+        ref={input}
+        role="searchbox"
+        aria-label="Search sessions"
+        placeholder="Search titles, prompts, files…"
+        enterKeyHint="search"
+        value={draft ?? readQuery('q') ?? ''}
+        onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+      />
+      <Key>/</Key>
+    </label>
+  );
+}
+
+/** The filters and the order: in the bar, or in a sheet on phones. */
+function Controls({ facets, isSearch }: { facets: Facets | undefined; isSearch: boolean }) {
+  const [isOpen, setOpen] = useState(false);
+  const controls = (
+    <>
+      <LinkedFilters />
+      {(['project', 'branch', 'agent', 'outcome', 'person'] as const).map((name) => (
+        <FacetFilter key={name} name={name} facets={facets} />
+      ))}
+      <DateFilter />
+      {isSearch && <PlaceFilter />}
+      {isSearch && (
+        <div class="end">
+          <Segmented
+            label="Sort by"
+            choices={SORTS}
+            value={readChoice('sort', ['best', 'latest'])}
+            onChoose={(sort) => setQuery({ sort: sort === 'best' ? null : sort })}
+          />
+        </div>
+      )}
+      {!isSearch && !!facets?.project.length && (
+        <div class="inline end">
+          <span class="dim" aria-hidden="true">
+            Group by
+          </span>
+          <Segmented
+            label="Group by"
+            choices={GROUPS}
+            value={readChoice('group', ['day', 'project'])}
+            onChoose={(group) => setQuery({ group: group === 'day' ? null : group })}
+          />
+        </div>
+      )}
+    </>
+  );
+  if (!isPhone.value) return controls;
+  return (
+    <>
+      <Button
+        variant={isFiltered() ? 'primary' : 'secondary'}
+        icon={icons.filter}
+        onClick={() => setOpen(true)}
+      >
+        {isFiltered() ? 'Filtered' : 'Filter'}
+      </Button>
+      {isOpen && (
+        <Dialog title="Filter" class="filter-sheet" onClose={() => setOpen(false)}>
+          {controls}
+        </Dialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,246 @@
+// Connects agents, and turns their extras on and off.
+import type { AgentSetup, KnownAgent } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+import { useState } from 'preact/hooks';
+
+import { aep } from '../../data/aep-command.js';
+import { findOfflineReason, minute, sessions } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { api } from '../../data/source.js';
+import { Button } from '../../ui/button.js';
+import { formatAgo, sentence } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { Agent } from '../../ui/labels.js';
+import { Menu, MenuItem } from '../../ui/menu.js';
+import { Await } from '../../ui/states.js';
+import { ChangeDialog } from './change-dialog.js';
+import { Card, Row, SettingSwitch, Switch } from './rows.js';
+import { settingStates } from './values.js';
+
+const RELOAD_MS = 1000;
+/** How long a request waits here before the terminal shows it, in seconds. */
+const HOLD_S = 60;
+
+const ADD_ON_LABELS = {
+  'status-line': 'Track usage limits',
+  mcp: 'History search',
+  notes: 'Replies as notes',
+};
+const CHANGES = {
+  connect: {
+    route: 'connect',
+    action: 'Connect',
+    text: 'aepkit adds its hooks. Everything else stays as it is.',
+  },
+  update: {
+    route: 'connect',
+    action: 'Update',
+    text: 'aepkit updates its hooks. Everything else stays as it is.',
+  },
+  disconnect: {
+    route: 'disconnect',
+    action: 'Disconnect',
+    text: 'aepkit removes its hooks. Your history stays.',
+  },
+  hide: {
+    route: 'hide',
+    action: 'Add rules to',
+    text: 'These rules keep the agent out of aepkit’s data folder.',
+  },
+} as const;
+type Change = (typeof CHANGES)[keyof typeof CHANGES];
+
+export function Agents() {
+  // The settings reload when the window gets the focus, and the set-up follows them.
+  const setup = useLoad('GET /api/setup', {}, { revision: settingStates.value });
+  // The signal `agents` has the state of the hooks too, but can be a minute old.
+  const known = useLoad('GET /api/agents', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
+  return (
+    <>
+      <Card title="All agents">
+        <SettingSwitch setting="replies" label="Reply from here">
+          Any paired browser can send prompts, which can run commands.
+        </SettingSwitch>
+      </Card>
+      <Await what="agents" loaded={setup}>
+        {({ agents }) => {
+          const found = agents.filter((each) => each.found || each.connected);
+          const others = agents.filter((each) => !found.includes(each));
+          return (
+            <>
+              {(found.length === 0 ? agents : found).map((each) => (
+                <AgentCard
+                  key={each.agent}
+                  setup={each}
+                  known={known.data?.agents.find(({ agent }) => agent === each.agent)}
+                  onChange={setup.reload}
+                />
+              ))}
+              {found.length > 0 && others.length > 0 && (
+                <p class="dim">
+                  Not found on this machine: {others.map(({ title }) => title).join(', ')}.
+                </p>
+              )}
+            </>
+          );
+        }}
+      </Await>
+    </>
+  );
+}
+
+interface AgentProps {
+  readonly setup: AgentSetup;
+  readonly known: KnownAgent | undefined;
+  readonly onChange: () => Promise<void>;
+}
+
+function AgentCard(props: AgentProps) {
+  const { setup, known, onChange } = props;
+  const { agent, title, connected, problems, notes } = setup;
+  const [change, setChange] = useState<Change>();
+  const disabledReason = findOfflineReason();
+  const waiting = known?.hooks?.waiting ?? 0;
+
+  const control = connected ? (
+    <Menu label={title} button={{ icon: icons.ellipsis, label: `More actions for ${title}` }}>
+      <MenuItem
+        icon={icons.unplug}
+        disabledReason={disabledReason}
+        onChoose={() => setChange(CHANGES.disconnect)}
+      >
+        Disconnect…
+      </MenuItem>
+    </Menu>
+  ) : (
+    <Button
+      label={`Connect ${title}`}
+      disabledReason={disabledReason}
+      onClick={() => setChange(CHANGES.connect)}
+    >
+      Connect
+    </Button>
+  );
+  return (
+    <Card
+      title={title}
+      mark={<Agent agent={agent} isDecorative />}
+      aside={[<Status {...props} />, control]}
+    >
+      {problems.map((text) => (
+        <p key={text} class="setting bad" role="alert">
+          {sentence(text)}
+        </p>
+      ))}
+      {waiting > 0 && (
+        <Row label={`${formatCount(waiting, 'hook call')} waiting on disk`}>
+          If this doesn’t clear up, run <code>{aep.value} doctor</code>.
+        </Row>
+      )}
+      <Extras {...props} onPropose={setChange} />
+      {notes.map((text) => (
+        <p key={text} class="setting dim">
+          {sentence(text)}
+        </p>
+      ))}
+      {change && (
+        <ChangeDialog
+          title={`${change.action} ${title}`}
+          action={change.action.replace(/ to$/, '')}
+          preview={() => api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent })}
+          apply={() =>
+            api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent }).then(onChange)
+          }
+          onClose={() => setChange(undefined)}
+        >
+          {change.text} {change === CHANGES.connect && known?.limits.join(' ')}
+        </ChangeDialog>
+      )}
+    </Card>
+  );
+}
+
+/** "Connected" means that calls arrive. Hooks in a file don't prove that. */
+function Status({ setup: { title, found, connected, problems }, known }: AgentProps) {
+  const lastCallAt = known?.hooks?.lastCallAt ?? null;
+  const untested = known?.untried ? ' · untested' : '';
+  if (!connected)
+    return <p class="status">{(found ? 'Found on this machine' : 'Not found') + untested}</p>;
+  if (problems.length > 0) return <p class="status bad">Not connected yet</p>;
+  return (
+    <p class="status">
+      <Icon
+        svg={lastCallAt === null ? icons.refresh : icons.check}
+        class={lastCallAt === null ? undefined : 'good'}
+      />
+      {lastCallAt === null
+        ? `Restart ${title} to finish connecting`
+        : `Connected · active ${formatAgo(lastCallAt, minute.value)}`}
+    </p>
+  );
+}
+
+function Extras({
+  setup,
+  known,
+  onChange,
+  onPropose,
+}: AgentProps & { onPropose: (change: Change) => void }) {
+  const { agent, title, connected, outdated, canHide, holdS, addOns } = setup;
+  const disabledReason = findOfflineReason();
+  const offer = (label: string, change: Change) => () => (
+    <Button disabledReason={disabledReason} onClick={() => onPropose(change)}>
+      {label}
+    </Button>
+  );
+  return (
+    <>
+      {outdated && (
+        <Row label="Hooks are out of date" control={offer('Update…', CHANGES.update)}>
+          They’re from an older version of aepkit.
+        </Row>
+      )}
+      {connected && known?.needsHold && (
+        <Switch
+          label="Approve from here"
+          isOn={holdS !== undefined}
+          disabledReason={disabledReason}
+          onChange={(isOn) =>
+            api
+              .call('POST /api/setup/agents/{agent}/connect', { agent, holdS: isOn ? HOLD_S : 0 })
+              .then(onChange)
+          }
+        >
+          {title} waits up to {holdS ?? HOLD_S} seconds for your answer here before asking in the
+          terminal.
+        </Switch>
+      )}
+      {addOns
+        .filter(({ installed }) => connected || installed)
+        .map(({ name, description, installed }) => (
+          <Switch
+            key={name}
+            label={ADD_ON_LABELS[name]}
+            isOn={installed}
+            disabledReason={disabledReason}
+            onChange={(isOn) =>
+              api
+                .call(`${isOn ? 'PUT' : 'DELETE'} /api/setup/agents/{agent}/add-ons/{addOn}`, {
+                  agent,
+                  addOn: name,
+                })
+                .then(onChange)
+            }
+          >
+            {description}
+          </Switch>
+        ))}
+      {connected && canHide && (
+        <Row label="Hide aepkit’s files" control={offer('Hide…', CHANGES.hide)}>
+          Adds rules that keep the agent out of aepkit’s data folder.
+        </Row>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,200 @@
+// Pairs phones, and lists the browsers that can read and answer.
+import type { BrowserKeyInfo } from '@aepkit/api';
+import { useState } from 'preact/hooks';
+import { encode } from 'uqr';
+
+import { findOfflineReason, minute, now } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { api } from '../../data/source.js';
+import { useAction } from '../../ui/action.js';
+import { Button, CopyButton } from '../../ui/button.js';
+import { formatAgo, formatClock, formatDate, visible } from '../../ui/format.js';
+import { Failure } from '../../ui/states.js';
+import { sendTest } from './notifications.js';
+import { Card, Row, SettingField, useSaving } from './rows.js';
+import { findSetting, loadSettings, saveSettings } from './values.js';
+
+/** While a phone is being paired, the list of browsers loads this often. */
+const RELOAD_MS = 1000;
+/** A port that SSH forwards has such an address. It isn't for phones. */
+const LOOPBACK = /^https?:\/\/(?:127\.[\d.]+|localhost|\[::1\])(?:[:/]|$)/;
+/** The empty border of a QR code, in modules. The standard asks for four. */
+const QUIET_ZONE = 4;
+
+interface Code {
+  readonly address: string;
+  readonly expiresAt: number;
+  /** Ids of the browsers that were there before the code. */
+  readonly known: readonly string[];
+}
+
+export function Devices() {
+  const [code, setCode] = useState<Code>();
+  // Loading continues after the scan, because the phone turns its notifications on a moment later.
+  const isPairing = code !== undefined && now.value < code.expiresAt;
+  const refresh = { revision: isPairing && now.value, pauseMs: RELOAD_MS };
+  const browsers = useLoad('GET /api/browser-keys', {}, refresh);
+  const pushIds = useLoad('GET /api/push/browsers', {}, refresh).data?.ids ?? [];
+  const all = browsers.data?.browserKeys ?? [];
+  const isUnused = isPairing && all.every(({ id }) => code.known.includes(id));
+  return (
+    <>
+      <Card title="Your phone">
+        <PhoneAccess onCode={setCode} />
+        {isUnused && <PairingCode code={code} />}
+      </Card>
+      <Card title="Paired browsers">
+        <Failure what="browsers" {...browsers} />
+        {all.map((browser) => (
+          <Browser
+            key={browser.id}
+            browser={browser}
+            hasPush={pushIds.includes(browser.id)}
+            onChange={browsers.reload}
+          />
+        ))}
+      </Card>
+    </>
+  );
+}
+
+function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
+  const addresses = (findSetting('public-url')?.value ?? []) as readonly string[];
+  const forwarded = addresses.filter((url) => LOOPBACK.test(url));
+  const urls = addresses.filter((url) => !forwarded.includes(url));
+  const [url] = urls;
+  const tailscale = useLoad('GET /api/tailscale', {}, { revision: urls.join() }).data;
+  const usesTailscale =
+    url === undefined ? tailscale?.installed === true : urls.includes(tailscale?.url ?? '');
+  const { run, isBusy, alert } = useAction();
+  const saving = useSaving();
+
+  const pair = async (): Promise<void> => {
+    if (usesTailscale) await api.call('PUT /api/tailscale').finally(() => loadSettings());
+    const { browserKeys } = await api.call('GET /api/browser-keys');
+    const created = await api.call('POST /api/browser-keys/phone-codes');
+    onCode({ ...created, known: browserKeys.map(({ id }) => id) });
+  };
+  const turnOff = async (): Promise<void> => {
+    onCode(undefined);
+    await (usesTailscale
+      ? api.call('DELETE /api/tailscale').finally(() => loadSettings())
+      : saveSettings({ 'public-url': forwarded.length === 0 ? null : forwarded }));
+  };
+  const canPair = url !== undefined || usesTailscale;
+  const pairButton = () =>
+    canPair && (
+      <Button
+        variant="primary"
+        disabled={isBusy}
+        disabledReason={findOfflineReason()}
+        onClick={() => run(pair)}
+      >
+        Pair a phone
+      </Button>
+    );
+  return (
+    <>
+      <Row
+        label="Answer from anywhere"
+        saving={{ ...saving, isBusy, alert, message: undefined }}
+        control={pairButton}
+      >
+        {url !== undefined && 'A paired phone can read and answer, but can’t change settings.'}
+        {url === undefined &&
+          usesTailscale &&
+          'Tailscale will serve this page inside your tailnet. Your phone needs Tailscale too.'}
+        {!canPair && tailscale === undefined && 'Your phone needs an HTTPS address.'}
+        {!canPair && tailscale !== undefined && (
+          <>
+            Your phone needs an HTTPS address. The easiest way is to install{' '}
+            <a
+              class="address"
+              href="https://tailscale.com/download"
+              target="_blank"
+              rel="noreferrer"
+            >
+              Tailscale
+            </a>{' '}
+            here and on your phone, then reload this page.
+          </>
+        )}
+      </Row>
+      {url === undefined ? (
+        <SettingField
+          setting="public-url"
+          label="Your own tunnel"
+          placeholder="https://aep.example"
+        >
+          With an address, programs on this machine need a key too. Connected agents have one.
+        </SettingField>
+      ) : (
+        <Row
+          label="Phone access"
+          saving={saving}
+          control={() => <Button onClick={() => saving.save(turnOff)}>Turn off</Button>}
+        >
+          Phones reach aepkit at <code>{visible(url)}</code>
+        </Row>
+      )}
+    </>
+  );
+}
+
+function PairingCode({ code: { address, expiresAt } }: { code: Code }) {
+  const { data, size } = encode(address, { border: QUIET_ZONE });
+  const modules = data.flatMap((row, y) =>
+    row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : '')),
+  );
+  return (
+    <div class="setting pairing-code">
+      <svg viewBox={`0 0 ${size} ${size}`} role="img" aria-label="QR code for your phone">
+        <path d={modules.join('')} />
+      </svg>
+      <div class="stack">
+        <p>Scan this with your phone’s camera, then tap Turn on to allow notifications.</p>
+        <p class="dim">
+          It works once, until {formatClock(expiresAt)}. Anyone who scans it can read and answer
+          your agents, so keep it private.
+        </p>
+        <CopyButton variant="secondary" text={address}>
+          Copy link
+        </CopyButton>
+      </div>
+    </div>
+  );
+}
+
+interface BrowserProps {
+  readonly browser: BrowserKeyInfo;
+  readonly hasPush: boolean;
+  readonly onChange: () => Promise<void>;
+}
+
+function Browser({
+  browser: { id, name, origin, createdAt, usedAt },
+  hasPush,
+  onChange,
+}: BrowserProps) {
+  const saving = useSaving();
+  const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
+  const control = () => (
+    <fieldset class="inline" disabled={findOfflineReason() !== undefined}>
+      <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={() => saving.save(remove)}>
+        Remove
+      </Button>
+      {hasPush && (
+        <Button onClick={() => saving.save(() => sendTest('push'), 'Test sent')}>
+          Send a test
+        </Button>
+      )}
+    </fieldset>
+  );
+  return (
+    <Row label={visible(name)} saving={saving} control={control}>
+      {visible(origin)} · paired {formatDate(createdAt, minute.value)} · signed in{' '}
+      {formatAgo(usedAt, minute.value)}
+      {hasPush && ' · notifications on'}
+    </Row>
+  );
+}

@@ -1,0 +1,151 @@
+import type { CommandSetup } from '@aepkit/api';
+
+import { aep } from '../../data/aep-command.js';
+import { findOfflineReason } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { changePreferences, preferences } from '../../data/preferences.js';
+import { api } from '../../data/source.js';
+import { showOverlay } from '../../shell/overlays.js';
+import { Button, Segmented } from '../../ui/button.js';
+import { sentence, visible } from '../../ui/format.js';
+import { withTilde } from './change-dialog.js';
+import { Card, Row, SettingField, SettingSwitch, Switch, useSaving } from './rows.js';
+import { findSetting, saveSettings, settingStates } from './values.js';
+
+const THEMES = [
+  ['system', 'System'],
+  ['light', 'Light'],
+  ['dark', 'Dark'],
+] as const;
+/** These plugins have their rows in other tabs. */
+const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'guardrails'];
+
+export function Appearance() {
+  const { theme, keys } = preferences.value;
+  return (
+    <Card title="This browser">
+      <Row
+        label="Theme"
+        control={() => (
+          <Segmented
+            label="Theme"
+            choices={THEMES}
+            value={theme}
+            onChoose={(value) => changePreferences({ theme: value })}
+          />
+        )}
+      />
+      <Switch
+        label="Single-key shortcuts"
+        isOn={keys}
+        onChange={(isOn) => Promise.resolve(changePreferences({ keys: isOn }))}
+      >
+        Letters and digits act as shortcuts outside text boxes.
+      </Switch>
+      <Row
+        label="Keyboard shortcuts"
+        control={() => <Button onClick={() => showOverlay('keys')}>Show all</Button>}
+      />
+    </Card>
+  );
+}
+
+export function General() {
+  const byPlugin = Map.groupBy(Object.entries(settingStates.value), ([, { plugin }]) => plugin);
+  return (
+    <>
+      <Card title="This computer">
+        <KeepRunning />
+        <Command />
+      </Card>
+      {[...byPlugin].map(
+        ([plugin, settings]) =>
+          plugin !== undefined &&
+          !KNOWN_PLUGINS.includes(plugin) && (
+            <Card key={plugin} title={`Plugin: ${plugin}`}>
+              {settings.map(([key, { value, help, choices }]) => {
+                const Control = typeof value === 'boolean' ? SettingSwitch : SettingField;
+                return (
+                  <Control key={key} setting={key} label={key}>
+                    {sentence(help)} {choices && `One of: ${choices.join(', ')}.`}
+                  </Control>
+                );
+              })}
+            </Card>
+          ),
+      )}
+    </>
+  );
+}
+
+/** One switch for starting with the agents and, where the system supports it, at login. */
+function KeepRunning() {
+  const service = useLoad('GET /api/setup/service', {});
+  if (service.isStale && service.error === undefined) return null;
+  const isOn = findSetting('autostart')?.value === true || service.data?.installed === true;
+  const change = async (wanted: boolean): Promise<void> => {
+    await saveSettings({ autostart: wanted });
+    if (service.data === undefined || service.data.installed === wanted) return;
+    await api
+      .call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`)
+      .finally(() => void service.reload());
+  };
+  const atLogin = service.data && (service.data.installed || !isOn) ? 'when you log in, and ' : '';
+  return (
+    <Switch
+      label="Keep aepkit running"
+      isOn={isOn}
+      disabledReason={findOfflineReason()}
+      onChange={change}
+    >
+      Starts in the background {atLogin}whenever an agent starts.
+    </Switch>
+  );
+}
+
+const COMMAND_STATES: Readonly<Record<CommandSetup['state'], string>> = {
+  ready: 'It’s installed and on your PATH.',
+  added: 'It’s installed. Open a new terminal to use it.',
+  taken: 'Another program on your PATH already has this name.',
+  missing: 'Check, search and answer your agents from any terminal.',
+};
+
+function Command() {
+  const { data: command, reload } = useLoad('GET /api/setup/command', {});
+  const saving = useSaving();
+  if (command === undefined) return null;
+  const { state, file, profile } = command;
+  const install = async (): Promise<void> => {
+    await api.call('POST /api/setup/command');
+    aep.value = 'aep';
+    await reload();
+  };
+  const control = () =>
+    state === 'missing' && (
+      <Button
+        disabled={saving.isBusy}
+        disabledReason={findOfflineReason()}
+        onClick={() => saving.save(install, 'Installed')}
+      >
+        Install
+      </Button>
+    );
+  return (
+    <Row label="Install the aep command" saving={saving} control={control}>
+      {COMMAND_STATES[state]}
+      {state === 'missing' && (
+        <>
+          {' '}
+          Creates <code>{visible(withTilde(file))}</code>.
+        </>
+      )}
+      {profile && (
+        <>
+          {' '}
+          Adds <code>{visible(profile.line)}</code> to{' '}
+          <code>{visible(withTilde(profile.file))}</code>.
+        </>
+      )}
+    </Row>
+  );
+}

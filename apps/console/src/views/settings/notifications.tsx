@@ -1,0 +1,262 @@
+// Where notifications go, and when.
+import { CodedError } from '@aepkit/utils';
+import { useState } from 'preact/hooks';
+
+import { findOfflineReason } from '../../data/live.js';
+import { changePreferences, preferences } from '../../data/preferences.js';
+import { api } from '../../data/source.js';
+import { pushProblem, turnPushOff, turnPushOn, vapidKey } from '../../pairing/push.js';
+import { useAction, withValues } from '../../ui/action.js';
+import { Button } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
+import {
+  Card,
+  Row,
+  SettingChoice,
+  SettingField,
+  SettingSwitch,
+  Switch,
+  useSaving,
+} from './rows.js';
+import { findSetting, saveSettings } from './values.js';
+
+/** A channel is on if the setting of its first field is set. */
+interface Channel {
+  readonly id: string;
+  readonly title: string;
+  /** How to get the values of the fields. */
+  readonly advice: string;
+  readonly fields: readonly {
+    readonly setting: string;
+    readonly label: string;
+    readonly isOptional?: true;
+    readonly suggest?: () => string;
+  }[];
+}
+
+const CHANNELS: readonly Channel[] = [
+  {
+    id: 'ntfy',
+    title: 'ntfy',
+    advice:
+      'Subscribe to this topic in the ntfy app first. Its name acts as a password, and won’t be shown again.',
+    fields: [
+      {
+        setting: 'notify-ntfy',
+        label: 'Topic URL',
+        suggest: () => `https://ntfy.sh/${crypto.randomUUID().replaceAll('-', '')}`,
+      },
+      { setting: 'notify-ntfy-token', label: 'Token (optional)', isOptional: true },
+    ],
+  },
+  {
+    id: 'slack',
+    title: 'Slack',
+    advice: 'Create an app at api.slack.com/apps, and add an incoming webhook for a channel.',
+    fields: [{ setting: 'notify-slack', label: 'Webhook URL' }],
+  },
+  {
+    id: 'discord',
+    title: 'Discord',
+    advice: 'In a channel’s settings, choose Integrations and create a webhook.',
+    fields: [{ setting: 'notify-discord', label: 'Webhook URL' }],
+  },
+  {
+    id: 'telegram',
+    title: 'Telegram',
+    advice:
+      'Create a bot with @BotFather and send it a message. Your chat ID then appears at api.telegram.org/botTOKEN/getUpdates.',
+    fields: [
+      { setting: 'notify-telegram-token', label: 'Bot token' },
+      { setting: 'notify-telegram-chat', label: 'Chat ID' },
+    ],
+  },
+];
+const REASONS = [
+  ['asks-you', 'Needs you', 'An agent is waiting for your decision.'],
+  ['your-turn', 'Your turn', 'An agent has finished.'],
+  ['failed', 'Failed', 'A turn has failed, or an agent has crashed.'],
+  ['limit', 'Usage limit', 'A limit is nearly or fully used.'],
+] as const;
+const DELAYS = [
+  [0, 'None'],
+  [10_000, '10s'],
+  [60_000, '1m'],
+  [300_000, '5m'],
+] as const;
+
+/** Rejects with the reason if the channel didn't take the notification. */
+export async function sendTest(channel: string): Promise<void> {
+  const { results } = await api.call('POST /api/notifications/test', { channel });
+  const problem =
+    results.length === 0
+      ? 'this channel is off'
+      : results.find(({ error }) => error !== null)?.error;
+  if (typeof problem === 'string') throw new CodedError('not-sent', `the test failed: ${problem}`);
+}
+
+export function BrowserNotifications() {
+  const { notify, push } = preferences.value;
+  const label = 'Notify me when an agent needs me';
+  const isBlocked = !('Notification' in globalThis) || Notification.permission === 'denied';
+  const toggleInTab = async (isOn: boolean): Promise<void> => {
+    if (isOn && (await Notification.requestPermission()) !== 'granted') {
+      throw new CodedError(
+        'denied',
+        'allow notifications for this page in your browser’s settings',
+      );
+    }
+    changePreferences({ notify: isOn });
+  };
+  return (
+    <Card title="This browser">
+      {vapidKey.value === undefined ? (
+        <Switch
+          label={label}
+          isOn={notify && !isBlocked}
+          disabledReason={isBlocked ? 'Blocked by your browser' : undefined}
+          onChange={toggleInTab}
+        >
+          {isBlocked
+            ? 'Your browser blocks notifications from this page.'
+            : 'Only while this page is open.'}{' '}
+          {pushProblem.value}
+        </Switch>
+      ) : (
+        <Switch
+          label={label}
+          isOn={push === 'on' && Notification.permission === 'granted'}
+          onChange={(isOn) => (isOn ? turnPushOn() : turnPushOff())}
+        >
+          Even while this page is closed. {pushProblem.value}
+        </Switch>
+      )}
+    </Card>
+  );
+}
+
+export function Notifications() {
+  const reasons = findSetting('notify-on')?.value as readonly string[] | undefined;
+  if (reasons === undefined) return null;
+  const toggle = (reason: string, isOn: boolean): Promise<void> => {
+    const others = reasons.filter((each) => each !== reason);
+    return saveSettings({ 'notify-on': isOn ? [...others, reason] : others });
+  };
+  const toggleDesktop = async (isOn: boolean): Promise<void> => {
+    await saveSettings({ 'notify-desktop': isOn || null });
+    if (isOn) await sendTest('desktop');
+  };
+  return (
+    <>
+      <Card title="Channels">
+        <Switch
+          label="This computer"
+          isOn={findSetting('notify-desktop')?.value === true}
+          disabledReason={findOfflineReason()}
+          onChange={toggleDesktop}
+        >
+          Desktop notifications, even while this page is closed.
+        </Switch>
+        {CHANNELS.map((channel) => (
+          <ChannelRow key={channel.id} channel={channel} />
+        ))}
+        <SettingSwitch setting="notify-text" label="Include the command or message">
+          ntfy, Slack, Discord and Telegram can then read it.
+        </SettingSwitch>
+      </Card>
+      <Card title="When to notify">
+        {REASONS.map(([reason, label, text]) => (
+          <Switch
+            key={reason}
+            label={label}
+            isOn={reasons.includes(reason)}
+            disabledReason={findOfflineReason()}
+            onChange={(isOn) => toggle(reason, isOn)}
+          >
+            {text}
+          </Switch>
+        ))}
+        <SettingChoice setting="notify-delay-ms" label="Delay" choices={DELAYS}>
+          If you answer within this time, nothing is sent.
+        </SettingChoice>
+        <SettingField setting="notify-quiet" label="Quiet hours" placeholder="None">
+          For example, 22:00-07:00.
+        </SettingField>
+      </Card>
+    </>
+  );
+}
+
+function ChannelRow({ channel }: { channel: Channel }) {
+  const { id, title, fields } = channel;
+  const saving = useSaving();
+  const [isOpen, setOpen] = useState(false);
+  const isOn = (findSetting(fields[0]?.setting ?? '')?.origin ?? 'default') !== 'default';
+  const test = (): void => saving.save(() => sendTest(id), 'Test sent');
+  const turnOff = (): void =>
+    saving.save(() =>
+      saveSettings(Object.fromEntries(fields.map(({ setting }) => [setting, null]))),
+    );
+
+  const control = () => (
+    <fieldset class="inline" disabled={findOfflineReason() !== undefined}>
+      {isOn && (
+        <Button variant="ghost" label={`Turn off ${title}`} onClick={turnOff}>
+          Turn off
+        </Button>
+      )}
+      <Button
+        label={isOn ? `Send a test to ${title}` : `Set up ${title}`}
+        onClick={isOn ? test : () => setOpen(true)}
+      >
+        {isOn ? 'Send a test' : 'Set up'}
+      </Button>
+    </fieldset>
+  );
+  return (
+    <>
+      <Row label={title} saving={saving} control={control}>
+        {isOn && 'On'}
+      </Row>
+      {isOpen && <ChannelDialog channel={channel} onSaved={test} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+/** It saves all fields, so that an old token never goes to a new server. */
+function ChannelDialog(props: { channel: Channel; onSaved: () => void; onClose: () => void }) {
+  const { channel, onSaved, onClose } = props;
+  const [suggestions] = useState(() => channel.fields.map(({ suggest }) => suggest?.() ?? ''));
+  const { run, alert } = useAction();
+  const save = async (form: FormData): Promise<void> => {
+    await saveSettings(
+      Object.fromEntries([...form].map(([key, value]) => [key, (value as string).trim() || null])),
+    );
+    onClose();
+    onSaved();
+  };
+  return (
+    <Dialog title={`Set up ${channel.title}`} onClose={onClose}>
+      <form class="stack channel-form" onSubmit={withValues((form) => run(() => save(form)))}>
+        <p class="dim">{channel.advice}</p>
+        {channel.fields.map(({ setting, label, isOptional }, index) => (
+          <label key={setting}>
+            {label}
+            <input
+              class="field"
+              name={setting}
+              autoComplete="off"
+              spellcheck={false}
+              required={!isOptional}
+              defaultValue={suggestions[index]}
+            />
+          </label>
+        ))}
+        {alert}
+        <Button variant="primary" type="submit" class="end">
+          Save and send a test
+        </Button>
+      </form>
+    </Dialog>
+  );
+}

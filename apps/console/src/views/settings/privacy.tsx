@@ -1,0 +1,217 @@
+// What's saved, the import of past sessions, retention, and the audit log.
+import type { Transcripts } from '@aepkit/api';
+import { formatBytes } from '@aepkit/api/import-text';
+import { formatCount } from '@aepkit/utils';
+import { useState } from 'preact/hooks';
+
+import { deletions, findOfflineReason, minute } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { api } from '../../data/source.js';
+import { Button } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
+import { formatTime, visible } from '../../ui/format.js';
+import { Failure } from '../../ui/states.js';
+import { ImportStatus, useImport } from '../sessions/import-banner.js';
+import { Card, findDisabledReason, Row, SettingField, SettingSwitch, useSaving } from './rows.js';
+import { findSetting, saveSettings, settingStates } from './values.js';
+
+const LEVELS = [
+  ['redacted', 'Save conversations', 'Prompts, commands and diffs, with known secrets removed.'],
+  ['default', 'Don’t save conversations', 'Only names, times and counts. Requests stay readable.'],
+  [
+    'full',
+    'Save everything, including secrets',
+    'Keys, tokens and passwords are stored as they are.',
+  ],
+] as const;
+const FIRST_ENTRIES = 8;
+
+export function Privacy() {
+  return (
+    <>
+      <Capture />
+      <Import />
+      <Storage />
+      <AuditLog />
+    </>
+  );
+}
+
+function Capture() {
+  const state = findSetting('capture');
+  if (state === undefined) return null;
+  return (
+    <Card title="What’s saved">
+      <fieldset
+        disabled={findDisabledReason(state) !== undefined}
+        title={findDisabledReason(state)}
+      >
+        {LEVELS.map((level) => (
+          <Level key={level[0]} level={level} current={state.value} />
+        ))}
+      </fieldset>
+      {!LEVELS.some(([value]) => value === state.value) && (
+        <Row label="Custom level">
+          Your settings say <code>capture = "{visible(String(state.value))}"</code>.
+        </Row>
+      )}
+    </Card>
+  );
+}
+
+function Level({
+  level: [capture, label, text],
+  current,
+}: {
+  level: (typeof LEVELS)[number];
+  current: unknown;
+}) {
+  const saving = useSaving();
+  // The button is checked only once the level is in force.
+  const choose = (click: Event): void => {
+    click.preventDefault();
+    saving.save(() => saveSettings({ capture }));
+  };
+  return (
+    <Row
+      label={label}
+      saving={saving}
+      control={(names) => (
+        <input
+          type="radio"
+          name="capture"
+          checked={current === capture}
+          onClick={choose}
+          {...names}
+        />
+      )}
+    >
+      {text}
+    </Row>
+  );
+}
+
+export function countNew(found: Transcripts | undefined): number {
+  return found?.agents.reduce((sum, { newFiles }) => sum + newFiles, 0) ?? 0;
+}
+
+function describeTranscripts(found: Transcripts | undefined): string {
+  if (found === undefined) return 'Looking for past sessions…';
+  if (found.agents.every(({ files }) => files === 0)) return 'No past sessions were found.';
+  if (countNew(found) === 0) return 'All past sessions have been imported.';
+  const text = ['redacted', 'full'].includes(found.capture) ? '' : ' Their text won’t be saved.';
+  return `Found ${formatCount(countNew(found), 'past session')}. The newest are imported first.${text}`;
+}
+
+function Import() {
+  const saving = useSaving();
+  const latest = useImport();
+  const state = latest.job?.state;
+  const revision = `${state} ${String(findSetting('capture')?.value)}`;
+  const found = useLoad('GET /api/transcripts', {}, { revision });
+  const start = () => api.call('POST /api/import', { body: {} }).then(() => void latest.reload());
+  const control = () =>
+    countNew(found.data) > 0 &&
+    state !== 'running' && (
+      <Button disabledReason={findOfflineReason()} onClick={() => saving.save(start, 'Started')}>
+        Import
+      </Button>
+    );
+  return (
+    <Card title="Import">
+      <Row label="Import history" saving={saving} control={control}>
+        {describeTranscripts(found.data)}
+      </Row>
+      <Failure what="past sessions" {...found} />
+      <ImportStatus {...latest} />
+      <SettingSwitch setting="keep-importing" label="Import new sessions">
+        After an import, sessions that ran without hooks appear too.
+      </SettingSwitch>
+    </Card>
+  );
+}
+
+function Storage() {
+  const { data } = useLoad('GET /api/storage', {}, { revision: deletions.value });
+  const saving = useSaving();
+  const [isAsking, setAsking] = useState(false);
+  const [deleted, setDeleted] = useState<number>();
+  const hasLimit = ['keep-days', 'keep-mb'].some((key) => findSetting(key)?.value);
+  const prune = (): void => {
+    setAsking(false);
+    saving.save(async () => setDeleted((await api.call('POST /api/prune')).sessions), 'Done');
+  };
+  const size = data && `${formatBytes(data.bytes)} in ${formatCount(data.sessions, 'session')}`;
+  return (
+    <Card title="Storage" aside={<p class="status">{size}</p>}>
+      <SettingField setting="keep-days" label="Keep sessions for" placeholder="Forever">
+        Older sessions are deleted permanently. Pinned sessions stay.
+      </SettingField>
+      <SettingField setting="keep-mb" label="Keep at most" placeholder="No limit">
+        Beyond this size, the oldest sessions are deleted.
+      </SettingField>
+      {hasLimit && (
+        <Row
+          label="Apply limits now"
+          saving={saving}
+          control={() => (
+            <Button disabledReason={findOfflineReason()} onClick={() => setAsking(true)}>
+              Delete old sessions…
+            </Button>
+          )}
+        >
+          {deleted === undefined
+            ? 'Otherwise, they’re applied once an hour.'
+            : `Deleted ${formatCount(deleted, 'session')}.`}
+        </Row>
+      )}
+      {isAsking && (
+        <Dialog
+          title="Delete old sessions"
+          actions={
+            <Button variant="primary" onClick={prune}>
+              Delete
+            </Button>
+          }
+          onClose={() => setAsking(false)}
+        >
+          <p>This permanently deletes every session beyond your limits.</p>
+        </Dialog>
+      )}
+    </Card>
+  );
+}
+
+function AuditLog() {
+  const log = useLoad('GET /api/audit', {}, { revision: settingStates.value });
+  const [showsAll, setShowsAll] = useState(false);
+  const entries = log.data?.entries ?? [];
+  const shown = showsAll ? entries : entries.slice(0, FIRST_ENTRIES);
+  return (
+    <Card
+      title="Audit log"
+      aside={<p class="status">Changes to keys, settings, hooks and history</p>}
+    >
+      <Failure what="the audit log" {...log} />
+      {log.data && entries.length === 0 && <p class="setting dim">Nothing has changed yet.</p>}
+      <ul>
+        {shown.map(({ at, outcome, by, text }, index) => (
+          <li key={index} class="setting">
+            <p>
+              {outcome === 'rejected' && <span class="bad">Rejected: </span>}
+              {visible(text)} <span class="dim">by {visible(by)}</span>
+            </p>
+            <time class="small dim">{formatTime(at, minute.value)}</time>
+          </li>
+        ))}
+      </ul>
+      {shown.length < entries.length && (
+        <div class="setting">
+          <Button variant="ghost" onClick={() => setShowsAll(true)}>
+            Show {entries.length - shown.length} more
+          </Button>
+        </div>
+      )}
+    </Card>
+  );
+}

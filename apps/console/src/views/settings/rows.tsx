@@ -1,0 +1,209 @@
+// Every setting is a row: a label, one sentence, one control. Changes save at once.
+import type { SettingState } from '@aepkit/api';
+import type { ComponentChildren } from 'preact';
+import { useId, useState } from 'preact/hooks';
+
+import { findOfflineReason } from '../../data/live.js';
+import { useAction } from '../../ui/action.js';
+import { Segmented } from '../../ui/button.js';
+import { classes } from '../../ui/format.js';
+import { useFlash } from '../../ui/hooks.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { findSetting, saveSettings } from './values.js';
+
+interface CardProps {
+  readonly title: string;
+  readonly mark?: ComponentChildren;
+  /** Follows the title in the header. */
+  readonly aside?: ComponentChildren;
+  readonly children?: ComponentChildren;
+}
+
+export function Card({ title, mark, aside, children }: CardProps) {
+  return (
+    <section class="card" aria-label={title}>
+      <header>
+        {mark}
+        <h2>{title}</h2>
+        {aside}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+interface RowProps {
+  readonly label: string;
+  /** One sentence. */
+  readonly children?: ComponentChildren;
+}
+
+/** The attributes that tie a control to the words of its row. */
+interface Names {
+  readonly 'aria-labelledby': string;
+  readonly 'aria-describedby': string;
+}
+
+type Saving = ReturnType<typeof useSaving>;
+
+export function useSaving() {
+  const { run, isBusy, alert } = useAction();
+  const [message, flash] = useFlash<string>();
+  /** `done` is shown for a moment after success. */
+  const save = (work: () => Promise<unknown>, done = 'Saved'): void =>
+    run(() => work().then(() => flash(done)));
+  return { save, isBusy, alert, message };
+}
+
+export function Row(
+  props: RowProps & { saving?: Saving; control?: (names: Names) => ComponentChildren },
+) {
+  const { label, children, saving, control } = props;
+  const id = useId();
+  return (
+    <div class="setting" aria-busy={saving?.isBusy}>
+      <div>
+        <b id={`${id}-label`}>{label}</b>
+        <p id={`${id}-hint`} class="dim">
+          {children}
+        </p>
+        {saving?.alert}
+      </div>
+      <span class="with-icon small good" role="status">
+        {saving?.message && [<Icon svg={icons.check} />, saving.message]}
+      </span>
+      {control?.({ 'aria-labelledby': `${id}-label`, 'aria-describedby': `${id}-hint` })}
+    </div>
+  );
+}
+
+interface SwitchProps extends RowProps {
+  readonly isOn: boolean;
+  readonly disabledReason?: string | undefined;
+  readonly onChange: (isOn: boolean) => Promise<unknown>;
+}
+
+/** Shows the new state while it's being saved, and goes back if that fails. */
+export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) {
+  const saving = useSaving();
+  const [wanted, setWanted] = useState(isOn);
+  const toggle = (event: Event): void => {
+    if (saving.isBusy) {
+      event.preventDefault();
+      return;
+    }
+    setWanted(!isOn);
+    saving.save(() => onChange(!isOn));
+  };
+  const control = (names: Names) => (
+    <input
+      type="checkbox"
+      role="switch"
+      checked={saving.isBusy ? wanted : isOn}
+      disabled={disabledReason !== undefined}
+      title={disabledReason}
+      onClick={toggle}
+      {...names}
+    />
+  );
+  return <Row {...row} saving={saving} control={control} />;
+}
+
+interface SettingProps extends RowProps {
+  /** The key of one of the collector's settings. If it has no such setting, the row is left out. */
+  readonly setting: string;
+}
+
+export function findDisabledReason({ origin }: SettingState): string | undefined {
+  const isFixed = origin === 'flag' || origin === 'environment';
+  return isFixed ? 'A flag or environment variable sets this.' : findOfflineReason();
+}
+
+export function SettingSwitch({ setting, ...row }: SettingProps) {
+  const state = findSetting(setting);
+  if (state === undefined) return null;
+  return (
+    <Switch
+      {...row}
+      isOn={state.value === true}
+      disabledReason={findDisabledReason(state)}
+      onChange={(isOn) => saveSettings({ [setting]: isOn })}
+    />
+  );
+}
+
+export function SettingChoice(
+  props: SettingProps & { choices: readonly (readonly [value: number, label: string])[] },
+) {
+  const { setting, choices, ...row } = props;
+  const saving = useSaving();
+  const state = findSetting(setting);
+  if (state === undefined) return null;
+  const control = () => (
+    <fieldset disabled={findDisabledReason(state) !== undefined}>
+      <Segmented
+        label={row.label}
+        choices={choices}
+        value={Number(state.value)}
+        onChoose={(value) => saving.save(() => saveSettings({ [setting]: value }))}
+      />
+    </fieldset>
+  );
+  return <Row {...row} saving={saving} control={control} />;
+}
+
+/**
+ * A number, a string or a list. It saves on Enter and when it loses the focus.
+ *
+ * @param placeholder what an empty field means. It also stands for the number 0
+ */
+export function SettingField({
+  setting,
+  placeholder,
+  ...row
+}: SettingProps & { placeholder?: string }) {
+  const saving = useSaving();
+  const [draft, setDraft] = useState<string>();
+  const state = findSetting(setting);
+  if (state === undefined) return null;
+
+  const isNumber = typeof state.value === 'number';
+  const saved = state.value === 0 && placeholder !== undefined ? '' : formatValue(state);
+  const save = (event: Event): void => {
+    event.preventDefault();
+    if (draft === undefined) return;
+    saving.save(() =>
+      saveSettings({ [setting]: parseValue(draft, state) }).finally(() => setDraft(undefined)),
+    );
+  };
+  const control = (names: Names) => (
+    <form class={classes('field', isNumber ? 'short' : 'long')} onSubmit={save}>
+      <input
+        inputMode={isNumber ? 'decimal' : undefined}
+        autoComplete="off"
+        placeholder={state.isSecret && state.origin !== 'default' ? 'Set' : placeholder}
+        disabled={findDisabledReason(state) !== undefined}
+        title={findDisabledReason(state)}
+        value={draft ?? saved}
+        onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+        onBlur={save}
+        {...names}
+      />
+      <span class="number dim">{state.unit}</span>
+    </form>
+  );
+  return <Row {...row} saving={saving} control={control} />;
+}
+
+function formatValue({ value }: SettingState): string {
+  return value !== null && typeof value === 'object' ? value.join(', ') : String(value ?? '');
+}
+
+/** Text that isn't a number stays text, so that the collector says what it expects. */
+function parseValue(draft: string, { value }: SettingState): SettingState['value'] {
+  const text = draft.trim();
+  if (text === '') return null;
+  if (Array.isArray(value)) return text.split(',').map((item) => item.trim());
+  return typeof value === 'number' && Number.isFinite(Number(text)) ? Number(text) : text;
+}

@@ -1,0 +1,91 @@
+// Settings in tabs. Only the owner's browser can change those of the collector.
+import './settings.css';
+
+import { aep } from '../../data/aep-command.js';
+import { useResource } from '../../data/load.js';
+import { asErrorResponse, isPaired } from '../../data/source.js';
+import { PageHeader, Tabs } from '../../shell/page.js';
+import { readQuery } from '../../shell/route.js';
+import { useListener } from '../../ui/hooks.js';
+import { Await, Empty } from '../../ui/states.js';
+import { Agents } from './agents.js';
+import { Devices } from './devices.js';
+import { Appearance, General } from './general.js';
+import { BrowserNotifications, Notifications } from './notifications.js';
+import { Privacy } from './privacy.js';
+import { Card, SettingField } from './rows.js';
+import { SETTINGS_TABS } from './tabs.js';
+import { loadSettings } from './values.js';
+
+/** The part of each tab that belongs to this browser, and the part that belongs to the collector. */
+const CONTENTS = {
+  agents: { Owner: Agents },
+  notifications: { Browser: BrowserNotifications, Owner: Notifications },
+  devices: { Owner: Devices },
+  guardrails: { Owner: Guardrails },
+  privacy: { Owner: Privacy },
+  general: { Browser: Appearance, Owner: General },
+};
+
+export function Settings() {
+  const tab = SETTINGS_TABS.find(({ id }) => id === readQuery('tab'))?.id ?? 'agents';
+  const loaded = useResource('settings', loadSettings);
+  // The user may have changed something in a terminal in the meantime.
+  useListener('focus', ({ target }) => {
+    if (target === window) void loaded.reload();
+  });
+
+  const content = CONTENTS[tab];
+  const status = asErrorResponse(loaded.error)?.status;
+  return (
+    <div class="settings">
+      <PageHeader title="Settings" />
+      <Tabs
+        label="Settings"
+        current={tab}
+        tabs={SETTINGS_TABS.map(({ id, name }) => ({
+          id,
+          href: `settings?tab=${id}`,
+          content: name,
+        }))}
+      />
+      <div key={tab} class="scroll">
+        {'Browser' in content && <content.Browser />}
+        {status === 401 || status === 403 ? (
+          <NotOwner />
+        ) : (
+          <Await what="settings" loaded={loaded}>
+            {() => <content.Owner />}
+          </Await>
+        )}
+      </div>
+    </div>
+  );
+}
+
+function NotOwner() {
+  if (isPaired())
+    return <Empty title="Change the other settings on the computer that runs aepkit" />;
+  return (
+    <Empty title="This browser can’t change settings">
+      Run <code>{aep.value} open</code> to pair it, or <code>{aep.value} setup</code> to use the
+      terminal.
+    </Empty>
+  );
+}
+
+function Guardrails() {
+  return (
+    <Card title="Pause an agent and ask me">
+      <SettingField setting="guardrail-failures" label="Repeated failures" placeholder="Off">
+        When the same call fails this many times in a row.
+      </SettingField>
+      <SettingField setting="guardrail-turn-usd" label="Spending per turn" placeholder="Off">
+        When one turn costs this much, estimated at API prices.
+      </SettingField>
+      <SettingField setting="guardrail-day-usd" label="Spending per day" placeholder="Off">
+        When all agents together cost this much in one day.
+      </SettingField>
+    </Card>
+  );
+}

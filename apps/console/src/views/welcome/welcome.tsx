@@ -1,0 +1,223 @@
+// The first run: one screen, one button.
+import './welcome.css';
+
+import type { AgentSetup } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+import { useState } from 'preact/hooks';
+
+import { findOfflineReason } from '../../data/live.js';
+import { useResource } from '../../data/load.js';
+import { changePreferences } from '../../data/preferences.js';
+import { errorText } from '../../data/source.js';
+import { Logo } from '../../shell/logo.js';
+import { usePageTitle } from '../../shell/page.js';
+import { go } from '../../shell/route.js';
+import { useAction, withValues } from '../../ui/action.js';
+import { announce } from '../../ui/announce.js';
+import { Button } from '../../ui/button.js';
+import { visible } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
+import { Agent } from '../../ui/labels.js';
+import { Await } from '../../ui/states.js';
+import { FileChangeView } from '../settings/change-dialog.js';
+import { loadPlan, type Plan, type PlannedFile, runStep, type Step, toAgentStep } from './plan.js';
+import { Sample } from './sample.js';
+
+/** By step id: true once it's done, or else why it failed. */
+type Results = Readonly<Record<string, true | string | undefined>>;
+
+export function Welcome() {
+  usePageTitle('Welcome');
+  const plan = useResource('plan', loadPlan);
+  return (
+    <main class="welcome">
+      <div class="welcome-form">
+        <Logo />
+        <div>
+          <h1>
+            All your coding agents, <br />
+            in one place
+          </h1>
+          <p>
+            See what they’re doing, answer them from anywhere, and search everything they’ve done.
+            Runs locally. No account needed.
+          </p>
+        </div>
+        <Await what="your agents" loaded={plan}>
+          {(data) =>
+            data.agents.length === 0 ? (
+              <NoAgents plan={data} onRetry={plan.reload} />
+            ) : (
+              <Form plan={data} />
+            )
+          }
+        </Await>
+      </div>
+      <Sample />
+    </main>
+  );
+}
+
+function leave(): void {
+  changePreferences({ isWelcomed: true });
+  go('./', { replace: true });
+}
+
+function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
+  return (
+    <>
+      <div>
+        <h2>No agents found on this machine</h2>
+        <p class="dim">aepkit works with {new Intl.ListFormat('en').format(plan.supported)}.</p>
+      </div>
+      <div class="wrap big">
+        <Button variant="primary" onClick={() => void onRetry()}>
+          Look again
+        </Button>
+        <Button variant="ghost" onClick={leave}>
+          Skip for now
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function Form({ plan }: { plan: Plan }) {
+  const [unticked, setUnticked] = useState<readonly string[]>([]);
+  const [results, setResults] = useState<Results>({});
+  const { run, isBusy, alert } = useAction();
+  const agents = plan.agents.filter(({ agent }) => !unticked.includes(agent));
+  const steps = [
+    ...agents.map(toAgentStep),
+    ...plan.extras.filter(({ id }) => !unticked.includes(id)),
+  ];
+  const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
+
+  const connect = async (): Promise<void> => {
+    const next: Record<string, true | string | undefined> = { ...results };
+    for (const { id, decline } of plan.extras) if (unticked.includes(id)) await decline?.();
+    for (const step of steps.filter(({ id }) => next[id] !== true)) {
+      // An import stores only what the capture level allows, so it waits for that choice.
+      const isBlocked =
+        step.id === 'import' && !unticked.includes('capture') && typeof next.capture === 'string';
+      if (!isBlocked)
+        next[step.id] = await runStep(step, agents).then(() => true as const, errorText);
+      setResults({ ...next });
+    }
+    if (steps.some(({ id }) => next[id] !== true)) return;
+    announce(`Connected ${formatCount(agents.length, 'agent')}`);
+    leave();
+  };
+  const tick = (id: string) =>
+    results[id] === true ? (
+      <Icon svg={icons.check} label="Done" class="good" />
+    ) : (
+      <input
+        type="checkbox"
+        checked={!unticked.includes(id)}
+        disabled={isBusy}
+        onChange={() =>
+          setUnticked(
+            unticked.includes(id) ? unticked.filter((each) => each !== id) : [...unticked, id],
+          )
+        }
+      />
+    );
+  const problem = ({ id, label }: Step) =>
+    typeof results[id] === 'string' &&
+    !unticked.includes(id) && (
+      <p class="bad" role="alert">
+        {label}: {results[id]}
+      </p>
+    );
+
+  return (
+    <form aria-busy={isBusy} onSubmit={withValues(() => run(connect))}>
+      <fieldset>
+        <legend>Found on this machine</legend>
+        <div class="wrap">
+          {plan.agents.map(({ agent, title }) => (
+            <label key={agent} class="option">
+              <Agent agent={agent} isDecorative />
+              <b>{title}</b>
+              {tick(agent)}
+            </label>
+          ))}
+        </div>
+        {plan.agents.map(toAgentStep).map(problem)}
+      </fieldset>
+      <fieldset>
+        <legend>Recommended</legend>
+        {plan.extras.map((step) => (
+          <div key={step.id}>
+            <label class="pick">
+              {tick(step.id)}
+              <span>
+                <b>{step.label}</b> <span class="dim">{step.text}</span>
+              </span>
+            </label>
+            {problem(step)}
+          </div>
+        ))}
+      </fieldset>
+      {alert}
+      <div class="wrap big">
+        <Button
+          variant="primary"
+          type="submit"
+          disabled={agents.length === 0}
+          disabledReason={findOfflineReason()}
+        >
+          {hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`}
+        </Button>
+        <Button variant="ghost" onClick={leave}>
+          {hasFailed ? 'Continue anyway' : 'Skip for now'}
+        </Button>
+      </div>
+      <Changes steps={steps} agents={agents} />
+    </form>
+  );
+}
+
+function Changes({ steps, agents }: { steps: readonly Step[]; agents: readonly AgentSetup[] }) {
+  const [isOpen, setOpen] = useState(false);
+  const files = steps.flatMap((step) => step.files?.(agents) ?? []);
+  const settings = steps.flatMap((step) => Object.entries(step.settings ?? {}));
+  const count = new Set(files.map(({ file }) => file)).size + Number(settings.length > 0);
+  return (
+    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary class="small dim">
+        This changes {formatCount(count, 'file')}. You can undo it in Settings.
+      </summary>
+      {isOpen && (
+        <div class="stack">
+          <Previews id={steps.map(({ id }) => id).join()} files={files} />
+          {settings.length > 0 && (
+            <FileChangeView
+              file="aepkit’s config.toml"
+              diff={settings.map(([key, value]) => `+${key} = ${JSON.stringify(value)}`).join('\n')}
+            />
+          )}
+        </div>
+      )}
+    </details>
+  );
+}
+
+function Previews({ id, files }: { id: string; files: readonly PlannedFile[] }) {
+  const previews = useResource(id, () => Promise.all(files.map(({ preview }) => preview())));
+  return (
+    <Await what="the changes" loaded={previews}>
+      {(all) =>
+        all.map((each) =>
+          typeof each === 'string' ? (
+            <p class="well">{visible(each)}</p>
+          ) : (
+            <FileChangeView {...each} />
+          ),
+        )
+      }
+    </Await>
+  );
+}
