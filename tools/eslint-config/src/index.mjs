@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import js from '@eslint/js';
 import stylistic from '@stylistic/eslint-plugin';
 import { defineConfig, globalIgnores } from 'eslint/config';
+import reactHooks from 'eslint-plugin-react-hooks';
 import importSort from 'eslint-plugin-simple-import-sort';
 import globals from 'globals';
 import tseslint from 'typescript-eslint';
@@ -52,6 +53,13 @@ const CHILD_PROCESS = {
 const MODULE_MOCK = {
   selector: "CallExpression[callee.object.name='vi'][callee.property.name=/^(doMock|mock)$/]",
   message: 'Pass in a stand-in, or use replaceBuiltins from @aepkit/testkit/system.',
+};
+
+/** Classes are for styles, so renaming one must not change what the page does. */
+const CLASS_SELECTOR = {
+  selector:
+    'CallExpression[callee.property.name=/^(closest|matches|querySelector(All)?)$/] > Literal[value=/\\.[a-z]/]',
+  message: 'Find the element with a ref, a role or a data attribute.',
 };
 
 /** The lint rules of the workspace. Prettier owns the layout. */
@@ -166,8 +174,28 @@ export const config = defineConfig(
       '@typescript-eslint/unbound-method': 'off',
     },
   },
-  // Every one of these files replaces the same module, which signs in when it's imported.
-  { files: ['apps/console/test/components/**'], rules: { 'no-restricted-syntax': 'off' } },
+  {
+    files: ['apps/console/src/**'],
+    plugins: { 'react-hooks': reactHooks },
+    rules: {
+      'react-hooks/exhaustive-deps': 'error',
+      'react-hooks/rules-of-hooks': 'error',
+      'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS, CLASS_SELECTOR],
+    },
+  },
+  {
+    files: ['apps/console/src/**'],
+    ignores: ['apps/console/src/data/collector.ts'],
+    rules: {
+      'no-restricted-globals': [
+        'error',
+        ...['fetch', 'EventSource', 'WebSocket'].map((name) => ({
+          name,
+          message: 'Use `api` from data/source.ts, so that the view also works in the demo.',
+        })),
+      ],
+    },
+  },
   { files: ['**/test/**'], rules: { 'aepkit/declared-inputs': 'error' } },
   {
     files: SCRIPTS,
