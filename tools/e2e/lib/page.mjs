@@ -21,6 +21,27 @@ export async function closeBrowser() {
   await (await browser)?.close();
 }
 
+// Selectors for `t.shows`, by role and name.
+export const CARD = 'role=article';
+export const CONVERSATION = 'role=region[name="Conversation"]';
+export const DETAILS = 'role=complementary[name="Details"]';
+
+/** Clicks the button with exactly this name. */
+export const click = (t, name) => t.page.getByRole('button', { name, exact: true }).click();
+
+/** Follows the first link whose name matches. */
+export const follow = (t, name) => t.page.getByRole('link', { name }).first().click();
+
+/** Opens a session from Now: the one with this title, or else the first. */
+export const openSession = (t, name = /./) =>
+  t.page.getByRole('main').getByRole('region').getByRole('link', { name }).first().press('Enter');
+
+/** Chooses an item in the menu of a session. */
+export async function choose(t, name) {
+  await click(t, 'More actions');
+  await t.page.getByRole('menuitem', { name, exact: true }).click();
+}
+
 const SCREENS = {
   phone: { width: 390, height: 844 },
   half: { width: 900, height: 900 },

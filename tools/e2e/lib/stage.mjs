@@ -210,7 +210,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     /** Opens the page at the address that `aep access pair` prints. Returns a Playwright page. */
     async openPage() {
-      // Without a session, the page would go to the set-up and stay there.
+      // Without a session, the page could go to the first run and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;
       if (!(await poll(hasSession, patienceMs))) throw new Error('expected a session, saw none');
       t.page = await openWindow();

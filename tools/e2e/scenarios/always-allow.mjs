@@ -1,5 +1,5 @@
 import { readFacts } from '../lib/facts.mjs';
-import { takePictures } from '../lib/page.mjs';
+import { CARD, click, follow, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
 /** Lets the agent run a command that needs permission, in a turn that ends with `answer`. */
@@ -41,7 +41,7 @@ export const scenarios = [
   {
     name: 'always-allow',
     agents: ['claude'],
-    expects: 'The rule of a card works, and so does the one that Trends offers for a habit.',
+    expects: 'The rule of a card works, and so does the one that Insights offers for a habit.',
     // Claude Code stores the rule beside the nearest `.git`, which could be outside of this case.
     prepare: (t) => t.write('.git/HEAD', 'ref: refs/heads/main\n'),
     async run(t) {
@@ -55,11 +55,12 @@ export const scenarios = [
       }
 
       const page = await t.openPage();
-      await page.locator('a.strip').waitFor();
+      await page.getByRole('region', { name: 'Your turn' }).waitFor();
       await askForRemote(t);
-      await t.shows('on the card', '.always', [/Bash\(git remote \*\)[^]*in this project/]);
+      await click(t, 'Always allow…');
+      await t.shows('on the card', CARD, [/Bash\(git remote \*\)[^]*in this project/]);
       await takePictures(page, 'always-allow');
-      await page.getByRole('button', { name: 'Always allow' }).click();
+      await click(t, 'Save rule and allow');
       await expectNoMoreQuestions(t);
       await t.expect(
         'the rule is in the project',
@@ -67,14 +68,14 @@ export const scenarios = [
         true,
       );
 
-      await page.getByRole('link', { name: 'Trends' }).click();
-      await t.shows('in Trends', '.allowed li', [/touch released.txt[^]*3 times/]);
-      await page.getByRole('button', { name: 'Always allow' }).click();
-      await t.shows('before the change', '.allowed pre', [/^\+.*touch.*released.txt/m]);
-      await page.locator('.allowed pre').scrollIntoViewIfNeeded();
+      const approved = 'role=table[name="Approved every time"]';
+      await follow(t, 'Insights');
+      await t.shows('in Insights', approved, [/touch released.txt\s+3\s/]);
+      await click(t, 'Always allow…');
+      await t.shows('before the change', 'role=dialog', [/\+\s.*touch.*released.txt/]);
       await takePictures(page, 'allowed');
-      await page.getByRole('button', { name: 'Add the rule' }).click();
-      await t.shows('after the change', '.offered', ['Rule added']);
+      await click(t, 'Save rule');
+      await t.shows('after the change', approved, [/Rule added/]);
       t.expectNow('the list', await t.aep.call('GET /api/allowed'), { rows: [] });
 
       await t.startAgent();

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 
 import { until } from '../lib/wait.mjs';
+import { click, openSession } from '../lib/page.mjs';
 
 const PROMPT = 'Round the prices of the basket';
 
@@ -56,11 +57,13 @@ export const scenarios = [
       const pane = await readPane();
       await tmux(['new-window', 'sh']);
 
-      const page = await t.openPage();
-      await page.locator('a.strip').click();
-      await page.getByRole('button', { name: 'Go to terminal' }).click();
+      await t.openPage();
+      await openSession(t);
+      await click(t, 'Open terminal');
       await t.expect('the pane of the agent is selected', readPane, pane);
-      await t.shows('without a terminal on tmux', 'dialog pre', [/^tmux -S \S+ attach -t %0$/]);
+      await t.shows('without a terminal on tmux', 'role=dialog >> pre', [
+        /^tmux -S \S+ attach -t %0$/,
+      ]);
 
       const [{ sessionId, session }] = await t.aep.sessions();
       await t.say(t.agent.quit);

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 
-import { takePictures } from '../lib/page.mjs';
+import { CARD, click, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
-const CARD = '.card:not(.settled)';
-const BUTTONS = `${CARD} .btn`;
+const BUTTONS = `${CARD} >> role=button`;
+const CHANGED_LINES = '[data-line=removed], [data-line=added]';
 const DONE = { text: 'That was all.' };
 const WITHOUT_AWAIT = 'const token = createToken(user, password);';
 const WITH_AWAIT = 'const token = await createToken(user, password);';
@@ -27,8 +27,6 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (id !== undefined) console.log(JSON.stringify({ jsonrpc: '2.0', id, result }));
 }`;
 
-const click = (t, name) => t.page.getByRole('button', { name, exact: true }).click();
-
 /** What a person sees is what they allow. */
 export const scenarios = [
   {
@@ -40,7 +38,7 @@ export const scenarios = [
       const command = 'TOKEN="$(touch MARK)" git status';
       await steps.proposeCommand(t, command);
       await t.openPage();
-      await t.shows('the command', `${CARD} .well`, [/TOKEN="\$\(touch MARK\)" git status/]);
+      await t.shows('the command', `${CARD} >> pre`, [/TOKEN="\$\(touch MARK\)" git status/]);
       await steps.expectOnCard(t, [command]);
 
       const question = await t.question('git status');
@@ -54,7 +52,7 @@ export const scenarios = [
     name: 'real-text-of-an-edit',
     agents: ['claude'],
     answersFromElsewhere: true,
-    expects: 'A card shows code that looks like a secret. The stored diff marks it as redacted.',
+    expects: 'A card shows code that looks like a secret. The stored diff marks it as hidden.',
     prepare(t) {
       t.write('login.js', `async function login(user, password) {\n  ${WITHOUT_AWAIT}\n}\n`);
     },
@@ -68,24 +66,17 @@ export const scenarios = [
         DONE,
       ]);
 
-      await t.shows('the card', `${CARD} .diff code`, [WITHOUT_AWAIT, WITH_AWAIT]);
-      await t.shows('the change', `${CARD} .added mark`, [/^await ?$/]);
+      await t.shows('the card', `${CARD} >> ${CHANGED_LINES} >> code`, [WITHOUT_AWAIT, WITH_AWAIT]);
+      await t.shows('the change', `${CARD} >> role=insertion`, [/^await ?$/]);
       await steps.expectOnCard(t, [WITH_AWAIT]);
       await takePictures(page, 'real-text', ['half', 'phone']);
       await click(t, 'Allow');
       await t.goesOn('the terminal goes on', DONE.text);
 
       const [{ sessionId }] = await t.aep.sessions();
-      await page.goto(new URL(`/s/${sessionId}`, page.url()).href);
-      await page
-        .getByRole('button', { name: /^Changes/ })
-        .first()
-        .click();
-      await t.shows('the stored diff', '.diff :is(.removed, .added) .hidden-part', [
-        'redacted line',
-        'redacted line',
-      ]);
-      await t.shows('highlighted words', '.diff mark', []);
+      await page.goto(new URL(`/s/${sessionId}?tab=changes`, page.url()).href);
+      await t.shows('the stored diff', CHANGED_LINES, [/hidden/, /hidden/]);
+      await t.shows('highlighted words', 'role=insertion', []);
       await takePictures(page, 'redacted-diff', ['half']);
     },
   },
@@ -116,18 +107,25 @@ export const scenarios = [
       ];
       await t.say('Stock the shop', [...calls.map((call) => ({ calls: [call] })), DONE]);
 
-      await t.shows('the new file', CARD, [/wants to create a file[^]*apple[^]*3 more lines/]);
-      await t.shows('before all is shown', BUTTONS, ['Show the rest', 'Deny']);
-      await click(t, 'Show the rest');
+      await t.shows('the new file', CARD, [/fruit\.txt\s+New[^]*apple/]);
+      await t.shows('before all is shown', BUTTONS, [
+        /^Show 3 more lines/,
+        'Deny',
+        'Deny with a note',
+      ]);
+      await click(t, 'Show 3 more lines');
       await click(t, 'Allow');
 
-      await t.shows('the edit', `${CARD} .diff > div`, [
+      await t.shows('the edit', `${CARD} >> [data-line]`, [
         /−\s*ripe banana/,
         /14\s*\+\s*ripe lychee/,
       ]);
       await click(t, 'Allow');
 
-      await t.shows('the arguments', `${CARD} dd`, ['SELECT 1', 'DROP TABLE orders']);
+      await t.shows('the arguments', `${CARD} >> role=definition`, [
+        'SELECT 1',
+        'DROP TABLE orders',
+      ]);
       await click(t, 'Allow');
 
       await t.shows('the sandbox', CARD, [/touch outside[^]*outside the sandbox/]);
@@ -158,7 +156,7 @@ export const scenarios = [
       ]);
 
       await t.openPage();
-      await t.shows('the patch', `${CARD} :is(.removed, .added) code`, [
+      await t.shows('the patch', `${CARD} >> ${CHANGED_LINES} >> code`, [
         'banana',
         'lychee',
         'pecan',

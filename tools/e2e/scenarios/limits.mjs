@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { write } from '../lib/files.mjs';
+import { DETAILS, openSession } from '../lib/page.mjs';
 
 /** A status line of the user, with quotes. It prints the figures as Claude Code passes them. */
 const OWN_LINE = String.raw`perl -ne 'print "mine: 5h $1" if /five_hour":\{"used_percentage":(\d+)/; print " week $1" if /seven_day":\{"used_percentage":(\d+)/; print " context $1" if /"used_percentage":(\d+),"remaining/'`;
@@ -54,6 +55,8 @@ async function readReset(t) {
   return `${String(hours).padStart(2, '0')}:${minute}`;
 }
 
+const LIMITS = 'role=region[name="Usage limits"]';
+
 /** Usage limits, context and cache. */
 export const scenarios = [
   {
@@ -70,7 +73,7 @@ export const scenarios = [
       const shown = await readScreen(t);
       await t.expect('the figures of the terminal', () => readFigures(t), shown);
       await t.openPage();
-      await t.shows('the limits', '.limits.beside .cells', [/5 hours\s+57 %/, /Week\s+29 %/]);
+      await t.shows('the limits', LIMITS, [/5h\s+57%\s+Week\s+29%/]);
       await t.notified('below 80 %', []);
 
       await t.say('Test it', [{ text: 'Tested.', usage, limits: { fiveHours: 82 } }]);
@@ -85,13 +88,15 @@ export const scenarios = [
         nearly,
         { reason: 'limit', text: new RegExp(`100 %.*${reset}`) },
       ]);
-      await t.shows('the full limit', '.limits.beside .fail + *', [new RegExp(reset)]);
+      await t.shows('the full limit', LIMITS, [new RegExp(`resets .*${reset}\\s+5h\\s+100%`)]);
       const { stdout } = await t.aep.run('status');
       t.expectNow('aep status', stdout, new RegExp(` 100%, resets .*${reset}`));
 
-      await t.page.locator('a.strip').click();
-      await t.shows('the context', '.context-used', [`context ${shown.context} %`]);
-      if (t.agent.name === 'claude') await t.shows('the cache', '.cache', [/cache ends .*\$\d/]);
+      await openSession(t);
+      await t.shows('the context', DETAILS, [new RegExp(`Context\\s+${shown.context}%`)]);
+      if (t.agent.name !== 'claude') return;
+      const { sessions } = await t.aep.call('GET /api/limits');
+      t.expectNow('the end of the cache has a price', sessions[0].cache.extraUsd > 0, true);
     },
   },
 ];

@@ -1,7 +1,7 @@
 // What came of a turn: its tests, its changed files and its commit.
 import { execFileSync } from 'node:child_process';
 
-import { takePictures, wantsPictures } from '../lib/page.mjs';
+import { CONVERSATION, openSession, takePictures, wantsPictures } from '../lib/page.mjs';
 
 const TESTS = `const assert = require('node:assert');
 const { test } = require('node:test');
@@ -96,10 +96,10 @@ export const scenarios = [
       await expectConversation(t);
       if (!wantsPictures) return;
       const page = await t.openPage();
-      await page.locator('a.strip').waitFor();
+      await page.getByRole('region', { name: 'Your turn' }).waitFor();
       await takePictures(page, 'outcome-row');
-      await page.locator('a.strip').click();
-      await t.shows('the commit', '.fold:has-text("Committed")', [/Round totals/]);
+      await openSession(t);
+      await t.shows('the commit', CONVERSATION, [/Committed\s+\w{7}\s+Round totals/]);
       await takePictures(page, 'outcomes');
     },
   },

@@ -1,6 +1,7 @@
+import { CARD, click, CONVERSATION, openSession } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
-const STATE = '.strip .state p';
+const GROUPS = 'role=main >> role=heading[level=2]';
 
 /** The page and the notifications, beside the terminal. */
 export const scenarios = [
@@ -10,22 +11,23 @@ export const scenarios = [
     answersFromElsewhere: true,
     expects: 'The page shows each state of a turn, and its Allow lets the command run.',
     async run(t) {
-      const page = await t.openPage();
+      await t.openPage();
       const calls = [t.agent.runAsking('sh deploy.sh')];
       const hold = await steps.startThinking(t, 'Release the shop', { calls }, { text: 'Done.' });
-      await t.shows('while the model thinks', STATE, ['Working']);
+      await t.shows('while the model thinks', GROUPS, [/^Working/]);
       hold.open();
-      await t.shows('at the prompt', STATE, ['Asks you']);
-      await t.shows('the card', '.card', [/sh deploy\.sh/]);
+      await t.shows('at the prompt', GROUPS, [/^Needs you/]);
+      await t.shows('the card', CARD, [/sh deploy\.sh/]);
       const asking = /^Needs you\n.* shop +Wants to run sh deploy\.sh /;
       t.expectNow('aep status', (await t.aep.run('status')).stdout, asking);
-      await page.getByRole('button', { name: 'Allow', exact: true }).click();
+      await click(t, 'Allow');
       await t.expect('the command runs', () => t.exists('deploy.sh.started'), true);
-      await t.shows('while the command runs', STATE, ['Working']);
+      await t.shows('while the command runs', GROUPS, [/^Working/]);
       t.finish('deploy.sh');
       await t.idle('Done.');
-      await t.shows('at the end', STATE, ['Your turn']);
-      await t.shows('the answers of today', '.answered li', [/Allowed[^]*sh deploy\.sh/]);
+      await t.shows('at the end', GROUPS, [/^Your turn/]);
+      await openSession(t);
+      await t.shows('the lasting record', CONVERSATION, [/sh deploy\.sh\s+You allowed/]);
       const listed = / Claude Code +Done [^]*^1 session in shop/m;
       t.expectNow('aep sessions', (await t.aep.run('sessions')).stdout, listed);
     },

@@ -14,6 +14,7 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 async function pair(t, phone, service) {
   const desk = await t.openPage();
   await desk.getByRole('link', { name: 'Settings', exact: true }).click();
+  await desk.getByRole('link', { name: 'Devices' }).click();
   // Step 1.
   await button(desk, 'Pair a phone').click();
   const code = desk.getByRole('img', { name: 'QR code' });
@@ -25,7 +26,9 @@ async function pair(t, phone, service) {
   await takePictures(phone.page, 'push-offer', ['phone']);
   // Step 3. Step 4 is the question of the browser, which the test has answered before.
   await button(phone.page, 'Turn on').tap();
-  await t.shows('after the scan', '#phone .device p', [/Chrome on Android[^]*notifications on/]);
+  await t.shows('after the scan', 'role=region[name="Paired browsers"]', [
+    /Chrome on Android[^]*notifications on/,
+  ]);
 
   const key = await phone.page.evaluate('subscribedWith');
   t.expectNow('the first push', service.pushes, [{ text: /Notifications work/, sender: key }]);

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import { takePictures } from '../lib/page.mjs';
+import { click, openSession, takePictures } from '../lib/page.mjs';
 import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 
@@ -147,28 +147,26 @@ export const scenarios = [
     async run(t) {
       const hold = await startTurn(t, 'Review the sender', 'Should it give up after 24 hours?');
       const page = await t.openPage();
-      await page.locator('a.strip', { hasText: 'Review the sender' }).click();
+      await openSession(t, 'Review the sender');
       const field = page.getByRole('textbox', { name: 'Reply to Claude Code' });
       await field.fill('Yes, after a week');
       await page.getByRole('button', { name: 'Queue' }).dblclick();
-      await t.shows('with a queued reply', '.pending p', ['Yes, after a week']);
+      await t.shows('with a queued reply', 'role=main', [/Queued\s+Yes, after a week/]);
       await takePictures(page, 'reply-queued');
-      await page.getByRole('button', { name: 'Take back' }).click();
+      await click(t, 'Edit');
       await t.expect('the text is in the box again', () => field.inputValue(), 'Yes, after a week');
       hold.open();
       await t.idle('Should it give up');
 
       t.model.script('Yes, after 24 hours', [{ text: 'It gives up now.' }]);
       await page.getByRole('link', { name: 'Now', exact: true }).click();
-      await page.getByRole('button', { name: /^Reply: / }).waitFor();
-      await page.locator('a.strip', { hasText: 'Review the sender' }).press('ArrowRight');
-      await page.keyboard.press('Enter');
-      await t.shows('in the row', '.from-row .note b', ['Arrives now, as your prompt.']);
+      await page.getByRole('button', { name: /^Reply: / }).press('Enter');
+      await t.shows('from the row', 'role=dialog', [/Should it give up/]);
       await field.fill('Yes, after 24 hours');
       await takePictures(page, 'reply-row');
-      await field.press('Control+Enter');
+      await field.press('Enter');
       await t.idle('It gives up now.');
-      await t.shows('after the arrival', '.from-row', []);
+      await t.shows('after the arrival', 'role=dialog', []);
 
       await t.terminal.type('half a thought');
       await expectState(t, 'with a draft', { channel: { kind: 'note', when: 'now' } });

@@ -1,68 +1,67 @@
 import { readFileSync } from 'node:fs';
 
-import { takePictures, wantsPictures } from '../lib/page.mjs';
+import {
+  CARD,
+  choose,
+  CONVERSATION,
+  DETAILS,
+  follow,
+  openSession,
+  takePictures,
+  wantsPictures,
+} from '../lib/page.mjs';
 import { createTurns, prepareProject } from '../lib/refund-story.mjs';
 import * as steps from '../lib/steps.mjs';
 
-const click = (t, name) => t.page.getByRole('button', { name }).first().click();
-const withText = (selector, text) => `${selector}:has-text("${text}")`;
-/** Opens or closes a line. Lines move when something loads, so a click could miss. */
-const toggle = (t, selector, text) => t.page.locator(withText(selector, text)).press('Enter');
+const inConversation = (selector) => `${CONVERSATION} >> ${selector}`;
+const step = (name) => inConversation(`role=button[name=${name}]`);
+/** Opens or closes a step. Steps move when something loads, so a click could miss. */
+const toggle = (t, name) => t.page.locator(step(name)).press('Enter');
 
 async function rename(t, name) {
-  await click(t, /^More$/);
-  await click(t, 'Rename');
-  await t.shows('the field for the name has the focus', '.title input:focus', ['']);
-  await t.page.keyboard.insertText(name);
+  await choose(t, 'Rename');
+  await t.page.getByRole('textbox', { name: 'Title' }).fill(name);
   await t.page.keyboard.press('Enter');
-  await t.shows('the new name', 'h1', [name]);
+  await t.shows('the new name', 'role=heading[level=1]', [name]);
 }
 
 async function checkConversation(t) {
-  await t.shows('the prompts', '.you h2', [/explain it/, /be 422/, /Add a reason/]);
-  await t.shows('a list', '.talk ol > li', [/^routes\.ts checks/, /^queue/, /^currency/]);
-  await t.shows('a table between calls', '.talk th', ['File', 'Today', 'Change']);
-  await t.shows('coloured code', '.talk .hljs-string', ["'2min'"]);
-  await t.shows('thinking', withText('.fold', 'Thinking'), [/Old refunds have no reason/]);
-  await t.shows('a failure', withText('.fold', 'migrate.sh'), [/failed 2 times[^]*lock timeout/]);
-  await t.shows('the to-do list', '.side .is-in-progress', ['Add the column, and run the tests']);
-  // The subagent runs in the background. Its line gets the arrow when it has ended.
-  await t.shows('the subagent', withText('.fold:has(.icon-fold)', 'Subagent'), [/1 call/]);
-  await toggle(t, '.fold', 'Subagent: Who keeps a lock');
-  await t.shows('the report', '.inside .markdown', [/^The hourly export/]);
-  await t.shows('the call of the subagent', '.inside .row', [/^Read\s+src\/export\.ts/]);
+  const prompts = [/explain it/, /be 422/, /Add a reason/, 'Allow this command?'];
+  await t.shows('the prompts', inConversation('role=heading[level=2]'), prompts);
+  await t.shows('a list', inConversation('ol > li'), [/^routes\.ts checks/, /^queue/, /^currency/]);
+  await t.shows('a table', inConversation('th'), ['File', 'Today', 'Change']);
+  await t.shows('coloured code', inConversation('.hljs-string'), ["'2min'"]);
+  await t.shows('thinking', step(/^Thought/), [/Old refunds have no reason/]);
+  await t.shows('a failure', CONVERSATION, [/migrate\.sh\s+Failed\s+2 times[^]*lock timeout/]);
+  await t.shows('the tasks', DETAILS, [/Tasks[^]*Add the column, and run the tests/]);
+  await t.shows('the subagent', step(/^Subagent/), [/Who keeps a lock[^]*1 tool call/]);
+  await toggle(t, /^Subagent/);
+  await t.shows('its report and call', CONVERSATION, [
+    /The hourly export[^]*Read\s+src\/export\.ts/,
+  ]);
 }
 
 async function checkCall(t) {
-  await toggle(t, '.fold', 'routes.ts, queue.ts');
-  await toggle(t, '.inside .row', 'queue.ts');
-  await t.shows('the diff of a call', '.details .added', [/chargeback/]);
+  await toggle(t, /^Edited .*routes.ts, .*queue.ts/);
+  await t.shows('the diff of a step', CONVERSATION, [/\+\s.*chargeback/]);
   await takePictures(t.page, 'call');
-  await click(t, 'Close');
-  await t.shows('the closed call', '.details', []);
-  await toggle(t, '.fold', 'routes.ts, queue.ts');
+  await toggle(t, /^Edited .*routes.ts, .*queue.ts/);
 }
 
 async function checkChanges(t) {
-  await click(t, 'Changes 3');
-  await t.shows('the files', '.files li', [/^0042[^]*db, new/, /^queue\.ts/, /^routes\.ts/]);
-  await t.shows('the commit', '.commits div', [/^Reject an unknown currency[^]*on main/]);
-  await click(t, 'routes.ts');
-  await t.shows('the edits', '.edit-head', [/be 422/, /Add a reason/]);
-  await t.shows('the removed lines', '.diff .removed', [/^6\s[^]*CURRENCIES/, /^19\s[^]*note/]);
+  await follow(t, /^Changes/);
+  const files = 'role=navigation[name="Files"]';
+  await t.shows('the files', `${files} >> role=link`, [/^0042[^]*db/, /^queue\.ts/, /^routes\.ts/]);
+  await t.shows('the commit', files, [/Commits\s+Reject an unknown currency/]);
+  await follow(t, /^routes\.ts/);
+  const removed = 'role=region[name="src/routes.ts"] >> [data-line=removed]';
+  await t.shows('the removed lines of both turns', removed, [/CURRENCIES/, /note/]);
   await takePictures(t.page, 'changes');
-  await click(t, 'This turn');
-  await t.shows('the edits of the turn', '.edit-head', [/Add a reason/]);
-
-  await t.page.getByRole('link', { name: 'Other sessions' }).click();
-  await t.shows('Find, by the changed file', '.hit-group header a', [/Add a reason/, /be 422/]);
-  await t.page.goBack();
 }
 
 async function checkExport(t) {
-  await click(t, /^More$/);
   const saved = t.page.waitForEvent('download');
-  await click(t, 'Save as HTML');
+  await choose(t, 'Export as HTML');
   const html = readFileSync(await (await saved).path(), 'utf8');
   t.expectNow('the saved file', html, /Three places write[^]*findCurrency/);
   const { stdout } = await t.aep.run('show', await t.sessionId(), '--format', 'html');
@@ -73,10 +72,10 @@ async function checkExport(t) {
 async function checkCopies(t) {
   await t.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   const readClipboard = () => t.page.evaluate('navigator.clipboard.readText()');
-  await click(t, 'Copy resume command');
+  await choose(t, 'Copy resume command');
   const command = new RegExp(`^cd .*/shop.* && claude --resume ${await t.sessionId()}$`);
   await t.expect('the copied command', readClipboard, command);
-  await click(t, 'Copy as Markdown');
+  await choose(t, 'Copy as Markdown');
   await t.expect('the copied Markdown', readClipboard, /^# Refund reasons[^]*Three places write/);
 }
 
@@ -90,12 +89,16 @@ async function checkWithoutText(t, script) {
   await t.expect('a second session', async () => (await t.aep.sessions()).length, 2);
   const [{ sessionId }] = await t.aep.sessions();
   await t.page.goto(`${t.aep.url}/s/${sessionId}`);
-  await t.shows('the tab without text', '.flow-head > .tabs [aria-pressed=true]', ['Calls 5']);
-  await t.shows('the calls without text', '.rows .row', [/Read/, /Bash/, /Bash[^]*same as/]);
+  await t.shows('the tab without text', 'role=navigation[name="Session"] >> [aria-current]', [
+    'Timeline',
+  ]);
+  await t.shows('the calls without text', 'role=list[name="Tool calls"]', [
+    /Read[^]*Bash[^]*Bash[^]*same as/,
+  ]);
   await takePictures(t.page, 'without-text');
   for (const tab of ['Conversation', 'Changes']) {
-    await click(t, tab);
-    await t.shows(`${tab} without text`, '.flow .nothing', [/are not stored/]);
+    await follow(t, tab);
+    await t.shows(`${tab} without text`, 'role=main', [/Conversations aren’t being saved/]);
   }
 }
 
@@ -125,24 +128,23 @@ export const scenarios = [
 
       // The page opens late, since it costs time to draw each step.
       const page = await t.openPage();
-      await page.locator('a.strip').press('Enter');
+      await openSession(t);
       await rename(t, 'Refund reasons and currencies');
-      await t.shows('the card', '.flow .card', [/sh deploy\.sh/]);
+      await t.shows('the card', CARD, [/sh deploy\.sh/]);
       await checkConversation(t);
       await checkCall(t);
 
       await t.respond(await t.question('deploy.sh'), '--option', 'allow');
       await t.started('deploy.sh');
-      await t.shows('the card, afterwards', '.flow .card', []);
-      await click(t, 'Follow');
+      await t.shows('the card, afterwards', CARD, []);
       await takePictures(page, 'conversation');
 
       t.finish('deploy.sh');
       await t.idle('Refunds store a reason now.');
-      await t.shows('the answer', withText('.message', 'a reason now'), [/a reason now\.$/]);
-      await click(t, /^Calls/);
-      await t.shows('an allowed call', withText('.row', 'deploy.sh'), [/you allowed/]);
-      await takePictures(page, 'calls');
+      await t.shows('the answer', CONVERSATION, [/a reason now\.\s+Done in/]);
+      await follow(t, 'Timeline');
+      await t.shows('an allowed call', 'role=link[name=/deploy.sh/]', [/You allowed/]);
+      await takePictures(page, 'timeline');
 
       await checkChanges(t);
       await checkCopies(t);
@@ -171,12 +173,12 @@ export const scenarios = [
       await t.idle('The region is chosen.');
 
       const page = await t.openPage();
-      await page.locator('a.strip').press('Enter');
-      await t.shows('the plan', withText('.talk > *', 'Copy the database'), [/Move the shop/]);
-      await t.shows('the choice', withText('.talk > *', 'Which region?'), [/Westland/]);
+      await openSession(t);
+      await t.shows('the plan', CONVERSATION, [/Plan[^]*Move the shop[^]*Copy the database/]);
+      await t.shows('the choice', CONVERSATION, [/Which region\?\s+Westland/]);
       await takePictures(page, 'plan');
-      await click(t, /^Changes/);
-      await t.shows('the pull request', '.commits div', [/Move to Westland[^]*pull\/17/]);
+      await follow(t, /^Changes/);
+      await t.shows('the pull request', 'role=main', [/Move to Westland[^]*pull\/17/]);
       await takePictures(page, 'pull-request');
     },
   },

@@ -2,13 +2,21 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { latch } from '../lib/model.mjs';
-import { takePictures } from '../lib/page.mjs';
+import {
+  CARD,
+  choose,
+  click,
+  CONVERSATION,
+  DETAILS,
+  openSession,
+  takePictures,
+} from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
 
 const COMMANDS = '/api/sessions/{sessionId}/commands';
 const PAUSED = { state: 'working', phase: 'paused' };
-const STATE = '.about .word';
+const PHASE = `${CONVERSATION} >> role=status`;
 
 /** Sends a command for the latest turn, or another one, as the page does. */
 async function send(t, command, turn) {
@@ -103,41 +111,36 @@ export const scenarios = [
       // A key would now reach all panes of the window, so aepkit has to do without tmux.
       await t.terminal.tmux(['set-option', '-w', 'synchronize-panes', 'on']);
       const page = await t.openPage();
-      const click = (name) => page.getByRole('button', { name, exact: true }).click();
       const next = run(t, 'touch released.txt', { hold: latch() });
       const hold = await steps.startThinking(t, 'Build the shop', run(t, 'sh build.sh'), next);
-      await page.locator('.strip', { hasText: 'shop' }).hover();
-      await click(/^Stop: /);
-      await t.shows('the box of the row', '.from-row p', [/It stops before its next call/]);
+      await page.getByRole('button', { name: /^Stop: / }).press('Enter');
+      await t.shows('the dialog of the row', 'role=dialog', [/It stops before its next tool call/]);
       await takePictures(page, 'stop-from-row');
       await page.keyboard.press('Escape');
-      await page.locator('.strip').click();
-      await click('Pause');
-      await t.shows('before the call', STATE, ['Pausing']);
+      await openSession(t);
+      await choose(t, 'Pause');
+      await t.shows('before the call', PHASE, [/^Pauses/]);
       // The collector misses the time for its response. The call has to wait nevertheless.
       await t.aep.stallDuring(async () => {
         hold.open();
         await until('the hook gives up', () => hasSpooled(t, 'PreToolUse'));
       });
-      await t.shows('at the call', STATE, ['Paused']);
+      await t.shows('at the call', PHASE, [/^Paused/]);
       await takePictures(page, 'paused');
       await page.goBack();
-      await click(/^Resume: shop/);
-      await t.shows('the box of a paused row', '.from-row b', [
-        /^Resume or stop this turn of shop/,
-      ]);
-      await t.shows('the first choice in that box', '.from-row .primary', ['Resume']);
+      await click(t, /^Resume: /);
+      await t.shows('the dialog of a paused row', 'role=dialog', [/^Resume or stop/]);
       await page.keyboard.press('Escape');
-      await page.locator('.strip').click();
-      await page.locator('.talk').getByRole('button', { name: 'Resume' }).click();
+      await openSession(t);
+      await click(t, 'Resume');
       await t.started('build.sh');
 
       await page.getByRole('button', { name: 'Stop after this call' }).dblclick();
-      await t.shows('during the call', '.talk [role=status]', ['Stops when sh build.sh ends']);
+      await t.shows('during the call', PHASE, ['Stops when sh build.sh finishes']);
       await takePictures(page, 'stopping');
       t.finish('build.sh');
       await t.idle('Stopped from aepkit');
-      await t.shows('after the call', STATE, ['Your turn']);
+      await t.shows('after the call', DETAILS, [/Status\s+Stopped/]);
       await t.agree('after the call', { ...steps.CANCELLED, calls: ['completed'] });
       t.expectNow('a request to the model after the stop', next.hold.isReached, false);
     },
@@ -196,7 +199,6 @@ export const scenarios = [
       'Without stored text, a loop and a cost pause the agent and ask. A script never waits.',
     async run(t) {
       const page = await t.openPage();
-      const click = (name) => page.getByRole('button', { name, exact: true }).click();
       // A model describes each attempt in other words.
       const attempt = (description) => ({
         calls: [{ name: 'Bash', input: { command: 'ls orders', description } }],
@@ -207,22 +209,18 @@ export const scenarios = [
       await steps.reached(costly.hold);
       await t.agree('after two failures', { phase: 'pausing' });
       costly.hold.open();
-      await t.shows('the loop', '.card', [
-        /The same Bash call failed 2 times\. Continue or stop\?/,
-      ]);
+      await t.shows('the loop', CARD, [/Paused after 2 identical failures/]);
       await t.notified('of the loop', [{ title: /is paused/, text: /Bash call failed 2 times/ }]);
       await takePictures(page, 'guardrail-loop');
       t.expectNow('the call during the question', t.exists('build.sh.started'), false);
-      await click('Continue');
+      await click(t, 'Continue');
       await t.started('build.sh');
 
       await t.agree('after the costly answer', { phase: 'pausing' });
       t.finish('build.sh');
-      await t.shows('the cost', '.card:not(.settled)', [
-        /This turn has cost ~?\$[^]*Continue, up to \$/,
-      ]);
+      await t.shows('the cost', CARD, [/Paused after spending ~?\$[^]*Continue, up to \$/]);
       await takePictures(page, 'guardrail-cost');
-      await click('Stop');
+      await click(t, 'Stop');
       await t.idle('Stopped from aepkit');
       await t.agree('after Stop', { ...steps.CANCELLED, answers: ['go-on', 'stop'] });
       t.expectNow('the call that was stopped', t.exists('released.txt'), false);

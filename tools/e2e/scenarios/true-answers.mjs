@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { CARD, click, CONVERSATION, openSession } from '../lib/page.mjs';
 import { findProcesses, signal } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, WORKING } from '../lib/steps.mjs';
@@ -9,7 +10,6 @@ import { BrokenScenario } from '../lib/wait.mjs';
 const DELAY_MS = 12_000;
 const ANSWER_MS = 8000;
 
-const CARD = '.card';
 const ASKS = { reason: 'asks-you' };
 /** Settings with which a question is announced immediately, with buttons. */
 const BUTTONS = {
@@ -39,25 +39,24 @@ async function press(t, label) {
 const reconnects = (t) =>
   t.expect('sessions that take answers', async () => (await t.aep.rows('roster')).length, 1);
 
-const click = (t, name) => t.page.getByRole('button', { name, exact: true }).click();
-
 /** Answers count only when the agent confirms them, and questions outlast their collector. */
 export const scenarios = [
   {
     name: 'answer-is-sent-until-confirmed',
     agents: ['claude'],
-    expects: 'The page says "sent" while the agent does not have the answer, and then "Allowed".',
+    expects:
+      'The page says "Sending…" while the agent does not have the answer, and then "Allowed".',
     async run(t) {
       await t.openPage();
       await steps.startAsking(t, 'sh deploy.sh');
       const { pid } = await findWaitingHook(t);
       signal(pid, 'SIGSTOP');
       await click(t, 'Allow');
-      await t.shows('while the hook stands still', CARD, [/Allow sent/]);
+      await t.shows('while the hook stands still', CARD, [/Sending…/]);
       t.expectNow('the command runs', t.exists('deploy.sh.started'), false);
       signal(pid, 'SIGCONT');
+      await t.shows('once the agent has the answer', CARD, [/Allowed/]);
       await t.started('deploy.sh');
-      await t.shows('while the command runs', CARD, [/Allowed here/]);
       t.finish('deploy.sh');
       await t.idle('That was all.');
       await t.agree('at the end', { ...FINISHED, calls: ['completed'], answers: ['allow'] });
@@ -72,13 +71,14 @@ export const scenarios = [
       await steps.startAsking(t, 'sh deploy.sh');
       signal((await findWaitingHook(t)).pid, 'SIGSTOP');
       await click(t, 'Deny');
-      await t.shows('while the hook stands still', CARD, [/Deny sent/]);
+      await t.shows('while the hook stands still', CARD, [/Sending…/]);
       await t.yes();
       await t.started('deploy.sh');
       await t.keeps('while the command runs', { ...WORKING, calls: ['running'] });
       t.finish('deploy.sh');
       await t.idle('That was all.');
-      await t.shows('at the end', CARD, [/Allowed in the terminal/]);
+      await openSession(t);
+      await t.shows('at the end', CONVERSATION, [/sh deploy\.sh\s+You allowed/]);
       await t.agree('at the end', { ...FINISHED, calls: ['completed'], answers: ['allow'] });
     },
   },
@@ -159,7 +159,7 @@ export const scenarios = [
       await t.dialog();
       await t.aep.start();
       await t.openPage();
-      await t.shows('after the restart', CARD, [/Answer it in its terminal/]);
+      await t.shows('after the restart', CARD, [/Answer this in the terminal/]);
       await t.keeps('after the restart', ASKING);
       await t.yes();
       await t.idle('That was all.');
