@@ -19,7 +19,7 @@ export interface Loaded<T> {
 }
 
 /** When to load again. */
-export interface Refresh {
+interface Refresh {
   /** Any value. A change triggers a reload, and all changes during a load trigger one more. */
   readonly revision?: unknown;
   /** Minimum time between two loads. Default: none. */

@@ -2,7 +2,7 @@
 import { ignoreErrors } from '@aepkit/utils';
 import { effect, signal } from '@preact/signals';
 
-export interface Preferences {
+interface Preferences {
   readonly theme: 'system' | 'light' | 'dark';
   /** Whether single-key shortcuts are on. */
   readonly keys: boolean;

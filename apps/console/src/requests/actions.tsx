@@ -7,7 +7,7 @@ import { Button, Key } from '../ui/button.js';
 import { MOD } from '../ui/keys.js';
 
 /** What the parts of a card share. */
-export interface CardState {
+interface CardState {
   readonly decide: (decision: Payload) => void;
   /** Starts the moment in which the card ignores clicks. */
   readonly arm: () => void;

@@ -2,7 +2,6 @@
 export { default as arrowDown } from 'lucide-static/icons/arrow-down.svg?raw';
 export { default as arrowRight } from 'lucide-static/icons/arrow-right.svg?raw';
 export { default as arrowUp } from 'lucide-static/icons/arrow-up.svg?raw';
-export { default as ban } from 'lucide-static/icons/ban.svg?raw';
 export { default as bell } from 'lucide-static/icons/bell.svg?raw';
 export { default as bot } from 'lucide-static/icons/bot.svg?raw';
 export { default as braces } from 'lucide-static/icons/braces.svg?raw';
@@ -34,7 +33,6 @@ export { default as pause } from 'lucide-static/icons/pause.svg?raw';
 export { default as pencil } from 'lucide-static/icons/pencil.svg?raw';
 export { default as pin } from 'lucide-static/icons/pin.svg?raw';
 export { default as play } from 'lucide-static/icons/play.svg?raw';
-export { default as plug } from 'lucide-static/icons/plug.svg?raw';
 export { default as refresh } from 'lucide-static/icons/rotate-cw.svg?raw';
 export { default as search } from 'lucide-static/icons/search.svg?raw';
 export { default as settings } from 'lucide-static/icons/settings-2.svg?raw';

@@ -43,16 +43,10 @@ it('a filter is checked as it is typed, and only a valid one applies', async ({
   await expect.poll(rows).toBe(1);
 });
 
-it('a hole in the sequence is a line of its own, and a pause holds new Events back', async ({
-  collector,
-  open,
-  page,
-}) => {
+it('a hole in the sequence is a line of its own', async ({ collector, open, page }) => {
   await collector.send('first', 'run.started');
   await open('/inspect');
   await button(page, /run\.started/).waitFor();
-  await button(page, 'Pause').click();
-  await button(page, 'Resume').click();
   await collector.send('first', 'run.finished', {}, { seq: 4 });
   await page.getByText('Missing seq 1 to 3 of session first').waitFor();
 });

@@ -149,7 +149,7 @@ We have used Claude Code, Codex and both versions of OpenCode beside the page. T
 - **In Claude Code**, a command that waits behind another one appears only when its turn comes. A prompt that you take back with Esc stays on the page as a stopped turn. After \`/compact\`, the terminal prints the command line of aepkit's hooks.
 - **If Claude Code's auto mode can't reach its safety check**, as behind some gateways, answer its notice and the permission prompt after it in the terminal. The page keeps a card for each until you've answered both. We haven't tried auto mode with a working check.
 - **In Codex**, the terminal shows a denied command as "Ran … (exit 1)", although it never ran. The page lists a failed command without its exit code, and lists of permission prompts show an edit as raw patch text. In Changes, a deleted file has no line count, and a moved file appears under both names.
-- **With Codex's shared server**, there is no "Go to terminal". If you close the window, the turn goes on, and you can still answer its prompts on the page.
+- **With Codex's shared server**, there is no "Open terminal". If you close the window, the turn goes on, and you can still answer its prompts on the page.
 - **\`/status\`** of Codex shows fewer tokens. It leaves out the input that came from the cache.
 - **\`opencode stats\`** of OpenCode 2 shows fewer tokens. It leaves out compactions, undone turns and deleted sessions, which you have paid for, too.
 - **A side conversation** of Codex, after \`/side\`, is a session of its own.

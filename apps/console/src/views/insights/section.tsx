@@ -41,7 +41,7 @@ export function Section({ title, finding, isWide, control, children }: SectionPr
   );
 }
 
-export interface Column<Row> {
+interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
   /** `text` is aligned left. `bar` and `extra` are left out on phones. Default: a number. */
