@@ -20,11 +20,14 @@ interface ModalProps {
  */
 export function Modal({ label, class: name, onClose, children }: ModalProps) {
   const dialog = useRef<HTMLDialogElement>(null);
+  // Closing it on the way out fires `close` too, which must not count as a request to close.
+  const isRemoved = useRef(false);
   useLayoutEffect(() => {
     const element = dialog.current;
     const opener = document.activeElement as HTMLElement | null;
     element?.showModal();
     return () => {
+      isRemoved.current = true;
       element?.close();
       opener?.focus({ preventScroll: true });
     };
@@ -45,7 +48,9 @@ export function Modal({ label, class: name, onClose, children }: ModalProps) {
       class={classes('dialog', name)}
       aria-label={label}
       data-keys
-      onClose={onClose}
+      onClose={() => {
+        if (!isRemoved.current) onClose();
+      }}
       onClickCapture={onClickCapture}
       // The content fills the dialog, so only a press on the backdrop has the dialog as its target.
       onMouseDown={({ target, currentTarget, detail }) => {

@@ -240,8 +240,8 @@ it('without text, the other tabs say why, and lead to the setting', async ({
   open,
   page,
 }) => {
-  await collector.import(withoutText(createSampleWork(), 'b2'));
-  await open(`/s/${await collector.idOf('bare-b2')}`);
+  await collector.import(withoutText(createSampleWork(), 'd4'));
+  await open(`/s/${await collector.idOf('bare-d4')}`);
   for (const tab of [/^Conversation/, /^Changes/]) {
     await link(page, tab).click();
     await heading(page, 'Conversations aren’t being saved').waitFor();

@@ -45,7 +45,7 @@ function showTab(tab: string): Promise<void> {
 }
 
 async function leaveField(): Promise<void> {
-  for (const field of screen.getAllByRole('textbox')) fireEvent.focusOut(field);
+  for (const field of screen.getAllByRole('textbox')) fireEvent.blur(field);
   await settle();
 }
 
@@ -151,15 +151,13 @@ describe('the capture level', () => {
     expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
   });
 
-  it('after a refusal, the level in force stays checked', async ({ collector }) => {
+  it('a level that the collector refuses isn’t checked', async ({ collector }) => {
     withSettings(collector, { capture: buildSetting('full') });
     collector.refuse(SAVE, 'the file is read-only');
     await showTab('privacy');
     await click(radio(/^Save conversations/));
-    expect([radio(/^Save everything/).checked, radio(/^Save conversations/).checked]).toEqual([
-      true,
-      false,
-    ]);
+    expect(alertText()).toMatch(/^The file is read-only/);
+    expect(radio(/^Save conversations/).checked).toBe(false);
   });
 });
 

@@ -50,7 +50,7 @@ async function steeringButtons(): Promise<string[]> {
   await click('More actions');
   return labels.filter((label) => /^(?:Stop|Pause|Resume)/.test(label));
 }
-const dialogButtons = () => enabledButtons().slice(2);
+const dialogButtons = () => enabledButtons().slice(enabledButtons().indexOf('Close') + 1);
 
 it.beforeEach(({ collector }) => collector.respond(ABILITIES, { stop: 'now', pause: true }));
 

@@ -100,7 +100,10 @@ function Summary({ slot: { question, result }, isOpen }: { slot: Slot; isOpen: b
   if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
 
   const showsResult = result !== undefined && !isOpen;
-  const input = object === '' ? null : (command ?? text);
+  const stored = command ?? text;
+  // An open card shows the real text, and a redacted copy above it would only confuse.
+  const isReplaced = isOpen && stored?.includes('[REDACTED:') === true;
+  const input = object === '' || isReplaced ? null : stored;
   return (
     <>
       {showsResult ? (
