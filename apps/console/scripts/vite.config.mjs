@@ -66,8 +66,9 @@ function writeIcons() {
 
 /** Vite collects the licences of scripts only. */
 function writeFontLicenses() {
-  const licenses = globSync('node_modules/@fontsource-variable/*/LICENSE').sort();
-  const texts = licenses.map((file) => readFileSync(file, 'utf8'));
+  const texts = ['geist', 'geist-mono'].map((font) =>
+    readFileSync(`node_modules/@fontsource-variable/${font}/LICENSE`, 'utf8'),
+  );
   writeFileSync('dist/page/assets/OFL.txt', texts.join('\n'));
 }
 
