@@ -25,6 +25,7 @@ const IN_DOCS = {
   'search-1400-light': 'search',
   'insights-1400-light': 'insights',
   'session-1400-light': 'session',
+  'session-390-light': 'phone',
   'changes-1400-light': 'changes',
 };
 const SCREENS = [
@@ -106,7 +107,7 @@ async function askToEdit() {
 /** Opens a view, and takes its pictures once it shows `text` and has settled. */
 async function take(view, path, text, prepare) {
   if (only.length > 0 && !only.includes(view)) return;
-  for (const screen of folder === undefined ? SCREENS.slice(0, 1) : SCREENS) {
+  for (const screen of SCREENS) {
     await page.setViewportSize(screen);
     if (path !== undefined) await page.goto(collector.url + path);
     await page.getByText(text).first().waitFor({ state: 'attached' });
