@@ -91,5 +91,11 @@ export function Table<Row>({ label, rows, columns, href, class: name }: TablePro
 }
 
 function RowLink({ href, children }: { href: string | undefined; children: ComponentChildren }) {
-  return href === undefined ? <>{children}</> : <a href={href} data-row>{children}</a>;
+  return href === undefined ? (
+    <>{children}</>
+  ) : (
+    <a href={href} data-row>
+      {children}
+    </a>
+  );
 }
