@@ -7,6 +7,7 @@ import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
 import { IGNORED_ROUTES } from './ignored.js';
 import { INSIGHT_ROUTES } from './insights.js';
+import { LAUNCH_ROUTES } from './launches.js';
 import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTICE_ROUTES } from './notices.js';
@@ -57,6 +58,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof INSIGHT_ROUTES &
   typeof LIMIT_ROUTES &
   typeof TERMINAL_ROUTES &
+  typeof LAUNCH_ROUTES &
   typeof COMMAND_ROUTES &
   typeof MARK_ROUTES &
   typeof SENDER_ROUTES &
@@ -91,6 +93,7 @@ export const ROUTES: Routes = {
   ...INSIGHT_ROUTES,
   ...LIMIT_ROUTES,
   ...TERMINAL_ROUTES,
+  ...LAUNCH_ROUTES,
   ...COMMAND_ROUTES,
   ...MARK_ROUTES,
   ...SENDER_ROUTES,
