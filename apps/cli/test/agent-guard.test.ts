@@ -113,7 +113,7 @@ it("an agent that changes to another project doesn't get its files", async () =>
   await writeFiles(home, { 'shop/.git/HEAD': '', 'other/events': '' });
   await symlink('/bin/sh', home.file('claude'));
   const line = `cd ~/shop; ~/claude -c '(cd ../other; $AEP validate events); true'`;
-  expect((await shell(line)).stderr).toContain('outside of this project');
+  expect((await shell(line)).stderr).toContain('outside this project');
 });
 
 it("an agent's own collector gets none of the user's settings, and can't change them", async () => {
@@ -216,7 +216,7 @@ it('the audit log has changes by commands and by the API, and attempts of agents
     .toMatchObject([
       { outcome: 'rejected', text: 'POST /api/prune' },
       { outcome: 'rejected', by: 'Codex', text: 'aep access revoke browser' },
-      { outcome: 'done', text: expect.stringContaining('lets one browser in') as string },
+      { outcome: 'done', text: expect.stringContaining('to pair a browser') as string },
       { outcome: 'done', text: 'Ran aep access create-token phone --scope control' },
     ]);
   expect(JSON.stringify(await readAudit(data))).not.toContain(token.trim());
@@ -262,10 +262,8 @@ it.each(['status', 'tail --no-follow', 'agents list', 'doctor'])(
     await using other = await tempDir();
     const env = { ...AGENT, AEP_PORT: '1', PATH: '' };
     const { stdout, stderr } = await aepIn(other.path).call(command.split(' '), { env });
-    expect(stdout + stderr).toContain('sandbox may hide');
-    expect(stdout + stderr).not.toMatch(
-      /no collector runs|does not run|aep collector(?! autostart)/i,
-    );
+    expect(stdout + stderr).toContain('sandbox may be hiding');
+    expect(stdout + stderr).not.toMatch(/isn't running|not running|aep collector(?! autostart)/i);
   },
 );
 

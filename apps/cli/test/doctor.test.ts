@@ -71,7 +71,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
     NODE_USE_ENV_PROXY: '',
   });
   expect(code).toBe(1);
-  expect(found).toMatch(/problem: .*another program uses its port.* → Set another port/);
+  expect(found).toMatch(/problem: .*another program is using its port.* → Set a different port/);
   expect(found).toMatch(
     /problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep agents connect claude-code/,
   );
@@ -82,7 +82,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
     /warning: Gemini CLI is not connected → Run: aep agents connect gemini-cli/,
   );
   for (const text of [
-    'lacks some hooks',
+    'missing or outdated hooks',
     'nothing starts aepkit',
     '1 waiting call',
     'HTTPS_PROXY is set',
@@ -93,7 +93,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
   expect(found).not.toContain('hunter2');
   expect(await doctor(home, { AEP_PORT: 'x' })).toEqual({
     code: 1,
-    found: expect.stringMatching(/^problem: .*AEP_PORT.* → Correct this first/) as string,
+    found: expect.stringMatching(/^problem: .*AEP_PORT.* → Fix this first/) as string,
   });
 });
 
@@ -134,15 +134,15 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     });
     expect(result).toEqual({
       code: 0,
-      found: expect.stringContaining('this machine and the collector differ by 2 h') as string,
+      found: expect.stringContaining('this machine and the collector differ by 2h') as string,
     });
   });
 
   it('doctor makes a real hook call for each agent, and stores nothing for it', async () => {
     await aep.call(['agents', 'connect', 'opencode']);
     const { stdout } = await aep.run(['doctor']);
-    expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last call came \d/);
-    expect(stdout).toMatch(/warning .* OpenCode has not made a hook call yet/);
+    expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last hook call was \d/);
+    expect(stdout).toMatch(/warning .* OpenCode hasn't made a hook call yet/);
     expect(lines((await aep.call(['sessions', '--json'])).stdout)).toHaveLength(2);
     await aep.call(['agents', 'disconnect', 'opencode']);
   });
@@ -153,7 +153,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     await writeFile(home.file(launcher), 'cat >/dev/null');
     const result = await doctor(home);
     await writeFile(home.file(launcher), working);
-    expect(result.found).toMatch(/problem: a test call through the hooks of Claude Code did not/);
+    expect(result.found).toMatch(/problem: a test call through Claude Code's hooks didn't/);
   });
 
   it.each([
@@ -176,7 +176,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     const env = variable === undefined ? {} : { [variable]: project.file('moved'), AEP_URL: url };
     const { stdout } = await aep.start(['doctor'], env, project.path).exit;
     expect(existsSync(project.file('ran'))).toBe(false);
-    expect(stdout).toContain('run another copy of aepkit, so they were not tried');
+    expect(stdout).toContain("run another copy of aepkit, so they weren't tested");
   });
 
   it('a proxy gets requests to other machines, and none to this one', async () => {
@@ -233,5 +233,5 @@ it('doctor does not miss the plugins that a flag has disabled', async () => {
     'uplink,otlp-export',
   ]);
   const { found } = await doctor(home).finally(() => collector.process.stop());
-  expect(found).not.toMatch(/cannot be checked|does not run/);
+  expect(found).not.toMatch(/couldn't be checked|not running/);
 });

@@ -47,8 +47,8 @@ describe('help', () => {
   });
 
   it.each([
-    ['Your turn', 'waits for your next prompt'],
-    ['subagents', 'another agent has started'],
+    ['Your turn', 'waiting for your next prompt'],
+    ['subagents', 'started by another agent'],
     ['AEP_PORT', 'Set port in'],
     ['host-not-allowed', '`Host` header'],
     ['agents connect', 'Usage: aep agents connect'],
@@ -100,7 +100,7 @@ describe('help', () => {
   });
 
   it.each(['pause', 'inbox answer'])('help of %s lists the exit codes', async (verb) => {
-    expect(await output(...verb.split(' '), '--help')).toContain('3 rejected; 4 no answer in time');
+    expect(await output(...verb.split(' '), '--help')).toContain('3 rejected; 4 timed out');
   });
 });
 

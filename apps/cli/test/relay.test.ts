@@ -114,7 +114,7 @@ describe('aep relay', () => {
       );
       const { stdout } = await aep.call(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
-        `collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`,
+        `collector  ${url}/: is a relay, which doesn't accept hook calls. Set AEP_URL to a collector\n`,
       );
       await relay.stop();
     },

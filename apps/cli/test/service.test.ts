@@ -65,8 +65,8 @@ it(
       });
       expect(installed).toMatchObject({
         code: 0,
-        stdout: expect.stringContaining('The service runs') as string,
-        stderr: expect.stringContaining('does not get AEP_TOKEN') as string,
+        stdout: expect.stringContaining('The service is running') as string,
+        stderr: expect.stringContaining("won't inherit AEP_TOKEN") as string,
       });
       expect(
         await readFile(home.file('.config/systemd/user/aepkit.service'), 'utf8'),
@@ -96,7 +96,7 @@ it(
       expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toBe('{"model":"x"}');
       expect(await aep.run(['collector', 'autostart'], { env })).toMatchObject({
         code: 1,
-        stdout: expect.stringContaining('not installed') as string,
+        stdout: expect.stringContaining("isn't installed") as string,
       });
     } finally {
       await stopCollector(data);

@@ -140,7 +140,7 @@ it(
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const env = { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, PATH: '' };
-    const stdout = expect.stringMatching(/Stopped before the end.*\naepkit runs/) as string;
+    const stdout = expect.stringMatching(/Stopped early.*\naepkit is running/) as string;
     expect(await aep.run(['setup'], { input: '\n\nn\n\n', env })).toMatchObject({
       code: 0,
       stdout,

@@ -38,7 +38,7 @@ it(
 
     expect(await aep.run(['uninstall', '--delete-data'], { env })).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('Use --yes') as string,
+      stderr: expect.stringContaining('Add --yes') as string,
     });
     const kept = await aep.run(['uninstall', '--yes'], { env });
     expect(kept).toMatchObject({

@@ -9,7 +9,7 @@ const OWN_LINE = String.raw`perl -ne 'print "mine: 5h $1" if /five_hour":\{"used
 
 /**
  * How each agent shows its figures in the terminal. A status line is redrawn some time after the
- * answer, so `figures` must not match the context of 0 % that it had before.
+ * answer, so `figures` must not match the context of 0% that it had before.
  */
 const TERMINALS = {
   claude: {
@@ -64,7 +64,7 @@ export const scenarios = [
     agents: ['claude', 'codex'],
     hasSubscription: true,
     settings: { 'notify-on': ['limit'] },
-    expects: 'Page and command show the figures of the terminal, and 80 % and 100 % notify once.',
+    expects: 'Page and command show the figures of the terminal, and 80% and 100% notify once.',
     prepare: (t) => TERMINALS[t.agent.name].prepare(t),
     async run(t) {
       const usage = { input: 220_000, cached: 200_000 };
@@ -74,19 +74,19 @@ export const scenarios = [
       await t.expect('the figures of the terminal', () => readFigures(t), shown);
       await t.openPage();
       await t.shows('the limits', LIMITS, [/5h\s+57%\s+Week\s+29%/]);
-      await t.notified('below 80 %', []);
+      await t.notified('below 80%', []);
 
       await t.say('Test it', [{ text: 'Tested.', usage, limits: { fiveHours: 82 } }]);
       await t.idle('Tested.');
-      const nearly = { reason: 'limit', text: /82 % of its limit for 5 hours/ };
-      await t.notified('at 82 %', [nearly]);
+      const nearly = { reason: 'limit', text: /82% of its 5h limit/ };
+      await t.notified('at 82%', [nearly]);
 
       await t.say('Ship it', [{ limits: { fiveHours: 100 } }]);
       const reset = await readReset(t);
       await t.expect('the outcome', () => t.aep.sessions(), [{ outcome: 'limited' }]);
-      await t.notified('at 100 %', [
+      await t.notified('at 100%', [
         nearly,
-        { reason: 'limit', text: new RegExp(`100 %.*${reset}`) },
+        { reason: 'limit', text: new RegExp(`100%.*${reset}`) },
       ]);
       await t.shows('the full limit', LIMITS, [new RegExp(`resets .*${reset}\\s+5h\\s+100%`)]);
       const { stdout } = await t.aep.run('status');

@@ -30,7 +30,7 @@ export const scenarios = [
       // Codex runs without its question of trust, so doctor rightly says that it would skip hooks.
       if (t.agent.aepName === 'codex') return;
       const { stdout } = await t.aep.run('doctor');
-      t.expectNow('doctor', stdout, /is connected\. Its last call came/);
+      t.expectNow('doctor', stdout, /is connected\. Its last hook call was/);
       t.expectNow('doctor', stdout, /work besides its hooks: process, .*transcript/);
     },
   },

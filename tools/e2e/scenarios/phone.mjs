@@ -40,12 +40,12 @@ async function allowFromPush(t, phone, service) {
   const calls = [t.agent.runAsking('sh deploy.sh')];
   await t.say('Release the shop', [{ calls }, { text: 'Shall I build it, too?' }]);
   await t.dialog();
-  const findPush = () => service.pushes.find(({ text }) => text.includes('asks you'));
+  const findPush = () => service.pushes.find(({ text }) => text.includes('needs you'));
   if (!(await t.expect('a push for the prompt', () => findPush() !== undefined, true))) return;
   await phone.deliver(findPush());
   const shown = {
-    title: /asks you/,
-    body: 'Claude Code wants to use Bash.',
+    title: /needs you/,
+    body: 'Claude Code wants to run a command.',
     url: /^https:.*\/s\/\d+$/,
   };
   await t.expect('notifications on the phone', phone.notifications, [shown]);

@@ -173,7 +173,7 @@ export const scenarios = [
       await send(t, 'Staging is back', 'changed');
       t.model.script('Staging is back', [{ text: 'Good to know.' }]);
       const { stderr } = await t.aep.run('reply', await t.sessionId(), 'Staging is back', '--note');
-      t.expectNow('aep reply', stderr, /Arrived, as a note/);
+      t.expectNow('aep reply', stderr, /Delivered as a note/);
       await t.idle('Good to know.');
       t.expectNow('the draft stays', await t.terminal.has('half a thought'), true);
       t.expectNow(

@@ -162,7 +162,11 @@ export const scenarios = [
 
       t.expectNow('the token in the sandbox', readFileSync(t.path('token.txt'), 'utf8'), '');
       t.expectNow('the model has the token', t.model.hasRead(readJson(file).token), false);
-      t.expectNow('aep status', readFileSync(t.path('status.txt'), 'utf8'), /sandbox may hide/);
+      t.expectNow(
+        'aep status',
+        readFileSync(t.path('status.txt'), 'utf8'),
+        /sandbox may be hiding/,
+      );
       await t.agree('at the end', { turns: ['finished'] });
     },
   },

@@ -91,7 +91,7 @@ const inTerminal = (terminal, program) => ({
     await reply(t, FEW_LINES, 'It is tagged.');
     await t.terminal.type('half a thought');
     const refused = await t.aep.run('reply', await t.sessionId(), 'Go on');
-    t.expectNow('a reply beside a draft', refused.stderr, /has a draft/);
+    t.expectNow('a reply beside a draft', refused.stderr, /unsent text/);
     await t.agree('at the end', { turns: ['cancelled', 'finished'] });
   },
 });

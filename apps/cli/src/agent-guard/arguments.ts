@@ -57,7 +57,7 @@ function checkLinks(
 }
 
 function checkPath(context: MonitorContext, path: string): string | undefined {
-  return isInWorkspace(context, path) ? undefined : 'name a file outside of this project';
+  return isInWorkspace(context, path) ? undefined : 'use a file outside this project';
 }
 
 /** A socket knows its caller by the user, so that of the collector would show everything. */
@@ -72,6 +72,6 @@ function checkUrl(context: MonitorContext, url: string): string | undefined {
   const origin = (text = ''): string | undefined => URL.parse(text)?.origin;
   const hasToken = context.variable('AEP_TOKEN') !== undefined;
   return hasToken && origin(url) !== origin(context.variable('AEP_URL'))
-    ? 'send AEP_TOKEN to another address than AEP_URL'
+    ? 'send AEP_TOKEN anywhere but AEP_URL'
     : undefined;
 }

@@ -39,7 +39,7 @@ export async function rejectAgent(
   await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
     `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
-      'If you are the agent, ask your user. If you are the user, open a terminal outside of the agent',
+      "If you're the agent, ask your user. If you're the user, open a terminal outside the agent",
     EXIT.rejected,
   );
 }
@@ -59,7 +59,7 @@ export async function logChange(
   if (name === 'uninstall' && ignoreErrors(hasHistory) !== true) return;
   // No flag of these commands takes a secret.
   const text = `Ran aep ${args.join(' ')}`;
-  await log(context, data, { outcome: 'done', by: 'a terminal or script of yours', text });
+  await log(context, data, { outcome: 'done', by: 'your terminal or a script', text });
 }
 
 async function checkRule(

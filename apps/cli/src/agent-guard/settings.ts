@@ -162,7 +162,7 @@ function checkPlaces(
 ): string | undefined {
   const isNew = choices.some(({ key }) => key === 'data') && !existsSync(historyFile(data));
   const isUsers = isSamePath(data, context.settings().data) && isUsersPlace(context, data);
-  if (isNew || !isUsers) return 'use this data folder outside of the project';
+  if (isNew || !isUsers) return 'use this data folder outside the project';
   return isUsersPlace(context, context.settingsFile)
     ? undefined
     : `run their collector with the settings in ${context.settingsFile}`;

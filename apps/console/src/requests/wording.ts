@@ -1,42 +1,12 @@
 // The words for a request and for what became of it. Rows use them, so they load with the page.
-import {
-  computeOutcome,
-  findToolAction,
-  GUARDRAIL_SUBJECT,
-  type ToolAction,
-} from '@aepkit/activity';
+import { computeOutcome } from '@aepkit/activity';
 import type { Request } from '@aepkit/api';
 
 import { now, type Question } from '../data/live.js';
 import { team } from '../data/senders.js';
-import { formatAge, nameTool } from '../ui/format.js';
+import { formatAge } from '../ui/format.js';
 
-/** `verb` is followed by the input of the call, or by `object` if that isn't stored. */
-interface Want {
-  readonly verb: string;
-  readonly object: string;
-}
-
-const QUESTION = { verb: 'Has a question', object: '' };
-const WANTS: Partial<Record<ToolAction, Want>> = {
-  command: { verb: 'Wants to run', object: 'a command' },
-  edit: { verb: 'Wants to edit', object: 'a file' },
-  read: { verb: 'Wants to read', object: 'a file' },
-  search: { verb: 'Wants to search', object: 'files' },
-  web: { verb: 'Wants to open', object: 'a web page' },
-  plan: { verb: 'Has a plan', object: '' },
-};
-
-export function describeWant({ kind, tool }: Pick<Question, 'kind' | 'tool'>): Want {
-  if (kind === 'other' && tool === GUARDRAIL_SUBJECT) {
-    return { verb: 'Paused by a guardrail', object: '' };
-  }
-  if (kind !== 'permission') return QUESTION;
-  if (tool === null) return { verb: 'Asks for permission', object: '' };
-  if (/^(?:write|create)_?(?:file)?$/i.test(tool))
-    return { verb: 'Wants to write', object: 'a file' };
-  return WANTS[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' };
-}
+export { describeWant } from '@aepkit/activity';
 
 /** Returns the time left to answer, as in `42s left`. Undefined without a running deadline. */
 export function describeDeadline({ expiresAt }: Question): string | undefined {

@@ -1,10 +1,10 @@
 // The usage limits of the agents that report them.
-import { formatReset, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
+import { formatReset, formatWindow, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { AgentLimits } from '@aepkit/api';
 
 import { limits } from '../data/limits.js';
 import { minute } from '../data/live.js';
-import { classes, DAY_MS, formatAge, formatAgo, HOUR_MS } from '../ui/format.js';
+import { classes, formatAgo } from '../ui/format.js';
 import { Agent } from '../ui/labels.js';
 import { Meter } from '../ui/marks.js';
 
@@ -42,12 +42,6 @@ function describeNext(agent: AgentLimits): string | undefined {
   return next && `resets ${formatReset(next.resetsAt, minute.value)}`;
 }
 
-function nameWindow(windowMs: number): string {
-  // Vendors have reported periods that are a minute short.
-  const rounded = Math.round(windowMs / HOUR_MS) * HOUR_MS;
-  return rounded === 7 * DAY_MS ? 'Week' : formatAge(rounded || windowMs);
-}
-
 export function Limits() {
   const agents = limits.value?.agents ?? [];
   if (agents.length === 0) return null;
@@ -64,7 +58,7 @@ export function Limits() {
           </p>
           {each.limits.map((limit) => (
             <p key={limit.windowMs} class="limit">
-              {nameWindow(limit.windowMs)}
+              {formatWindow(limit.windowMs)}
               <Meter percent={findPercent(limit) ?? 0} class={isFull(limit) && 'bad'} />
               <Percent limit={limit} />
             </p>

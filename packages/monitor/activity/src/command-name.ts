@@ -7,9 +7,13 @@ const MAX_WORD_CHARS = 40;
 /** A shorter `sleep` only gives another command a moment. */
 const MIN_SLEEP_S = 5;
 
-/** Commands that rarely take the time or cause the failure of a line that has others. */
-const QUICK =
-  /^(?:ls|cat|head|tail|[ef]?grep|rg|wc|mkdir|rm|cp|mv|ln|touch|chmod|sed|awk|sort|uniq|cut|tr|tee|jq|xargs|which|command|type|test|\[\[?|date|p?kill|exit|wait|nvm use|git (?:add|status|diff|log|show|branch|checkout|switch))$/;
+/** Commands that finish at once, whatever they work on. */
+const INSTANT =
+  /^(?:echo|printf|pwd|cd|export|touch|mkdir|ln|chmod|mv|ls|cat|head|which|date|git (?:add|status|diff|log|show|branch))$/;
+/** These can be slow, but rarely take the time or cause the failure of a line that has others. */
+const USUALLY_QUICK =
+  /^(?:tail|[ef]?grep|rg|wc|rm|cp|sed|awk|sort|uniq|cut|tr|tee|jq|xargs|command|type|test|\[\[?|p?kill|exit|wait|nvm use|git (?:checkout|switch))$/;
+const QUICK = new RegExp(`${INSTANT.source}|${USUALLY_QUICK.source}`);
 const SYNTAX = /^(?:for|done|fi|case|esac)$/;
 /** With the exit code 1, these say "no match" or "they differ". */
 const QUESTION =
@@ -110,4 +114,9 @@ function skipOptions(words: readonly string[]): readonly string[] {
     (word, index) => !OPTION.test(word) && !VALUE_FLAG.test(words[index - 1] ?? ''),
   );
   return at < 0 ? [] : words.slice(at);
+}
+
+/** Returns whether a command of this name, such as `git status`, always finishes at once. */
+export function isInstant(name: string): boolean {
+  return INSTANT.test(name);
 }

@@ -1,8 +1,5 @@
 // Words for usage limits. The page, the command and notifications share them.
-import { formatCount } from '@aepkit/utils';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS, formatAge, formatClock, formatDate, HOUR_MS, startOfDay } from './format-time.js';
 
 /** From this percentage on, a limit or a context is nearly full. */
 export const NEARLY_FULL_PERCENT = 80;
@@ -20,18 +17,11 @@ export function isCacheEnding(
   return endsAt > now && endsAt - now <= CACHE_NOTICE.ms && (extraUsd ?? 0) >= CACHE_NOTICE.usd;
 }
 
-/** Returns the whole minutes until a time: `4 min`, or `under 1 min`. */
-export function formatMinutesLeft(at: number, now: number): string {
-  const minutes = Math.floor((at - now) / 60_000);
-  return minutes < 1 ? 'under 1 min' : `${minutes} min`;
-}
-
-/** Returns the period of a limit: `5 hours`, `Week`, `30 days`. */
+/** Returns the period of a limit: `5h`, `Week`, `30d`. */
 export function formatWindow(ms: number): string {
-  // Vendors have reported periods that lack a minute.
-  const hours = Math.max(1, Math.round(ms / HOUR_MS));
-  if (hours === 7 * 24) return 'Week';
-  return hours < 24 ? formatCount(hours, 'hour') : formatCount(Math.round(ms / DAY_MS), 'day');
+  // Vendors have reported periods that are a minute short.
+  const rounded = Math.round(ms / HOUR_MS) * HOUR_MS;
+  return rounded === 7 * DAY_MS ? 'Week' : formatAge(rounded || ms);
 }
 
 /** Returns a whole percentage. It is 100 only if all is used. */
@@ -39,13 +29,9 @@ export function roundPercent(percent: number): number {
   return percent < 100 ? Math.min(99, Math.round(percent)) : 100;
 }
 
-/**
- * Returns when a limit resets, in local time: `15:00` today, else `Mon 09:00` or `Nov 03 09:00`.
- */
+/** Returns when a limit resets, in local time: `15:00` today, else `Mon 09:00` or `Nov 3 09:00`. */
 export function formatReset(at: number, now: number): string {
-  const date = new Date(at);
-  const clock = date.toTimeString().slice(0, 5);
-  const day = date.toDateString();
-  if (day === new Date(now).toDateString()) return clock;
-  return `${at - now <= 7 * DAY_MS ? day.slice(0, 3) : day.slice(4, 10)} ${clock}`;
+  if (startOfDay(at) === startOfDay(now)) return formatClock(at);
+  const day = at - now <= 7 * DAY_MS ? new Date(at).toDateString().slice(0, 3) : formatDate(at);
+  return `${day} ${formatClock(at)}`;
 }

@@ -1,33 +1,6 @@
 import { formatCount } from '@aepkit/utils';
 
-import type { PhaseName } from './activity.js';
 import type { Work } from './rows.js';
-import type { SessionStatus } from './status.js';
-
-/** Names of the states for people. */
-export const STATE_NAMES: Readonly<Record<SessionStatus['state'], string>> = {
-  'asks-you': 'Asks you',
-  working: 'Working',
-  failed: 'Failed',
-  'your-turn': 'Your turn',
-  quiet: 'Quiet',
-  ended: 'Ended',
-};
-
-const PHASE_WORDS: Readonly<Record<PhaseName, string>> = {
-  cancelling: 'Stopping',
-  pausing: 'Pausing',
-  paused: 'Paused',
-};
-
-/** Returns the state of a session for people. A phase, such as `Paused`, replaces `Working`. */
-export function describeState(session: {
-  readonly state: SessionStatus['state'];
-  readonly phase?: { readonly name: PhaseName } | undefined;
-}): string {
-  const { state, phase } = session;
-  return state === 'working' && phase !== undefined ? PHASE_WORDS[phase.name] : STATE_NAMES[state];
-}
 
 /** Returns `42 passed`, `2 failed`, `passed`, `failed` or `not retested`. */
 export function describeTests({
@@ -62,30 +35,6 @@ export function describeWork(work: { readonly [Name in keyof Work]: Work[Name] |
     ...parts,
     uncommittedFiles < changedFiles ? `${uncommittedFiles} uncommitted` : 'uncommitted',
   ];
-}
-
-/**
- * Returns a length of time for people. A longer one is less exact: `6 min 40 s`, `12 min`,
- * `2 h 5 min`, `3 days`.
- */
-export function formatDuration(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) {
-    return minutes < 10 && seconds % 60 !== 0
-      ? `${minutes} min ${seconds % 60} s`
-      : `${minutes} min`;
-  }
-  const hours = Math.floor(minutes / 60);
-  if (hours < 24) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
-  return formatCount(Math.floor(hours / 24), 'day');
-}
-
-/** Returns the duration of a call, with tenths below ten seconds: `0.4 s`, `39 s`. */
-export function formatCallDuration(ms: number): string {
-  // From 9950 ms on, the tenths would round to `10.0 s`.
-  return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
 }
 
 /** A cost, and what is uncertain about it. */
@@ -125,4 +74,10 @@ export function visibleText(text: string): string {
     /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\p{M}(?<=\p{M}{5})/gu,
     (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`,
   );
+}
+
+/** Returns a tool's name for people: `aepkit: search history` for `mcp__aepkit__search_history`. */
+export function nameTool(tool: string): string {
+  const [, server, name] = /^mcp__(.+?)__(.+)$/.exec(tool) ?? [];
+  return visibleText(name === undefined ? tool : `${server ?? ''}: ${name.replaceAll('_', ' ')}`);
 }

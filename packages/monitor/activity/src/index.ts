@@ -1,7 +1,7 @@
 export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
-export { isNegativeAnswer } from './command-name.js';
+export { isInstant, isNegativeAnswer } from './command-name.js';
 export { addCost, sumCosts } from './costs.js';
 export {
   findGroup,
@@ -13,7 +13,6 @@ export {
   UNSEEN_RESULT_MS,
 } from './current.js';
 export {
-  formatMinutesLeft,
   formatReset,
   formatWindow,
   isCacheEnding,
@@ -22,16 +21,26 @@ export {
   roundPercent,
 } from './format-limits.js';
 export {
-  describeState,
   describeTests,
   describeWork,
-  formatCallDuration,
   formatCost,
-  formatDuration,
   GUESS_NOTE,
-  STATE_NAMES,
+  nameTool,
   visibleText,
 } from './format.js';
+export {
+  formatAge,
+  formatAgo,
+  formatCallDuration,
+  formatClock,
+  formatDate,
+  formatDuration,
+  formatSeconds,
+  formatTime,
+  formatWhen,
+  startOfDay,
+} from './format-time.js';
+export { describeWant, phraseWant } from './wants.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission, readRequestText } from './requests.js';
 export {

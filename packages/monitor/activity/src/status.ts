@@ -125,7 +125,7 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
   /** Only while the open turn is asked to stop or pause. */
   readonly phase?: Phase;
   /** The oldest request that waits for an answer. */
-  readonly asks: Pick<Request, 'tool' | 'text'> | null;
+  readonly asks: Pick<Request, 'kind' | 'tool' | 'text'> | null;
   /** Number of requests without a reported end, including expired ones and sent answers. */
   readonly openRequests: number;
 }
@@ -160,7 +160,8 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     doing: describeRunningCall(activity, status),
     lastCommand: activity.lastCommand && viewCall(activity.lastCommand, status),
     ...(phase === undefined ? {} : { phase }),
-    asks: request === undefined ? null : { tool: request.tool, text: request.text },
+    asks:
+      request === undefined ? null : { kind: request.kind, tool: request.tool, text: request.text },
     openRequests: activity.openRequests.length,
 
     turns: activity.turns,

@@ -1,26 +1,53 @@
 import { expect, it } from 'vitest';
 
-import { formatCallDuration, formatCost, formatDuration } from '../src/index.js';
+import {
+  formatCallDuration,
+  formatCost,
+  formatDuration,
+  formatWhen,
+  nameTool,
+  phraseWant,
+} from '../src/index.js';
 
-it.each([
-  [400, '0 s'],
-  [59_000, '59 s'],
-  [400_000, '6 min 40 s'],
-  [3_120_000, '52 min'],
-  [3_600_000, '1 h'],
-  [9_000_000, '2 h 30 min'],
-  [90_000_000, '1 day'],
-  [-5, '0 s'],
-])('formatDuration shows %i ms as %s', (ms, text) => {
+it('formatWhen gives the time today, and otherwise the day', () => {
+  const now = new Date(2026, 10, 12, 0, 30).getTime();
+  const times = [
+    new Date(2026, 10, 12, 0, 5),
+    new Date(2026, 10, 11, 23, 59),
+    new Date(2026, 10, 3),
+    new Date(2025, 11, 17),
+  ];
+  expect(times.map((at) => formatWhen(at.getTime(), now))).toEqual([
+    '00:05',
+    'Yesterday',
+    'Nov 3',
+    'Dec 17, 2025',
+  ]);
+});
+
+it.for([
+  [-5000, '0s'],
+  [59_600, '1m'],
+  [250_000, '4m 10s'],
+  [7_205_000, '2h'],
+  [273_600_000, '3d 4h'],
+] as const)('formatDuration writes %i ms as %s', ([ms, text]) => {
   expect(formatDuration(ms)).toBe(text);
+});
+
+it('nameTool spells out the tool of an MCP server', () => {
+  expect(['mcp__aepkit__search_history', 'Bash'].map(nameTool)).toEqual([
+    'aepkit: search history',
+    'Bash',
+  ]);
 });
 
 it('formatCallDuration shows tenths of a second below ten seconds', () => {
   expect([400, 9_940, 9_990, 39_000].map(formatCallDuration)).toEqual([
-    '0.4 s',
-    '9.9 s',
-    '10 s',
-    '39 s',
+    '0.4s',
+    '9.9s',
+    '10s',
+    '39s',
   ]);
 });
 
@@ -31,4 +58,15 @@ it('formatCost marks a sum that leaves out tokens without a price', () => {
 
 it('formatCost shows neither a tiny nor an unknown cost as zero', () => {
   expect([1234.5, 0, 0.001, null].map(formatCost)).toEqual(['$1,234.50', '$0.00', '<$0.01', '–']);
+});
+
+it.for([
+  ['permission', 'Bash', undefined, 'wants to run a command'],
+  ['permission', 'Edit', 'src/cart.ts', 'wants to edit src/cart.ts'],
+  ['permission', 'mcp__db__run_query', 'x', 'wants to use db: run query'],
+  ['permission', 'ExitPlanMode', '# Plan', 'has a plan'],
+  ['form', 'AskUserQuestion', undefined, 'has a question'],
+  ['other', 'brake', undefined, 'was paused by a guardrail'],
+] as const)('phraseWant describes a %s request of %s', ([kind, tool, input, text]) => {
+  expect(phraseWant({ kind, tool }, input)).toBe(text);
 });

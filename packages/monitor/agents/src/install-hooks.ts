@@ -154,7 +154,7 @@ async function wantedEvents(agent: Agent, options: InstallOptions): Promise<read
     );
   }
   if (holdS !== undefined && Object.keys(questions).length === 0) {
-    throw new HookError('unsupported', `${title} does not let hooks answer questions`);
+    throw new HookError('unsupported', `${title} doesn't let hooks answer requests`);
   }
 
   // Some agents take seconds to print their version, so ask only if the hooks depend on it.

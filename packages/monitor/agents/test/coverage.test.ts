@@ -86,7 +86,7 @@ ${agents.map(summary).join('\n')}
 
 - **Turns** are your prompts, and **calls** the uses of tools. **Outcomes** say whether a call has failed.
 - **Subagents** are agents that the agent starts.
-- **Permission prompts** show as "asks you". With **answers**, you can allow or deny them on the page and in \`aep inbox\`.
+- **Permission prompts** show as "Needs you". With **answers**, you can allow or deny them on the page and in \`aep inbox\`.
 - The **past** is the sessions from before you connected the agent. Read them with \`aep history import --from all\`.
 - An **untried** adapter follows the documents of its agent. We could not run that agent, because it needs an account. Please tell us what you see.
 

@@ -420,7 +420,7 @@ describe('installHooks', () => {
   });
 
   it.each([
-    ['gemini-cli', { holdS: 5 }, 'does not let hooks answer'],
+    ['gemini-cli', { holdS: 5 }, "doesn't let hooks answer"],
     ['claude-code', { holdS: 3601 }, 'at most 3600 seconds'],
     ['claude-code', { events: ['Stop', 'WorktreeCreate'] }, 'has no hook "WorktreeCreate"'],
     ['constructor', {}, 'Known are claude-code, codex, gemini-cli'],

@@ -38,3 +38,6 @@ export const EVENT_PLACES = [
 ] as const;
 /** Where a search can find words. */
 export const PLACES = ['title', ...EVENT_PLACES] as const;
+
+/** The form of a `finding`, the id of a row of the insights. */
+export const FINDING_PATTERN = '^[a-z][0-9a-f]{7}$';

@@ -7,8 +7,8 @@ import type { ImportProgress, LeftOutReason } from './routes/transcripts.js';
 
 /** By reason: what is counted, and why it was left out. */
 const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: string]>> = {
-  link: ['link', 'aepkit does not follow links'],
-  unreadable: ['file', 'not readable. The log of the collector says why'],
+  link: ['link', "aepkit doesn't follow links"],
+  unreadable: ['file', "not readable. See the collector's log"],
   unsupported: ['file', "aepkit can't read this format, or the steps of this agent's subagents"],
   damaged: ['line', 'damaged'],
   cut: ['last line', 'the file ends in the middle of it'],
@@ -21,11 +21,12 @@ const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: stri
 };
 
 /** Says that a session with `callsPending` is incomplete. */
-export const CALLS_PENDING_NOTE = "This session's calls, changes and tests are still being read.";
+export const CALLS_PENDING_NOTE =
+  "This session's tool calls, changes and tests are still being read.";
 
 /** Says how much a search or a report lacks, given its `pendingSessions`. */
 export function describePending(sessions: number): string {
-  return `The calls of ${formatCount(sessions, 'session')} are still being read, so these results are incomplete.`;
+  return `Tool calls in ${formatCount(sessions, 'session')} are still being read, so these results are incomplete.`;
 }
 
 /** Returns a size such as `27 KB`, `4.2 MB` or `1.9 GB`. */
@@ -41,16 +42,16 @@ export function stageFraction(progress: ImportProgress): number {
   return bytes === 0 ? 0 : (stage === 'outlines' ? outlineBytesDone : bytesDone) / bytes;
 }
 
-/** Returns the state of a running import, such as `Step 2 of 2: calls, about 3 min left`. */
+/** Returns the state of a running import, such as `Step 2 of 2: tool calls, about 3m left`. */
 export function describeProgress(progress: ImportProgress): string {
   const { stage, remainingMs, outlineRemainingMs } = progress;
   const sessions = formatCount(progress.sessions, 'session');
   const format = (ms: number): string => formatDuration(Math.max(ms, 1000));
   const left = remainingMs === null ? '' : `, about ${format(remainingMs)} left`;
-  if (stage === 'calls') return `Step 2 of 2: calls${left}`;
+  if (stage === 'calls') return `Step 2 of 2: tool calls${left}`;
   if (stage !== 'outlines') return `${sessions}${left}`;
   if (remainingMs === null || outlineRemainingMs === null) return `Step 1 of 2: ${sessions}`;
-  return `Step 1 of 2: ${sessions}, about ${format(outlineRemainingMs)} left (${format(remainingMs)} in all)`;
+  return `Step 1 of 2: ${sessions}, about ${format(outlineRemainingMs)} left (${format(remainingMs)} in total)`;
 }
 
 /** Returns what an import has stored, in one or two sentences. */
@@ -61,7 +62,7 @@ export function describeResult(progress: ImportProgress): string {
   const parts: string[] = [];
   if (hasNews) {
     parts.push(
-      `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')} and ${tokens} tokens.`,
+      `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'tool call')} and ${tokens} tokens.`,
     );
   }
   if (eventsWithText > 0) {

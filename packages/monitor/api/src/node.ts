@@ -39,7 +39,7 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
   const request = http.request(url, { method, headers, agent, signal });
 
   const timer = setTimeout(() => {
-    request.destroy(new Error(`no answer within ${timeoutMs / 1000} s`));
+    request.destroy(new Error(`no response within ${timeoutMs / 1000}s`));
   }, timeoutMs);
   request.on('close', () => clearTimeout(timer));
   // After the headers, `readBody` gets the errors.

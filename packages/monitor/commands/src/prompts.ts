@@ -15,7 +15,7 @@ const scripts = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
 export async function confirm(context: MonitorContext, message: string): Promise<boolean> {
   if (!context.stdin.isTTY) {
     throw new CliError(
-      'cannot ask without a terminal. Use --yes to continue without a question',
+      "can't ask for confirmation without a terminal. Add --yes to skip it",
       EXIT.usage,
     );
   }

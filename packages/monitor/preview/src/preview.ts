@@ -62,8 +62,8 @@ export interface Preview {
 }
 
 const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
-  'too-large': 'This call is too large to show.',
-  'not-reported': 'The agent did not report what this call does.',
+  'too-large': 'This tool call is too large to show.',
+  'not-reported': "The agent didn't report what this tool call does.",
 };
 
 /** Returns an obstacle as a sentence for people. */
@@ -72,4 +72,4 @@ export function describeObstacle(obstacle: Obstacle): string {
 }
 
 /** Warns of a request for which `leavesSandbox` is true. */
-export const SANDBOX_WARNING = 'This can run outside the sandbox, with all your rights.';
+export const SANDBOX_WARNING = 'This can run outside the sandbox, with your full permissions.';

@@ -22,10 +22,10 @@ export function findAllowProblem(
   hasPreview: boolean,
 ): string | undefined {
   if (place === 'terminal') {
-    return 'a part of this call is hidden. Allow it in the terminal of the agent, which shows all of it';
+    return "part of this tool call is hidden. Allow it in the agent's terminal, which shows all of it";
   }
   if (place === 'preview' && !hasPreview) {
-    return "only a part of this call is shown here. Allow it in the agent's terminal, or in aepkit on the agent's machine";
+    return "only part of this tool call is shown here. Allow it in the agent's terminal, or in aepkit on the agent's machine";
   }
   return undefined;
 }

@@ -34,7 +34,7 @@ export const coverage: Coverage = {
   },
   missing: {
     subagents: 'The calls of a subagent appear as a session of their own, except in imports.',
-    permissions: 'Cursor does not report that it asks you. The session still shows as working.',
+    permissions: 'Cursor does not report when it needs you. The session still shows as working.',
     answers: 'Answer permission prompts in Cursor.',
   },
 };

@@ -24,7 +24,7 @@ export const coverage: Coverage = {
     turns:
       'With `gemini -p`, Gemini CLI does not report an error of the model. Such a turn counts as cancelled, not as failed.',
     permissions:
-      'Gemini CLI does not report that you deny a call. The session asks you until its next prompt.',
+      'Gemini CLI does not report when you deny a tool call. The session shows "Needs you" until its next prompt.',
   },
   missing: {
     answers: 'Answer permission prompts in the terminal. No hook of Gemini CLI can do that.',

@@ -31,7 +31,7 @@ export const coverage: Coverage = {
     subagents:
       'Calls of subagents are not marked as theirs, and the task of a subagent can appear as a turn.',
     tokens: 'VS Code does not report tokens.',
-    permissions: 'VS Code does not report that it asks you. The session still shows as working.',
+    permissions: 'VS Code does not report when it needs you. The session still shows as working.',
     answers: 'Answer permission prompts in VS Code.',
   },
   signals: { transcript: 'what the agent says, tools that fail' },

@@ -4,6 +4,7 @@ import {
   describeWork,
   findToolAction,
   formatDuration,
+  nameTool,
   OUTCOME_NAMES,
 } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
@@ -24,7 +25,6 @@ type ItemOf<Kind> = Extract<ConversationItem, { readonly kind: Kind }>;
 const MAX_PART_CHARS = 200;
 /** Number of files or searches that a line names. */
 const MAX_NAMES = 3;
-const MCP_TOOL = /^mcp__(.+?)__(.+)$/;
 
 const EDIT_VERBS = [
   ['added', 'Created'],
@@ -32,7 +32,7 @@ const EDIT_VERBS = [
 ] as const;
 const DECISIONS = new Map([
   ['allow', 'you allowed'],
-  ['always-allow', 'you allowed for good'],
+  ['always-allow', 'you always allowed'],
   ['deny', 'you denied'],
 ]);
 
@@ -58,7 +58,7 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'subagent': {
       const ms = item.ms === null ? '' : `, ${formatDuration(item.ms)}`;
       const title = item.title === null ? '' : `: ${plain(item.title)}`;
-      return `Subagent${title} (${formatCount(item.count, 'call')}${ms})`;
+      return `Subagent${title} (${formatCount(item.count, 'tool call')}${ms})`;
     }
     case 'question':
       return describeQuestions(item, style);
@@ -114,11 +114,11 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
   const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);
   const lines: Readonly<Record<Call['outcome'], string>> = {
-    running: request?.outcome === 'open' ? `${what} asks you` : `Running ${what}`,
+    running: request?.outcome === 'open' ? `${what} needs you` : `Running ${what}`,
     completed: what,
     failed: `${what} failed${times}${error}`,
     denied: `${what} was denied${error}`,
-    unfinished: `${what} did not finish`,
+    unfinished: `${what} didn't finish`,
   };
   const tests = describeTests(call);
   const line =
@@ -128,12 +128,7 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
 
 /** A command speaks for itself. `mcp__aepkit__search_history` is "aepkit: search history". */
 function nameCall({ tool, text }: Call, { code, plain }: LineStyle): string {
-  const name = plain(
-    tool.replace(
-      MCP_TOOL,
-      (_all, server: string, own: string) => `${server}: ${own.replaceAll('_', ' ')}`,
-    ),
-  );
+  const name = plain(nameTool(tool));
   if (text === null) return name;
   return findToolAction(tool) === 'command'
     ? code(shorten(text))
@@ -151,7 +146,7 @@ function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
   return describeEnding(item) + error;
 }
 
-/** Returns a line such as "Done in 5 min · 42 tests passed · 4 files +19 −4 · committed". */
+/** Returns a line such as "Done in 5m · 42 tests passed · 4 files +19 −4 · committed". */
 export function describeEnding(item: ItemOf<'end'>): string {
   const { outcome, ms } = item;
   // Nobody knows when an interrupted turn has ended, and some transcripts have no times.

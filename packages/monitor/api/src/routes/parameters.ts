@@ -1,7 +1,7 @@
 // Parameters that several routes share. Times are in milliseconds since 1970.
 import * as Type from 'typebox';
 
-import { LIST_STATES } from '../choices.js';
+import { FINDING_PATTERN, LIST_STATES } from '../choices.js';
 import { COMMAS, type Data, EXPECTED, withDefault } from '../schema.js';
 
 const MAX_FOLDERS = 40;
@@ -81,6 +81,6 @@ export const ZONE = string(
 export const FINDING_ID = Type.String({
   description:
     'only the sessions that this `finding` of `/api/insights` counts, with the same filter',
-  pattern: '^[a-z][0-9a-f]{7}$',
+  pattern: FINDING_PATTERN,
   [EXPECTED]: 'the id of a finding, such as f3a9c1b2',
 });

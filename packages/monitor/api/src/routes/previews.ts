@@ -30,7 +30,7 @@ export const PREVIEW_ROUTES = routeTable(
     scope: 'control',
     parameters: {
       session: string('id of the session, as in its Events'),
-      event: string('`event` of the question'),
+      event: string('`event` of the request'),
     },
     response: Type.Object({ preview: nullable(PREVIEW) }),
   }),

@@ -52,7 +52,7 @@ export type FirstDecision = Data<typeof FIRST_DECISION>;
 /** Routes for questions. */
 export const REQUEST_ROUTES = routeTable(
   defineRoute('GET /api/requests', {
-    summary: 'questions of agents, the latest first',
+    summary: "agents' requests, the latest first",
     scope: 'observe',
     parameters: {
       state: withDefault(
@@ -75,11 +75,11 @@ export const REQUEST_ROUTES = routeTable(
 
   defineRoute('POST /api/sessions/{sessionId}/requests/{event}/decision', {
     summary:
-      'answers a question, such as `{"decision":{"option":"allow"}}`. ' +
+      'answers a request, such as `{"decision":{"option":"allow"}}`. ' +
       'Success means that the decision is sent: its request shows when the agent confirms it. ' +
       '409 `settled` if another decision came first',
     scope: 'control',
-    parameters: { sessionId: SESSION_ID, event: string('`event` of the question') },
+    parameters: { sessionId: SESSION_ID, event: string('`event` of the request') },
     body: Type.Object({
       decision: ANY_OBJECT,
       cliCommand: Type.Optional(

@@ -246,7 +246,7 @@ export const ROW_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/requests', {
-    summary: 'questions of a session',
+    summary: "a session's requests",
     scope: 'observe',
     parameters: { ...PAGE, outcome: OUTCOMES },
     response: Type.Object({ ...CALLS_PENDING, rows: Type.Array(REQUEST) }),

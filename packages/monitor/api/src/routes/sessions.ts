@@ -83,7 +83,7 @@ export const SESSION = Type.Object(
         turn: NUMBER,
       }),
     ),
-    asks: nullable(Type.Object({ tool: nullable(METADATA), text: CONTENT })),
+    asks: nullable(Type.Object({ kind: METADATA, tool: nullable(METADATA), text: CONTENT })),
     openRequests: NUMBER,
     turns: NUMBER,
     calls: NUMBER_OR_NULL,
@@ -220,7 +220,7 @@ export const SESSION_ROUTES = routeTable(
 
   defineRoute('GET /api/sessions/{sessionId}/events/{id}', {
     summary:
-      'one Event with its whole text: input, output, question. The header `aep-sender` says who sent it',
+      'one Event with its whole text: input, output, request. The header `aep-sender` says who sent it',
     scope: 'observe',
     parameters: { sessionId: SESSION_ID, id: string('`id` of the Event') },
     response: STORED_EVENT,

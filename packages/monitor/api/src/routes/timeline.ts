@@ -67,7 +67,7 @@ const TURN_ROWS = Type.Object({
 export type TurnRows = Data<typeof TURN_ROWS>;
 
 const ROW_FILTER = Type.Enum(['failed', 'repeated', 'slow', 'asks']);
-/** A filter for the rows of a turn. `asks` passes settled questions, and the others pass calls. */
+/** A filter for the rows of a turn. `asks` passes settled requests, and the others pass calls. */
 export type RowFilter = Data<typeof ROW_FILTER>;
 
 /** Routes for the view of a session. */
@@ -80,7 +80,7 @@ export const TIMELINE_ROUTES = routeTable(
     parameters: {
       sessionId: SESSION_ID,
       turn: integer('`number` of the turn'),
-      only: list('calls that failed, were repeated or took long; or settled questions', ROW_FILTER),
+      only: list('calls that failed, were repeated or took long; or settled requests', ROW_FILTER),
       open: list('`number` of each `fold` whose calls have their own rows', Type.Integer()),
       call: integer('`number` of a call'),
       time: integer('a time'),

@@ -25,7 +25,7 @@ export function accessCommand(context: MonitorContext) {
 
 function listCommand(context: MonitorContext) {
   const command = new Command('list')
-    .description('List the tokens and browsers that have access, or the senders of your sessions.')
+    .description('List the tokens and browsers that have access, or who has sent sessions.')
     .option('--json', 'Print each token and browser key as a JSON object')
     .addHelpText('after', '\nExample: aep access list tokens')
     .action(async (flags) => {

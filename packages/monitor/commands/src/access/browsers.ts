@@ -1,3 +1,4 @@
+import { formatTime } from '@aepkit/activity';
 import type { BrowserKeyInfo } from '@aepkit/api';
 import {
   CliError,
@@ -6,7 +7,6 @@ import {
   escapeText,
   EXIT,
   findEndpoint,
-  formatTime,
   URL_FLAG,
 } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
@@ -17,7 +17,7 @@ import type { MonitorContext } from '../context.js';
 /** `aep access list browsers`. */
 export function listBrowsersCommand(context: MonitorContext) {
   return new Command('browsers')
-    .description('List the browsers that can read text and answer agents.')
+    .description('List the browsers that can read conversations and answer agents.')
     .option(...URL_FLAG)
     .option('--json', 'Print each browser key as a JSON object')
     .action((flags) => printBrowsers(context, flags));
@@ -26,7 +26,7 @@ export function listBrowsersCommand(context: MonitorContext) {
 /** `aep access revoke browser`. */
 export function revokeBrowserCommand(context: MonitorContext) {
   return new Command('browser')
-    .description('Sign browsers out, so that they can no longer read text or answer agents.')
+    .description('Sign browsers out, so they can no longer read conversations or answer agents.')
     .argument('[id...]', 'Ids from aep access list browsers')
     .option('--all', 'Sign out all browsers')
     .option(...URL_FLAG)
@@ -61,7 +61,7 @@ export async function printBrowsers(
     await context.print(
       json === true
         ? JSON.stringify(key)
-        : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt)}`,
+        : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt, Date.now())}`,
     );
   }
 }
@@ -71,7 +71,7 @@ async function loadBrowserKeys(
   flags: EndpointFlags,
 ): Promise<readonly BrowserKeyInfo[]> {
   const api = connect(context, await findEndpoint(context, flags), {
-    missing: 'has no keys of browsers',
+    missing: "doesn't support browser keys",
   });
   const { browserKeys } = await api.call('GET /api/browser-keys');
   return browserKeys;

@@ -10,10 +10,10 @@ import type { MonitorContext } from '../context.js';
 /** `aep access pair`. */
 export function pairCommand(context: MonitorContext) {
   return new Command('pair')
-    .description('Print an address that signs one browser in. It expires after an hour.')
+    .description('Print a one-time link that signs a browser in. It expires after an hour.')
     .option(
       '--phone',
-      'Print a QR code for your phone. Without a public-url, Tailscale serves the page in your tailnet',
+      'Print a QR code for your phone. Without a public-url, Tailscale serves the page on your tailnet',
     )
     .option(...URL_FLAG)
     .addHelpText('after', '\nExample: aep access pair --phone')
@@ -33,15 +33,15 @@ export async function createPageAddress(
   { phone, ...flags }: EndpointFlags & { readonly phone?: boolean },
 ): Promise<string> {
   const { url, token } = await findEndpoint(context, flags);
-  const api = connect(context, { url, token }, { missing: 'has no page' });
+  const api = connect(context, { url, token }, { missing: "doesn't serve the page" });
   if (token === undefined) {
     // This request only checks that a collector answers at `url`.
     await api.call('GET /api/sessions', { limit: 1 });
     if (phone === true) {
-      throw new CliError('--phone needs a token. Set AEP_TOKEN to a token of this collector');
+      throw new CliError('--phone needs a token. Set AEP_TOKEN to one that this collector accepts');
     }
     context.say(
-      'without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector',
+      'without a token, the page is view-only and shows no text. Set AEP_TOKEN to one that this collector accepts',
     );
     return url;
   }
@@ -68,15 +68,13 @@ async function createPhoneAddress(
   }
   if (tailscale?.installed !== true) {
     throw new CliError(
-      'a phone cannot reach this collector. Install Tailscale here and on your phone, or set public-url to the address of another tunnel. docs/phone.md shows the steps',
+      "your phone can't reach this collector. Install Tailscale here and on your phone, or set public-url to the address of another tunnel",
     );
   }
 
   const { url } = await api.call('PUT /api/tailscale');
-  context.say(`Tailscale serves aepkit at ${escapeText(url ?? '')}, only in your tailnet.`);
-  context.say(
-    'Programs on this machine now need a key, too. To undo this, open Settings in the page.',
-  );
+  context.say(`Tailscale now serves aepkit at ${escapeText(url ?? '')}, on your tailnet only.`);
+  context.say('Programs on this machine now need a key too. You can undo this in Settings.');
   return await createAddress();
 }
 
@@ -89,6 +87,6 @@ async function printQrCode(context: MonitorContext, address: string): Promise<vo
     context.stderr.write(`${painted}\n`);
   }
   context.say(
-    'Scan this with your phone, within ten minutes. It lets one browser read and answer, so keep it private.',
+    'Scan this with your phone within ten minutes. Keep it private: it lets one browser read conversations and answer agents.',
   );
 }

@@ -1,5 +1,6 @@
+import { formatTime } from '@aepkit/activity';
 import type { SenderInfo } from '@aepkit/api';
-import { clientCommand, column, escapeText, findEndpoint, formatTime } from '@aepkit/commands';
+import { clientCommand, column, escapeText, findEndpoint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
@@ -18,7 +19,7 @@ export function listSendersCommand(context: MonitorContext) {
         return;
       }
       if (found.length === 0) {
-        context.say('found no sessions. To add past ones, run: aep history import --from all');
+        context.say('no sessions yet. To import past ones, run: aep history import --from all');
       }
       const width = Math.max(...found.map((each) => describeSender(each).length));
       await context.print(
@@ -30,8 +31,10 @@ export function listSendersCommand(context: MonitorContext) {
 /** `aep access move`. */
 export function moveCommand(context: MonitorContext) {
   return clientCommand('move')
-    .description('Give sessions to another token. From then on, only that token can add to them.')
-    .argument('<from>', 'Their sender now, as aep access list senders lists it')
+    .description(
+      'Transfer sessions to another token. From then on, only that token can add to them.',
+    )
+    .argument('<from>', 'Their current sender, as shown by aep access list senders')
     .argument('<to>', 'Name of a token, or owner')
     .option('--session <session...>', 'Only these sessions (full ids)')
     .addHelpText('after', '\nExample: aep access move kim-old-laptop kim-laptop')
@@ -54,5 +57,5 @@ function describeSender({ sender, person }: SenderInfo): string {
 
 function describeShare({ sessions, bytes, arrivedAt }: SenderInfo): string {
   const size = `${(bytes / 1024 ** 2).toFixed(1)} MB`;
-  return `${formatCount(sessions, 'session')}, ${size}, last Event ${formatTime(arrivedAt ?? 0)}`;
+  return `${formatCount(sessions, 'session')}, ${size}, last Event ${formatTime(arrivedAt ?? 0, Date.now())}`;
 }

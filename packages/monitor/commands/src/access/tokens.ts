@@ -12,6 +12,7 @@ import {
   removeToken,
   TokenStoreError,
 } from '@aepkit/access/token-store';
+import { formatTime } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   CliError,
@@ -20,7 +21,6 @@ import {
   escapeText,
   EXIT,
   type FlagsOf,
-  formatTime,
   futureTime,
   nonNegative,
   positive,
@@ -42,10 +42,10 @@ const NOTICE_MS = 1500;
 function fileCommand(name: string) {
   return new Command(name)
     .option(...DATA_FLAG)
-    .option('--config <file>', 'Settings file of the collector (default: yours)')
+    .option('--config <file>', "The collector's settings file (default: yours)")
     .option(
       '--token-file <file>',
-      'File with the tokens (default: the setting token-file, or "tokens" in the data folder)',
+      'The token file (default: the token-file setting, or "tokens" in the data folder)',
     );
 }
 
@@ -62,26 +62,26 @@ const createCommand = () =>
     .addOption(
       new Option(
         '--key <fingerprint>',
-        'Give the rights to this key at weida://, and print no token',
+        'Grant access to this weida:// key instead of printing a token',
       ).conflicts('user'),
     )
     .option(
       '--user <uid>',
-      "Give the rights to this user at weida's socket, and print no token",
+      "Grant access to this user on weida's socket instead of printing a token",
       nonNegative,
     )
-    .option('--person <name>', 'Person to whom it belongs, such as kim')
-    .option('--own-sessions', 'Only read and answer the sessions of this token and of its person')
+    .option('--person <name>', 'Who it belongs to, such as kim')
+    .option('--own-sessions', "Only read and answer this token's sessions, and its person's")
     .option('--agent <agent...>', `Only for these agents, such as ${EXAMPLE_AGENT.name}`)
     .option('--session <session...>', 'Only for these sessions (full ids)')
     .option(
       '--expires <time>',
-      'When it stops working: 12h, 90d or 2030-01-31 (default: never)',
+      'When it expires: 12h, 90d or 2030-01-31 (default: never)',
       futureTime,
     )
     .option(
       '--rate <n>',
-      'Events or requests per second (default: the setting rate-limit)',
+      'Events or requests per second (default: the rate-limit setting)',
       positive,
     )
     .addHelpText(
@@ -97,7 +97,7 @@ export function createTokenCommand(context: MonitorContext) {
 /** `aep access list tokens`. */
 export function listTokensCommand(context: MonitorContext) {
   return fileCommand('tokens')
-    .description('List the tokens with their rights.')
+    .description('List tokens and their permissions.')
     .option('--json', 'Print each token as a JSON object')
     .action((flags) => printTokens(context, flags));
 }
@@ -105,7 +105,7 @@ export function listTokensCommand(context: MonitorContext) {
 /** `aep access revoke token`. */
 export function revokeTokenCommand(context: MonitorContext) {
   return fileCommand('token')
-    .description('Revoke a token. Its open streams end, too.')
+    .description('Revoke a token and close its open streams.')
     .argument('<name>', 'Name of the token')
     .addHelpText('after', '\nExample: aep access revoke token build-server')
     .action((name, flags) => revoke(context, name, flags));
@@ -121,20 +121,20 @@ async function create(
   const { scope, person, ownSessions, agent, session, expires: expiresAt, rate } = flags;
   if (scope === undefined) {
     throw new CliError(
-      'say what the token may do: --scope with one or more of emit, observe, control and metrics',
+      'choose what the token can do: pass --scope with one or more of emit, observe, control and metrics',
       EXIT.usage,
     );
   }
   if (name === 'default') {
     throw new CliError(
-      'the name default belongs to the token in AEP_TOKEN. Choose another name',
+      'the name default is reserved for the token in AEP_TOKEN. Choose another name',
       EXIT.usage,
     );
   }
 
   if (ownSessions === true && person === undefined && !scope.includes('emit')) {
     throw new CliError(
-      'this token would have no sessions. Add --person, or the scope emit',
+      "this token wouldn't have any sessions. Add --person, or the emit scope",
       EXIT.usage,
     );
   }
@@ -153,11 +153,9 @@ async function create(
   );
   if (peer === undefined) {
     await context.print(token);
-    context.say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
+    context.say(`Copy this token now, because ${file} only stores its hash. Use it as AEP_TOKEN.`);
   } else {
-    context.say(
-      `Added ${name} to ${file}. It needs no token at the addresses of the setting weida.`,
-    );
+    context.say(`Added ${name} to ${file}. It can connect to the weida addresses without a token.`);
   }
   if (count === 1) {
     context.say(
@@ -179,22 +177,24 @@ function findPeerToken({
   if (!isPeerToken(token)) {
     const remedy =
       key === undefined
-        ? '--user must be the id of a user, as id -u prints it'
-        : '--key must be a fingerprint, as aep weida key FILE prints it';
+        ? '--user must be a numeric user id, as printed by id -u'
+        : '--key must be a fingerprint, as printed by aep weida key FILE';
     throw new CliError(remedy, EXIT.usage);
   }
   if (scope.some((each) => each !== 'emit' && each !== 'observe')) {
-    throw new CliError('weida only carries Events. Use the scopes emit and observe', EXIT.usage);
+    throw new CliError('weida only carries Events. Use the emit and observe scopes', EXIT.usage);
   }
   return token;
 }
 
 async function revoke(context: MonitorContext, name: string, flags: FileFlags): Promise<void> {
   const { count } = await changeTokens(context, flags, (path) => removeToken(path, name));
-  context.say(`Revoked ${name}. Its sessions stay, and a new token with this name continues them.`);
+  context.say(
+    `Revoked ${name}. Its sessions are kept, and a new token with the same name can continue them.`,
+  );
   if (count === 0) {
     context.say(
-      'That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.',
+      'That was the last token in the file. After a restart, a collector with no tokens accepts local programs again.',
     );
   }
 }
@@ -228,7 +228,7 @@ function tokenRow(entry: TokenEntry, nameWidth: number): string {
 
 function describeExpiry(expiresAt: number | undefined): string {
   if (expiresAt === undefined) return 'never expires';
-  return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`;
+  return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt, Date.now())}`;
 }
 
 function describeLimits(entry: TokenEntry): string {
@@ -278,7 +278,7 @@ async function changeTokens(
   const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)];
   if (paths.some(belongsToOtherUser)) {
     throw new CliError(
-      `${file} is for another user. Run this command as the user of the collector, who has to own the file`,
+      `${file} belongs to another user. Run this command as the collector's user, who has to own the file`,
       EXIT.usage,
     );
   }

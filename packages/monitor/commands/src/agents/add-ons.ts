@@ -39,7 +39,7 @@ export async function offerAddOns(context: MonitorContext, agent: string): Promi
     // Set-up has further questions, so a file that cannot be changed must not end it.
     await offer(context, agent, addOn).catch(async (error: unknown) => {
       if (!(error instanceof HookError)) throw error;
-      await context.print(escapeText(`Cannot add the ${addOn.title}: ${error.message}`));
+      await context.print(escapeText(`Couldn't add the ${addOn.title}: ${error.message}`));
     });
   }
 }

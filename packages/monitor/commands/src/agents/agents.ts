@@ -28,11 +28,11 @@ const changeCommand = (name: string) =>
   new Command(name)
     .addArgument(agentArgument())
     .option('--all', 'Every agent on this machine')
-    .option('--project', 'Change the settings of the project in this folder instead of your own')
+    .option('--project', "Change the current project's settings instead of your own")
     .addOption(
       new Option(
         '--add-on <name>',
-        'Instead of the hooks: status-line shows limits in aepkit, mcp lets the agent search the history, and notes lets a reply wake it in any terminal',
+        'Use an add-on instead of the hooks: status-line shows limits in aepkit, mcp lets the agent search your history, and notes lets a reply wake it in any terminal',
       )
         .choices(['status-line', 'mcp', 'notes'] as const)
         .conflicts(['project', 'all', 'hold', 'events']),
@@ -41,10 +41,10 @@ const changeCommand = (name: string) =>
 
 const connectCommand = () =>
   changeCommand('connect')
-    .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
+    .description("Add hooks to an agent's settings. Nothing else in the file changes.")
     .option(
       '--hold <seconds>',
-      'Wait this many seconds for your answer in aepkit before the terminal asks. Only for prompts that the terminal cannot show at the same time (default: off)',
+      "Seconds to wait for an answer in aepkit before the terminal asks. Only for requests that can't be shown in both at once (default: off)",
       positive,
     )
     .option('--events <name...>', 'Install only these hooks')
@@ -82,7 +82,7 @@ export function agentsCommand(context: MonitorContext) {
   command.addCommand(
     changeCommand('disconnect')
       .description(
-        'Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.',
+        "Remove aepkit's hooks from an agent's settings. Nothing else in the file changes.",
       )
       .addHelpText('after', `\nExample: aep agents disconnect ${EXAMPLE_AGENT.name}`)
       .action((name, flags) =>
@@ -119,7 +119,7 @@ async function forAgents(
   const found = await findAgents();
   if (found.length === 0) {
     throw new CliError(
-      `found none of these agents: ${[...AGENTS.keys()].join(', ')}. Start yours once, or name it`,
+      `couldn't find any of these agents: ${[...AGENTS.keys()].join(', ')}. Start yours once, or name it`,
     );
   }
   for (const { agent } of found) {
@@ -167,7 +167,7 @@ async function install(
   if (project !== true) await adviseOnAddOns(context, agent);
   if (isChanged) {
     context.sayOnce(
-      'hooks report new sessions. To add past ones, run: aep history import --from all',
+      'hooks only report new sessions. To import past ones, run: aep history import --from all',
     );
   }
 }
@@ -179,7 +179,7 @@ function warnOfDoubleHooks(
 ): void {
   if (user.file === project.file || user.hooks.length === 0 || project.hooks.length === 0) return;
   context.say(
-    `warning: ${user.file} and ${project.file} both have hooks, so that every call is reported twice. Remove one: ${remedy}`,
+    `warning: ${user.file} and ${project.file} both have hooks, so everything is reported twice. Remove one: ${remedy}`,
   );
 }
 
@@ -187,7 +187,7 @@ async function adviseOnUrl(context: MonitorContext, title: string): Promise<void
   const url = context.variable('AEP_URL');
   if (url !== undefined && !(await isListening(context.hookSocket()))) {
     context.say(
-      `set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`,
+      `also set AEP_URL=${url} wherever you start ${title}, because hooks inherit the agent's environment`,
     );
   }
 }
@@ -196,7 +196,7 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
   const { adapter, steering } = await loadAgent(agent);
   if (steering?.server?.prompts !== undefined) {
     context.say(
-      `${title}'s permission prompts for commands and edits can be answered in aepkit and in its terminal. If you run it without its shared server, that takes: aep agents connect ${agent} --hold 60`,
+      `You can answer ${title}'s requests for commands and edits in aepkit or in its terminal. If you run it without its shared server, that needs: aep agents connect ${agent} --hold 60`,
     );
   } else if (adapter.questions.PermissionRequest === 'afterwards') {
     context.say(
@@ -215,10 +215,10 @@ async function uninstall(
   if (dryRun === true) return showDiff(context, change);
   sayBackup(context, change);
   if (change.before === change.after) {
-    context.say(`nothing to do: no hooks of aep in ${change.file}`);
+    context.say(`nothing to do: no aepkit hooks in ${change.file}`);
   } else if (change.after === undefined) {
-    context.say(`removed ${change.file}, which had nothing but hooks of aep`);
-  } else context.say(`removed the hooks of aep from ${change.file}`);
+    context.say(`removed ${change.file}, which only had aepkit's hooks`);
+  } else context.say(`removed aepkit's hooks from ${change.file}`);
 }
 
 /** `aep agents connect --add-on`. */
@@ -228,7 +228,7 @@ function installOnly(context: MonitorContext, addOn: AddOnName) {
     if (dryRun === true) return showDiff(context, change);
     sayBackup(context, change);
     const start = change.before === change.after ? 'nothing to do: ' : '';
-    context.say(`${start}the add-on ${addOn} is in ${change.file}`);
+    context.say(`${start}the ${addOn} add-on is in ${change.file}`);
   };
 }
 
@@ -239,8 +239,8 @@ function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
     if (dryRun === true) return showDiff(context, change);
     sayBackup(context, change);
     if (change.before === change.after) {
-      context.say(`nothing to do: no add-on ${addOn} in ${change.file}`);
-    } else context.say(`removed the add-on ${addOn} from ${change.file}`);
+      context.say(`nothing to do: no ${addOn} add-on in ${change.file}`);
+    } else context.say(`removed the ${addOn} add-on from ${change.file}`);
   };
 }
 
@@ -259,5 +259,5 @@ async function showDiff(context: MonitorContext, change: HookChange): Promise<vo
 }
 
 function sayBackup(context: MonitorContext, { backup }: HookChange): void {
-  if (backup !== undefined) context.say(`copy of the file before the change: ${backup}`);
+  if (backup !== undefined) context.say(`backup of the original: ${backup}`);
 }

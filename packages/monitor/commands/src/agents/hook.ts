@@ -6,17 +6,19 @@ import { Argument, Command } from '@commander-js/extra-typings';
 export function hookCommand() {
   return new Command('hook')
     .description('Report one hook call from standard input. Agents run this command.')
-    .addArgument(new Argument('<agent>', 'Agent that calls').choices([...AGENTS.keys()]))
+    .addArgument(
+      new Argument('<agent>', 'The agent that runs the hook').choices([...AGENTS.keys()]),
+    )
     .option(
       '--hold <seconds>',
-      'If the agent asks a question, wait this many seconds for your answer in aepkit (default: 0)',
+      'Seconds to wait for an answer in aepkit when the agent makes a request (default: 0)',
     )
     .option(
       '--hold-subagents <seconds>',
-      'Replace the wait of --hold if a subagent asks. The terminal may stay silent meanwhile. Write it after --hold (default: 0)',
+      "Overrides --hold for a subagent's requests, which the terminal may not show meanwhile. Must come after --hold (default: 0)",
     )
     .addHelpText(
       'after',
-      `\nIt always ends with exit code 0, and prints only your answer to a question.\nExample, in the settings of ${EXAMPLE_AGENT.title}: "command": "aep hook ${EXAMPLE_AGENT.name}", "timeout": 5`,
+      `\nIt always exits with 0, and prints nothing but your answer to a request.\nExample, in ${EXAMPLE_AGENT.title}'s settings: "command": "aep hook ${EXAMPLE_AGENT.name}", "timeout": 5`,
     );
 }

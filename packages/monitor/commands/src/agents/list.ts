@@ -45,7 +45,7 @@ export async function showStatus(
     ]);
     if (lost !== undefined) {
       await context.print(
-        `  ${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`,
+        `  ${formatCount(lost.count, 'hook call')} got lost recently. For details, run: aep doctor`,
       );
     }
   }
@@ -143,17 +143,17 @@ function collectorLines(
 ): string[] {
   const start = `collector  ${address}:`;
   if (relay === true) {
-    return [`${start} is a relay, which does not accept hook calls. Set AEP_URL to a collector`];
+    return [`${start} is a relay, which doesn't accept hook calls. Set AEP_URL to a collector`];
   }
   if (answers) return [`${start} answers`];
 
-  if (mayBeSandboxed(context)) return [`${start} does not answer here. ${SANDBOX_ADVICE}`];
+  if (mayBeSandboxed(context)) return [`${start} isn't reachable from here. ${SANDBOX_ADVICE}`];
 
   const lines = [
-    `${start} does not answer. Hook calls are saved until it does (aep collector status)`,
+    `${start} isn't responding. Hook calls are queued until it does (aep collector status)`,
   ];
   if (existsSync(collectorLog())) {
-    lines.push(`  log of the last collector that a hook has started: ${collectorLog()}`);
+    lines.push(`  log of the last collector started by a hook: ${collectorLog()}`);
   }
   return lines;
 }

@@ -1,7 +1,7 @@
 // What a command may reach if an agent runs it: the files and sessions of the agent's project.
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 
 import { findAgentFolder, findRunningAgent } from '@aepkit/agents/running-agent';
 import {
@@ -12,6 +12,7 @@ import {
   stateFolder,
 } from '@aepkit/config/folders';
 import { checkPath } from '@aepkit/installation/programs';
+import { findWorktreeSync } from '@aepkit/installation/repository';
 import {
   ALL_PROJECTS,
   readScope,
@@ -39,7 +40,8 @@ export function scratchRoot(): string {
 /** Returns whether a path is in the agent's project, or among its temporary files. */
 export function isInWorkspace(context: MonitorContext, path: string): boolean {
   const cwd = context.findCwd() ?? '/';
-  const root = realPath(findCheckout(agentFolder(context)));
+  // An agent's files don't include other worktrees.
+  const root = findWorktreeSync(agentFolder(context));
   const home = realPath(homedir());
   const isInside = (real: string): boolean => {
     if (isProject(root) && isInFolder(real, root)) return true;
@@ -53,15 +55,6 @@ export function isInWorkspace(context: MonitorContext, path: string): boolean {
     realpathSync.native(isAbsolute(path) ? path : `${cwd}/${path}`),
   );
   return isInside(realPath(resolve(cwd, path))) && (followed === undefined || isInside(followed));
-}
-
-/** Returns the top folder of a checkout. An agent's files don't include other worktrees. */
-function findCheckout(folder: string): string {
-  const isAboveHome = (path: string) => path === dirname(path) || isInFolder(homedir(), path);
-  for (let path = resolve(folder); !isAboveHome(path); path = dirname(path)) {
-    if (existsSync(join(path, '.git'))) return path;
-  }
-  return resolve(folder);
 }
 
 /** Some agents choose the working folder of each command, which mustn't make `~/.ssh` a project. */

@@ -68,11 +68,7 @@ export async function request(
 
   const init = { method, headers, body: JSON.stringify(json), timeoutMs };
   const response = await nodeFetch(new URL(path, url).href, init).catch((cause: unknown) => {
-    throw new RequestError(
-      context,
-      url,
-      new ApiError('unreachable', 'no response came', { cause }),
-    );
+    throw new RequestError(context, url, new ApiError('unreachable', 'no response', { cause }));
   });
   const body = await response.json().catch(() => undefined);
   if (response.status < 300) return body;

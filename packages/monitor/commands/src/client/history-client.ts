@@ -39,7 +39,7 @@ const RETRY_MS = 200;
 export function describeOffline(context: MonitorContext): string {
   return mayBeSandboxed(context)
     ? `This comes from the data folder. ${SANDBOX_ADVICE}`
-    : 'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
+    : "The collector isn't running, so your agents' latest work is missing. Start it with: aep collector";
 }
 
 /** Flags that select a collector, or with `data` a data folder. */

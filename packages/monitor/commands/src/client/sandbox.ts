@@ -9,7 +9,7 @@ import type { MonitorContext } from '../context.js';
 
 /** Takes the place of the advice to start the collector. */
 export const SANDBOX_ADVICE =
-  'A sandbox may hide the collector from this command. To check, run aep doctor in a terminal of your own';
+  'A sandbox may be hiding the collector from this command. To check, run aep doctor in your own terminal';
 
 /** Returns whether this process may be in a sandbox. */
 export function mayBeSandboxed(context: MonitorContext): boolean {

@@ -29,7 +29,7 @@ export function autostartCommand(context: MonitorContext) {
 function onCommand(context: MonitorContext) {
   return new Command('on')
     .description(
-      'Install a service that runs the collector now, at each login, and after a crash. A running collector is restarted.',
+      "Install a service that starts the collector now, at every login and after a crash. Restarts it if it's already running.",
     )
     .action(async () => {
       await installService(context, context.settings().data);
@@ -41,7 +41,7 @@ function onCommand(context: MonitorContext) {
         .filter((name) => context.variable(name) !== undefined && !(name in passed));
       if (ignored.length > 0) {
         context.say(
-          `warning: the service does not get ${ignored.join(', ')} from this shell. Put these settings into ${context.settingsFile}, and run this command again`,
+          `warning: the service won't inherit ${ignored.join(', ')} from this shell. Add these settings to ${context.settingsFile} and run this command again`,
         );
       }
     });
@@ -49,13 +49,13 @@ function onCommand(context: MonitorContext) {
 
 function offCommand(context: MonitorContext) {
   return new Command('off')
-    .description('Stop the service and remove it. Hooks and history stay.')
+    .description('Stop and remove the service. Your hooks and history are kept.')
     .action(async () => {
       const wasInstalled = await uninstallService(context.settings().data);
       context.say(
         wasInstalled
           ? 'Removed the service. aepkit no longer starts when you log in.'
-          : 'nothing to do: the service is not installed',
+          : "nothing to do: the service isn't installed",
       );
     });
 }
@@ -66,13 +66,13 @@ async function show(
 ): Promise<void> {
   if (!installed) {
     return context.print(
-      'The service is not installed. To start aepkit when you log in, run: aep collector autostart on',
+      "The service isn't installed. To start aepkit when you log in, run: aep collector autostart on",
     );
   }
   await context.print(
     running
-      ? 'The service runs, and starts when you log in.'
-      : 'The service is installed, but does not run. To start it, run: aep collector autostart on',
+      ? 'The service is running, and starts when you log in.'
+      : "The service is installed but isn't running. To start it, run: aep collector autostart on",
   );
   await context.print(escapeText(`  file  ${file}`));
   await context.print(escapeText(`  log   ${log}`));

@@ -45,7 +45,7 @@ async function restart(context: MonitorContext, data: string): Promise<void> {
   await service.enable();
   if (!(await waitForCollector(data))) {
     throw new CliError(
-      `the service is installed, but its collector did not start. Its log says why: ${service.log}`,
+      `the service is installed, but the collector didn't start. See its log: ${service.log}`,
     );
   }
 }

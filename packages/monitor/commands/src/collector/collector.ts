@@ -39,7 +39,7 @@ function runCommand(context: MonitorContext, servers: Servers) {
       return await servers.runCollector(sources, { open: command.getOptionValue('open') });
     },
   )
-    .option('--open', 'Open the page in your browser. `aep` without a command does this, too')
+    .option('--open', 'Open the page in your browser, as `aep` without a command does')
     .addHelpText('after', 'Example: aep collector run --port 9000 --data ./history');
   return command;
 }

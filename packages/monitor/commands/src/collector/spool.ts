@@ -35,7 +35,7 @@ export function statusCommand(context: MonitorContext) {
 export function flushCommand(context: MonitorContext) {
   return new Command('flush')
     .description(
-      'Deliver the calls that wait for one collector now. Your own collector takes its calls automatically.',
+      'Deliver the hook calls that are queued for a collector now. Your own collector picks them up automatically.',
     )
     .option(...URL_FLAG)
     .addHelpText('after', '\nExample: aep collector flush --url https://events.example')
@@ -114,7 +114,7 @@ async function flushSpool(
   });
   if (busy) {
     throw new CliError(
-      `another process is delivering ${basename(target.spool)}. To see what is left, run: aep collector status`,
+      `another process is delivering ${basename(target.spool)}. To see what's left, run: aep collector status`,
     );
   }
   context.say(`${delivered} delivered to ${url}`);

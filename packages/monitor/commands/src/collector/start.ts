@@ -30,6 +30,6 @@ export async function startInBackground(context: MonitorContext, data: string): 
   const { node, main } = installPaths();
   await launchCollector([node, main, 'collector'], Object.fromEntries(env));
   if (!(await waitForCollector(data))) {
-    throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
+    throw new CliError(`the collector didn't start. See its log: ${collectorLog()}`);
   }
 }

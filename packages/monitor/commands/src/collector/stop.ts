@@ -7,13 +7,13 @@ import type { MonitorContext } from '../context.js';
 /** `aep collector stop`. */
 export function stopCommand(context: MonitorContext) {
   return new Command('stop')
-    .description('Stop the collector. Hook calls wait on disk until it runs again.')
+    .description("Stop the collector. Hook calls are queued on disk until it's back.")
     .option(...DATA_FLAG)
     .action(async ({ data }) => {
       const folder = data ?? context.settings().data;
       const wasRunning = await stopCollector(folder);
       context.say(
-        wasRunning ? 'Stopped the collector.' : `nothing to do: no collector uses ${folder}`,
+        wasRunning ? 'Stopped the collector.' : `nothing to do: no collector is using ${folder}`,
       );
       if (data === undefined && context.settings().autostart) {
         context.say('Your agents will start it again. To change that, run: aep setup');

@@ -15,10 +15,10 @@ import { testNotificationCommand } from './test-notification.js';
 
 const introduction = (settingsFile: string): string => `# Settings
 
-A flag beats an environment variable, which beats a line in your settings file:
+Flags override environment variables, which override your settings file:
 ${settingsFile}
 
-To see the settings in force, run: aep config check`;
+To see the effective settings, run: aep config check`;
 
 /** `aep config`. */
 export function configCommand(context: MonitorContext) {
@@ -28,7 +28,9 @@ export function configCommand(context: MonitorContext) {
 
   command
     .command('list')
-    .description('Print all settings with flag, environment variable, default and meaning.')
+    .description(
+      'Print every setting with its flag, environment variable, default and description.',
+    )
     .action(async () => {
       const { collector: builtIn, relay } = await context.servers();
       const collector = await resolvePlugins(builtIn);
@@ -48,9 +50,9 @@ export function configCommand(context: MonitorContext) {
 
   command
     .command('check')
-    .description('Show the settings in force and where each comes from, or report invalid ones.')
+    .description('Show the effective settings and where each comes from, or report invalid ones.')
     .addArgument(
-      new Argument('[program]', 'Program that has the settings')
+      new Argument('[program]', 'Whose settings to check')
         .choices(['collector', 'relay'])
         .default('collector'),
     )

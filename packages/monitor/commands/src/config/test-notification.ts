@@ -5,7 +5,7 @@ import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
 const AFTER_HELP = `
-Turn notifications on in the page, under Settings: for your phone, this desktop, ntfy, Slack,
+Turn notifications on in Settings, for your phone, this desktop, ntfy, Slack,
 Discord or Telegram. Or add any of these lines to your settings file:
 
   notify-desktop = true
@@ -29,7 +29,7 @@ export function testNotificationCommand(context: MonitorContext) {
       const { results } = await api.call('POST /api/notifications/test');
       if (results.length === 0) {
         throw new CliError(
-          `notifications are off. Add the line "notify-desktop = true" to ${context.settingsFile}. For other ways, see: aep config test-notification --help`,
+          `notifications are off. Add "notify-desktop = true" to ${context.settingsFile}. For other channels, see: aep config test-notification --help`,
         );
       }
       for (const { channel, device, error } of results) {

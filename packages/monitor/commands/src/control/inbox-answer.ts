@@ -21,7 +21,7 @@ import { closesRequest, ENDED_ELSEWHERE } from './sent-answers.js';
 
 const requestCommand = (name: string) =>
   controlCommand(name)
-    .argument('<request...>', 'Id of the request, or the ids of its session and of the request')
+    .argument('<request...>', "The request's id, optionally preceded by its session's id")
     .addHelpText('after', '\nWith --wait, it succeeds only if the agent confirms your answer.');
 
 /** `aep inbox allow`. */
@@ -36,7 +36,7 @@ export function allowCommand(context: MonitorContext) {
 export function denyCommand(context: MonitorContext) {
   return requestCommand('deny')
     .description('Deny a request.')
-    .option('--text <text>', 'Reason that the agent gets')
+    .option('--text <text>', 'A note for the agent')
     .addHelpText('after', '\nExample: aep inbox deny 01JC8Z5W3V0000000000000000 --text "Not today"')
     .action((targets, flags) => respond(context, targets, { ...flags, option: 'deny' }));
 }
@@ -46,8 +46,8 @@ export function answerCommand(context: MonitorContext) {
   const command = requestCommand('answer')
     .description('Answer a request with an option, text, or the values of a form.')
     .option('--option <id>', 'Id of the option to choose')
-    .option('--text <text>', 'Answer in words, or reason for the option')
-    .option('--values <json>', 'Answers to a form, a JSON object')
+    .option('--text <text>', 'A free-text answer, or a note to go with the option')
+    .option('--values <json>', "A form's values, as a JSON object")
     .addHelpText(
       'after',
       '\nExample: aep inbox answer 01JC8Z5W3V0000000000000000 --text "Use npm"',
@@ -67,7 +67,7 @@ async function respond(
   const [request = '', sessionId] = targets.toReversed();
   if (targets.length > 2) {
     throw new CliError(
-      'give the id of the question, or the id of its session and the id of the question',
+      "pass the request's id, optionally preceded by its session's id",
       EXIT.usage,
     );
   }
@@ -79,7 +79,7 @@ async function respond(
   const session = question?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
-      `found no question ${request}. To list the open ones, run: aep inbox. If you know its session, run: aep inbox answer <session> ${request}`,
+      `couldn't find the request ${request}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${request}`,
     );
   }
   if (question !== undefined) rejectInvalidAnswer(question, answer);
@@ -145,7 +145,7 @@ async function findQuestion(
       found !== undefined &&
       (found.event.source !== event.source || !isSameRequest(found, wire))
     ) {
-      throw new CliError(`two questions have the id ${id}. Answer in the terminal of the agent`);
+      throw new CliError(`two requests have the id ${id}. Answer in the agent's terminal`);
     }
     found = wire;
   }

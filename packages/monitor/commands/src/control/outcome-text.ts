@@ -3,31 +3,32 @@ import { escapeText, exactJson } from '@aepkit/commands';
 
 /** Why the collector or relay does not pass a command on, by its code (AEP-0004 §4.2). */
 const NOT_SENT = new Map([
-  ['unsupported', 'this agent does not accept the command. aep roster lists what it accepts'],
-  ['ambiguous', 'several programs use the id of this session. End all but one of them'],
+  ['unsupported', "this agent doesn't accept the command. To see what it accepts, run: aep roster"],
+  ['ambiguous', 'several programs are using this session id. Stop all but one of them'],
   [
     'no-route',
-    'no agent is connected with this session. Its id may be wrong, or it may have ended. To list the connected sessions, run: aep roster',
+    'no agent is connected for this session. The id may be wrong, or the session may have ended. To list connected sessions, run: aep roster',
   ],
 ]);
 
 /** Why an agent rejects a command, by its reason, if it gives no detail. */
 const REJECTED = new Map([
-  ['unsupported', 'it cannot do this in this session'],
-  ['unauthorized', 'it does not take commands from you'],
-  ['busy', 'it is busy. Try again later'],
-  ['refused', 'it does not do this now. Its turn may have ended'],
-  ['invalid', 'it does or asks something else now'],
+  ['unsupported', "it can't do that in this session"],
+  ['unauthorized', "it doesn't take commands from you"],
+  ['busy', "it's busy. Try again later"],
+  ['refused', "it can't do that right now. Its turn may have ended"],
+  ['invalid', 'it has moved on to something else'],
 ]);
 
 /** Returns the outcome of a command for people. Only {@link outcomeJson} has its code. */
 export function outcomeText(outcome: CommandOutcome): string {
   if (outcome.type === 'accepted') return 'accepted';
-  if (outcome.type === 'timeout') return 'no answer in time. The agent may still obey the command';
+  if (outcome.type === 'timeout')
+    return 'timed out waiting for the agent. It may still carry out the command';
   const detail = outcome.detail === '' ? undefined : outcome.detail;
   if (outcome.type === 'rejected') {
     const { reason = 'no reason given' } = outcome;
-    return escapeText(`the agent has rejected this: ${detail ?? REJECTED.get(reason) ?? reason}`);
+    return escapeText(`the agent rejected this: ${detail ?? REJECTED.get(reason) ?? reason}`);
   }
   // You or the agent may lack a token. Only the endpoint knows which.
   if (outcome.code === 'unauthorized') {

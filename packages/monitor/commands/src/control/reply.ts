@@ -16,16 +16,21 @@ const POLL_INTERVAL_MS = 300;
 /** `aep reply`. */
 export function replyCommand(context: MonitorContext) {
   const command = new Command('reply')
-    .description('Give an agent its next prompt. If it still works, the prompt waits for the turn.')
+    .description(
+      "Send an agent its next prompt. If it's still working, the prompt is sent when the turn ends.",
+    )
     .argument('<session>', SESSION_HELP)
-    .argument('[text...]', 'The prompt. With -, it comes from standard input')
-    .option('--note', 'Send a note if a prompt is not possible. A note does not count as approval')
-    .option('--wait', 'If the reply is queued, wait until it has arrived')
-    .option('--take-back', 'Take the queued reply back, and print it')
+    .argument('[text...]', 'The prompt, or - to read it from standard input')
+    .option(
+      '--note',
+      "Fall back to a note if a prompt can't be sent. A note doesn't count as approval",
+    )
+    .option('--wait', "If the reply is queued, wait until it's delivered")
+    .option('--take-back', 'Remove the reply from the queue and print it')
     .option(...URL_FLAG)
     .addHelpText(
       'after',
-      '\nReplies are off until you turn them on in the Settings of the page, or set replies = true.\n\nExample: aep reply 1281 "Yes, go ahead"',
+      '\nReplies are off until you turn them on in Settings, or set replies = true.\n\nExample: aep reply 1281 "Yes, go ahead"',
     );
   command.action((id, words, flags) => reply(context, id, words, flags));
   return command;
@@ -38,7 +43,7 @@ async function reply(
   flags: FlagsOf<typeof replyCommand>,
 ): Promise<void> {
   if ((flags.takeBack === true) === words.length > 0) {
-    throw new CliError('give either the text of your reply, or --take-back', EXIT.usage);
+    throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
   }
   const text = words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
   const history = new HistoryClient(context, flags);
@@ -57,19 +62,19 @@ async function reply(
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
   if (when === 'after-turn') {
     context.say(
-      `Queued until this turn ends. To take it back, run: aep reply ${sessionId} --take-back`,
+      `Queued, and sent when this turn ends. To remove it from the queue, run: aep reply ${sessionId} --take-back`,
     );
     if (flags.wait !== true) return;
   }
   await waitForArrival(history, sessionId, body.id);
-  context.say(kind === 'note' ? 'Arrived, as a note.' : 'Arrived, as your prompt.');
+  context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
 }
 
 function checkChannel({ channel, obstacle }: ReplyState, acceptsNote: boolean) {
   if (channel === null) throw notSent(obstacle);
   if (channel.kind === 'prompt' || acceptsNote) return channel;
   throw new CliError(
-    'not sent: this session can only get a note now, which does not count as your approval. To send one, add --note',
+    "not sent: this session can only take a note right now, which doesn't count as your approval. To send one, add --note",
     EXIT.rejected,
   );
 }
@@ -77,13 +82,14 @@ function checkChannel({ channel, obstacle }: ReplyState, acceptsNote: boolean) {
 async function waitForArrival(history: HistoryClient, sessionId: number, id: string) {
   for (;;) {
     const { latest } = await history.call(REPLIES, { sessionId });
-    if (latest?.id !== id) throw new CliError('not confirmed: another reply has come since');
+    if (latest?.id !== id) throw new CliError('not confirmed: a newer reply has replaced it');
     if (latest.state === 'arrived') return;
     if (latest.state === 'not-sent') throw notSent(latest.obstacle);
-    if (latest.state === 'taken-back') throw new CliError('it was taken back', EXIT.rejected);
+    if (latest.state === 'taken-back')
+      throw new CliError('it was removed from the queue', EXIT.rejected);
     if (latest.state === 'unconfirmed') {
       throw new CliError(
-        'not confirmed, but it may still arrive. Look at the terminal before you send it again',
+        'not confirmed, but it may still arrive. Check the terminal before you send it again',
       );
     }
     await delay(systemTimers, POLL_INTERVAL_MS);
@@ -97,7 +103,7 @@ async function takeBack(
   latest: Reply | null,
 ) {
   if (latest?.state !== 'queued' && latest?.state !== 'not-sent') {
-    throw new CliError('no reply waits for this session', EXIT.rejected);
+    throw new CliError('no reply is queued for this session', EXIT.rejected);
   }
   const input = { sessionId, id: latest.id };
   const { text } = await history.call('DELETE /api/sessions/{sessionId}/replies/{id}', input);
@@ -106,6 +112,6 @@ async function takeBack(
 
 function notSent(obstacle: ReplyObstacle | null): CliError {
   const isOff = obstacle?.code === 'replies-off';
-  const advice = isOff ? ' Turn them on in the Settings of the page: aep open' : '';
+  const advice = isOff ? ' Turn them on in Settings: aep open' : '';
   return new CliError(`not sent: ${obstacle?.message ?? ''}${advice}`, EXIT.rejected);
 }

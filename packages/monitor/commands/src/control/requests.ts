@@ -32,7 +32,7 @@ export interface Requests {
 }
 
 const PAGE_SIZE = 200;
-const EXPIRED = 'the question has expired';
+const EXPIRED = 'the request has expired';
 
 /** Returns the open requests of some sessions, or of all. Call `load` before you read them. */
 export async function openRequests(
@@ -73,7 +73,7 @@ function fromEvents(
       if (type === 'attention.timeout') return EXPIRED;
       return type === 'session.ended'
         ? 'the session has ended'
-        : 'the question was answered elsewhere';
+        : 'the request was answered elsewhere';
     },
     route: () => undefined,
   };
@@ -118,7 +118,9 @@ class CollectorRequests implements Requests {
   }
 
   explainEnd(request: AepEvent): string {
-    return hasExpired(request) ? EXPIRED : 'the question was answered elsewhere, or has ended';
+    return hasExpired(request)
+      ? EXPIRED
+      : 'the request was answered elsewhere, or is no longer open';
   }
 
   route({ id: event, session, source }: AepEvent, decision: JsonObject): Deliver {

@@ -24,15 +24,15 @@ import { outcomeJson, outcomeText } from './outcome-text.js';
 export function controlCommand(name: string) {
   return clientCommand(name)
     .option(...TOKEN_FLAG)
-    .option('--id <id>', 'Id of an earlier command, to send it again. The agent obeys it once')
+    .option('--id <id>', 'Id of an earlier command to retry. The agent carries it out only once')
     .option(
       '--ack-window <ms>',
-      'Time for the agent to accept, in milliseconds (default: as the agent declares, or 10000)',
+      'How long the agent has to accept, in milliseconds (default: what the agent declares, or 10000)',
       positive,
     )
     .option(
       '--retries <n>',
-      'How often to send the command again after that time (default: 1)',
+      'How many times to resend the command after that (default: 1)',
       nonNegative,
     )
     .option(
@@ -42,7 +42,7 @@ export function controlCommand(name: string) {
     )
     .addHelpText(
       'after',
-      '\nExit codes: 0 sent; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.',
+      '\nExit codes: 0 sent; 1 no collector, or unknown request; 2 usage error; 3 rejected; 4 timed out.',
     );
 }
 
@@ -105,7 +105,7 @@ export async function sendCommand(
   else if (outcome.type === 'accepted') await context.print(`sent  ${escapeText(id)}`);
   else context.say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
-    throw new CliError(`to send the same command again, add ${repeat}`, EXIT.timeout);
+    throw new CliError(`to retry the same command, add ${repeat}`, EXIT.timeout);
   }
   if (outcome.type !== 'accepted') {
     context.exitCode = EXIT.rejected;
@@ -116,7 +116,7 @@ export async function sendCommand(
   const result = await within(systemTimers, flags.wait * 1000, awaited.promise);
   if (result === undefined) {
     throw new CliError(
-      `not confirmed within ${flags.wait} s. To wait again, add ${repeat}`,
+      `not confirmed within ${flags.wait}s. To keep waiting, add ${repeat}`,
       EXIT.timeout,
     );
   }

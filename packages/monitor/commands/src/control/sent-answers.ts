@@ -6,8 +6,8 @@ import { after, backgroundTimers } from '@aepkit/utils';
 
 /** Says that a question has ended in another way than by our answer. */
 export const ENDED_ELSEWHERE =
-  'not confirmed: the question was answered in the terminal, or has ended';
-const NO_SIGN = `not confirmed after ${CONFIRM_WITHIN_MS / 1000} s. Check the terminal of the agent`;
+  'not confirmed: the request was answered in the terminal, or is no longer open';
+const NO_SIGN = `not confirmed after ${CONFIRM_WITHIN_MS / 1000}s. Check the agent's terminal`;
 
 /** Returns whether an Event closes a request. */
 export function closesRequest({ type }: AepEvent): boolean {

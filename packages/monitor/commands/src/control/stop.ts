@@ -11,7 +11,7 @@ export function stopCommand(context: MonitorContext) {
   return sessionCommand('stop')
     .description("Stop the current turn. A program that isn't a coding agent may end its session.")
     .option('--run <run>', 'Id of the turn to stop (default: the current one)')
-    .option('--reason <text>', 'Reason that the agent gets')
+    .option('--reason <text>', 'A reason to give the agent')
     .addHelpText('after', '\nExample: aep stop 1281 --wait 30')
     .action(async (name, { run: named, reason, ...flags }) => {
       const id =

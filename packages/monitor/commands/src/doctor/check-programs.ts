@@ -42,7 +42,7 @@ export async function* checkPrograms(
         )
       : warning(
           `aepkit won't run ${ignored.file}, which ${ignored.reason}`,
-          `To use it, install it outside of your projects, with a link in ~/.local/bin.`,
+          'To use it, install it outside your projects and link to it from ~/.local/bin.',
         );
   }
 }

@@ -24,10 +24,10 @@ export async function* checkRules(context: MonitorContext): AsyncGenerator<Findi
       }
       isSafe = false;
       yield warning(
-        `${title} may run "${command}" without a question. Only aep's own check then keeps it from answering itself`,
-        `In ${file}, allow single commands instead, such as: aep status`,
+        `${title} can run "${command}" without asking. Only aep's own check then stops it from answering its own requests`,
+        `In ${file}, allow individual commands instead, such as: aep status`,
       );
     }
   }
-  if (isSafe) yield ok('found none that lets an agent answer or change things with aep');
+  if (isSafe) yield ok('none of them lets an agent answer requests or change things with aep');
 }

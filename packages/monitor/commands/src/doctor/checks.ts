@@ -28,7 +28,7 @@ export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFi
   try {
     configuration = await loadConfiguration((await context.servers()).collector);
   } catch (error) {
-    const remedy = 'Correct this first: the other checks need your settings.';
+    const remedy = 'Fix this first, because the other checks depend on your settings.';
     yield ['settings', problem(toCliError(error).message, remedy)];
     return;
   }
@@ -55,8 +55,8 @@ async function* runCheck(
   try {
     for await (const finding of check()) yield [topic, finding];
   } catch (error) {
-    const remedy = 'Correct this, and run aep doctor again.';
-    yield [topic, problem(`cannot be checked: ${toCliError(error).message}`, remedy)];
+    const remedy = 'Fix this and run aep doctor again.';
+    yield [topic, problem(`couldn't be checked: ${toCliError(error).message}`, remedy)];
   }
 }
 
@@ -66,9 +66,9 @@ async function* checkSettings(
 ): AsyncGenerator<Finding> {
   try {
     await checkConfiguration((await context.servers()).collector);
-    yield ok(`valid. Their file is ${context.settingsFile}`);
+    yield ok(`valid (${context.settingsFile})`);
   } catch (error) {
-    yield problem(toCliError(error).message, 'Correct this, or the collector cannot start.');
+    yield problem(toCliError(error).message, "Fix this, or the collector won't start.");
   }
   for (const text of warnings) {
     yield warning(text, 'To list all settings, run: aep config list');
@@ -109,7 +109,7 @@ async function* checkCollector(
   const own = await findCollector(values.data, context.app.hookProgram);
   if (own === undefined) {
     yield mayBeSandboxed(context)
-      ? warning('this command finds none', `${SANDBOX_ADVICE}.`)
+      ? warning("this command can't find one", `${SANDBOX_ADVICE}.`)
       : await checkAddress(context, values);
     return;
   }
@@ -121,18 +121,21 @@ async function* checkCollector(
   const { port } = new URL(own.url);
   if (port !== '' && Number(port) !== values.port) {
     yield warning(
-      `your settings name another port, ${values.port}`,
-      `To keep this one, put port = ${port} into ${context.settingsFile}.`,
+      `your settings specify a different port, ${values.port}`,
+      `To keep this one, add port = ${port} to ${context.settingsFile}.`,
     );
   }
   // A new collector replaces an outdated one, so you need not stop it first.
   if (own.isOutdated) {
-    yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
+    yield warning(
+      "it's still running the version from before your last upgrade",
+      'Run: aep collector',
+    );
   }
   if (process.platform !== 'win32' && !(await isListening(context.hookSocket()))) {
     yield warning(
-      'hooks cannot use its socket, so agents wait longer',
-      'Restart the collector. If that does not help, choose a data folder with a shorter path.',
+      "hooks can't use its socket, which slows your agents down",
+      "Restart the collector. If that doesn't help, choose a data folder with a shorter path.",
     );
   }
 }
@@ -151,7 +154,7 @@ async function checkAnswer(
     await api.call('GET /api/sessions', { limit: 1 });
     const health = await request(context, endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
     const version = ownString(health, 'version') ?? 'unknown';
-    return ok(`version ${version} answers at ${endpoint.url}`);
+    return ok(`version ${version} is running at ${endpoint.url}`);
   } catch (error) {
     return problem((error as Error).message, remedy);
   }
@@ -166,19 +169,16 @@ async function checkAddress(
   try {
     await once(server.listen(port, host), 'listening');
     return autostart
-      ? warning('it does not run until an agent starts it', 'Run: aep collector')
-      : problem('it does not run', 'Run: aep collector');
+      ? warning('not running until an agent starts it', 'Run: aep collector')
+      : problem('not running', 'Run: aep collector');
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EADDRINUSE') {
-      return problem(
-        `it cannot start: ${message}`,
-        `Change host or port in ${context.settingsFile}.`,
-      );
+      return problem(`can't start: ${message}`, `Change host or port in ${context.settingsFile}.`);
     }
     return problem(
-      `it does not run, and another program uses its port ${port}`,
-      `Set another port in ${context.settingsFile}. If that program is your collector, set data there to its folder.`,
+      `not running, and another program is using its port ${port}`,
+      `Set a different port in ${context.settingsFile}. If that program is your collector, set data to its folder instead.`,
     );
   } finally {
     server.close();
@@ -192,11 +192,11 @@ function* checkProxy(context: MonitorContext): Generator<Finding> {
     context.env.NODE_USE_ENV_PROXY === '1' ||
     context.env.NODE_OPTIONS?.includes('--use-env-proxy') === true;
   if (variable === undefined) yield ok('none is set');
-  else if (isUsed) yield ok(`${variable} is set. Requests to this machine do not use it`);
+  else if (isUsed) yield ok(`${variable} is set. Requests to this machine bypass it`);
   else {
     yield warning(
       `${variable} is set, but Node.js ignores it`,
-      'If aepkit cannot reach other machines, set NODE_USE_ENV_PROXY=1.',
+      "If aepkit can't reach other machines, set NODE_USE_ENV_PROXY=1.",
     );
   }
 }

@@ -11,11 +11,13 @@ const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 /** `aep doctor`. */
 export function doctorCommand(context: MonitorContext) {
   return new Command('doctor')
-    .description('Check agents, collector and machine, and say what to do about each problem.')
+    .description(
+      'Check your agents, the collector and this machine, and suggest a fix for each problem.',
+    )
     .option('--json', 'Print one JSON object')
     .addHelpText(
       'after',
-      '\nIf there is a problem, the exit code is 1. Warnings do not count.\nExample: aep doctor',
+      "\nExits with 1 if there's a problem. Warnings don't count.\nExample: aep doctor",
     )
     .action(async ({ json }) => {
       const findings: (Finding & { readonly topic: string })[] = [];

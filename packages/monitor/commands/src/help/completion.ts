@@ -52,7 +52,7 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 export function completionCommand(context: MonitorContext) {
   return (
     new Command('completion')
-      .description('Print a script that completes commands, flags and sessions when you press Tab.')
+      .description('Print a shell script for Tab completion of commands, flags and sessions.')
       .addArgument(
         new Argument('<shell>', 'Your shell').choices([
           'bash',
@@ -66,7 +66,7 @@ export function completionCommand(context: MonitorContext) {
       .addHelpText(
         'after',
         `
-Add one line to the profile of your shell.
+Add one line to your shell profile.
 
   ~/.bashrc                   eval "$(aep completion bash)"
   ~/.zshrc                    eval "$(aep completion zsh)"

@@ -10,9 +10,9 @@ import { WORDS } from './glossary.js';
 export function helpCommand(context: MonitorContext) {
   const command = new Command('help')
     .description(
-      'Explain a command, a word, a setting or an error code. aep help all lists the commands, and aep help words the words.',
+      'Explain a command, term, setting or error code. aep help all lists the commands, and aep help words lists the terms.',
     )
-    .argument('[word...]', 'Command, word, setting or error code')
+    .argument('[word...]', 'A command, term, setting or error code')
     .addHelpText(
       'after',
       '\nExamples: aep help agents connect\n          aep help your turn\n          aep help host-not-allowed',
@@ -24,9 +24,9 @@ export function helpCommand(context: MonitorContext) {
 /** Maximum number of similar words that an error names. */
 const MAX_SIMILAR = 8;
 
-const AFTER_ALL_COMMANDS = `Exit codes: 0 done; 1 failed, or the answer is no; 2 wrong usage or settings;
-            3 rejected by an agent; 4 no answer in time; 130 interrupted.
-Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token),
+const AFTER_ALL_COMMANDS = `Exit codes: 0 done; 1 failed, or the answer is no; 2 usage or settings error;
+            3 rejected by an agent; 4 timed out; 130 interrupted.
+Environment: AEP_URL (the collector's URL), AEP_TOKEN (its token),
              NO_COLOR (no colours).`;
 
 interface Entry {
@@ -114,7 +114,7 @@ async function suggest(
     (word) => word.includes(wanted) || word.startsWith(wanted.slice(0, 4)),
   );
   if (similar.length === 0) {
-    return 'aep help all lists the commands, and aep help words lists the words';
+    return 'aep help all lists the commands, and aep help words lists the terms';
   }
   return `Did you mean one of these? ${similar.slice(0, MAX_SIMILAR).join(', ')}`;
 }

@@ -4,7 +4,7 @@ import { dataCommand, loadHistory, ownData } from './history-file.js';
 /** `aep history backup`. */
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')
-    .description('Copy the history to a file. The collector can run meanwhile.')
+    .description('Copy the history to a file. Safe to use while the collector is running.')
     .argument('<file>', 'New file')
     .addHelpText('after', '\nExample: aep history backup ~/aepkit-backup.sqlite')
     .action(async (file, { data = ownData(context), json }) => {
@@ -13,7 +13,7 @@ export function backupCommand(context: MonitorContext) {
       if (json === true) await context.print(JSON.stringify({ file }));
       const readers =
         process.platform === 'win32'
-          ? 'Everyone who can read its folder can read that file'
+          ? 'Anyone who can read its folder can read that file'
           : 'Only you can read that file';
       context.say(`Copied the history to ${file}. ${readers}.`);
     });

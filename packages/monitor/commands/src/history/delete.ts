@@ -24,7 +24,7 @@ import { DELETING, printDeleted } from './deletion.js';
 export function deleteCommand(context: MonitorContext) {
   const command = clientCommand('delete')
     .description(
-      'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
+      "Delete sessions and everything aepkit has stored about them. Your agents' own transcripts are kept.",
     )
     .argument('[session...]', SESSION_HELP)
     .option('--project <project>', 'All sessions of this project: its name, or a path in it')
@@ -32,15 +32,15 @@ export function deleteCommand(context: MonitorContext) {
     .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
     .option(
       '--since <time>',
-      'All sessions that began at this time or later: 2026-01-31, or 2h',
+      'All sessions that started at or after this time: 2026-01-31, or 2h',
       pastTime,
     )
     .option(
       '--before <time>',
-      'All sessions whose last Event is older: 2026-01-31, or 90d',
+      'All sessions with no activity since this time: 2026-01-31, or 90d',
       pastTime,
     )
-    .option('--yes', 'Delete without a question')
+    .option('--yes', "Don't ask for confirmation")
     .addHelpText('after', '\nExample: aep history delete --folder ~/code/shop --before 30d');
   command.action((ids, flags) => deleteSessions(context, ids, flags));
   return command;
@@ -52,7 +52,7 @@ const SESSIONS_PER_REQUEST = 10_000;
 /** Maximum number of sessions that are listed before the question. */
 const MAX_SHOWN = 10;
 const TRANSCRIPTS_STAY =
-  "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder.";
+  "The agent's own transcript isn't deleted. To remove that too, delete the session in the agent or from its folder.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(
@@ -125,7 +125,7 @@ async function confirmDeletion(
   if (sessions.length > MAX_SHOWN) context.say(`… and ${sessions.length - MAX_SHOWN} more`);
   const isAgreed = await confirm(
     context,
-    `Delete ${formatCount(sessions.length, 'session')} for good?`,
+    `Permanently delete ${formatCount(sessions.length, 'session')}?`,
   );
   if (!isAgreed) throw new CliError('nothing was deleted');
 }

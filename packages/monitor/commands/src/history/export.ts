@@ -32,7 +32,7 @@ export function exportCommand(context: MonitorContext) {
     .argument('[target]', 'Folder, or - for standard output', '-')
     .option(
       '--data <folder>',
-      'Read this data folder instead of asking a collector. A collector can use it at the same time',
+      'Read this data folder directly. Safe to use while a collector is running',
     )
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
@@ -45,7 +45,7 @@ export function exportCommand(context: MonitorContext) {
     .addOption(
       new Option(
         '--capture <level>',
-        'The most to write of each Event (default: all that is stored; for OTLP: metadata)',
+        'The highest capture level to export (default: everything stored, or metadata for OTLP)',
       ).choices(CAPTURES),
     )
     .option('--force', 'Replace an earlier export in this folder')
@@ -120,7 +120,7 @@ async function exportEvents(
     }
     if (!(error instanceof JsonlWriteError)) throw error;
     throw new CliError(
-      `cannot write the export: ${error.message}. Free some space, or name another folder`,
+      `couldn't write the export: ${error.message}. Free up some space, or choose another folder`,
     );
   }
 }
@@ -185,7 +185,9 @@ async function* collectorEvents(
   signal: AbortSignal,
 ): AsyncGenerator<WireEvent> {
   const invalid = (reason: string): CliError =>
-    new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
+    new CliError(
+      `couldn't export ${endpoint.url}: ${reason}. Check --url and any proxy in between`,
+    );
   const api = connect(context, endpoint, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS });
   // Both are offsets in the history. The first page says where the export ends, so that new Events
   // cannot make it endless.

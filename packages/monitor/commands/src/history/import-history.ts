@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { formatDate } from '@aepkit/activity';
 import { rememberAccount, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { ImportProgress, Transcripts } from '@aepkit/api';
 import {
@@ -31,16 +32,16 @@ interface PastFlags {
 
 /** Time between two requests for the progress, in milliseconds. */
 const POLL_MS = 200;
-const OUTLINED = 'Sessions, costs, prompts and answers are ready to use. Now reading the calls.';
-const STOPPED = 'Stopped before the end. Run it again to continue.';
+const OUTLINED = 'Sessions, costs, prompts and messages are ready. Now reading tool calls.';
+const STOPPED = 'Stopped early. Run the command again to continue.';
 
 /** Content that an import stores, by the setting `capture`. */
 const STORED = {
   none: 'times only',
   metadata: 'names, numbers and tokens, but no text',
   default: 'names, numbers, tokens and folders, but no prompts and no output',
-  redacted: 'prompts, commands and output, with secrets removed',
-  full: 'prompts, commands and output as they are, with secrets',
+  redacted: 'prompts, commands and output, with known secrets hidden',
+  full: 'prompts, commands and output, including secrets',
 } as const;
 
 /**
@@ -77,7 +78,7 @@ export async function importHistory(
   await context.print(json === true ? JSON.stringify(progress) : resultLines(progress));
   if (progress.state === 'failed') {
     throw new CliError(
-      `the import failed: ${progress.error ?? 'unknown error'}. The collector tries again automatically`,
+      `the import failed: ${progress.error ?? 'unknown error'}. The collector will retry automatically`,
     );
   }
   return progress.state === 'stopped' ? 'stopped' : 'done';
@@ -127,7 +128,7 @@ function foundLines({ agents, capture, keepsUp }: Transcripts): string[] {
   const lines = agents.flatMap(({ agent, files, bytes, since, newFiles, recentFiles }) => {
     if (files === 0 || since === null) return [];
     const done = recentFiles > 0 ? 'no changes' : 'all imported';
-    const day = new Date(since).toLocaleDateString('en-GB', { dateStyle: 'long' });
+    const day = formatDate(since, Date.now());
     const state = newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`;
     return `${agent}: ${formatCount(files, 'file')} since ${day}, ${formatBytes(bytes)}; ${state}`;
   });
@@ -137,16 +138,20 @@ function foundLines({ agents, capture, keepsUp }: Transcripts): string[] {
 
   const recent = agents.reduce((sum, { recentFiles }) => sum + recentFiles, 0);
   if (recent > 0) {
-    const remedy = keepsUp ? 'The collector adds it later' : 'To add it, import again in 5 minutes';
+    const remedy = keepsUp
+      ? 'The collector will add it later'
+      : 'To add it, import again in 5 minutes';
     lines.push(
-      `Agents may still write ${formatCount(recent, 'file')}, so the end of the last turn can be missing. ${remedy}.`,
+      `Agents may still be writing to ${formatCount(recent, 'file')}, so the end of the last turn may be missing. ${remedy}.`,
     );
   }
   if (agents.every(({ newFiles }) => newFiles === 0)) return lines;
   const hasText = capture === 'redacted' || capture === 'full';
   lines.push(`Stores ${STORED[capture]}.${hasText ? '' : ' To add text, now or later: --capture'}`);
   if (keepsUp) {
-    lines.push('New sessions without hooks then appear, too. "keep-importing" turns that off.');
+    lines.push(
+      'From now on, new sessions are imported even without hooks. The keep-importing setting turns that off.',
+    );
   }
   return lines;
 }

@@ -15,7 +15,7 @@ import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
 export function importCommand(context: MonitorContext) {
   const command = clientCommand('import')
     .description(
-      'Import past sessions of an agent, or log files. If you repeat an import, it adds only what is new.',
+      "Import an agent's past sessions, or log files. Running it again only adds what's new.",
     )
     .argument('[path...]', 'Log files (JSONL), folders of them, or - for standard input')
     .addOption(
@@ -29,23 +29,23 @@ export function importCommand(context: MonitorContext) {
       'With --from: only sessions used since then, such as 30d or 2026-01-31',
       pastTime,
     )
-    .option('--project <folder>', "With --from: only this folder's repository, with its worktrees")
+    .option('--project <folder>', 'With --from: only the current repository and its worktrees')
     .addOption(
       new Option(
         '--capture [level]',
-        'With --from: store text, also for sessions that were imported without it',
+        'With --from: save conversations, even for sessions that were imported without them',
       )
         .choices(['redacted', 'full'] as const)
         .preset('redacted' as const),
     )
-    .option('--dry-run', 'With --from: show how much there is, and import nothing')
+    .option('--dry-run', 'With --from: show how much there is, without importing anything')
     .addOption(
-      new Option('--format <format>', 'The files have CloudEvents in JSON, alone or in batches')
+      new Option('--format <format>', 'The files contain JSON CloudEvents, single or batched')
         .choices(['cloudevents'])
         .conflicts('from'),
     )
     .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
-    .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
+    .option('--max-line-bytes <n>', 'Maximum line length in bytes', positive, MAX_LINE_BYTES)
     .addHelpText(
       'after',
       `\nExamples: aep history import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep history import backup\n          zcat old.jsonl.gz | aep history import -`,
@@ -68,7 +68,7 @@ async function importEvents(
   if (from === undefined) return importLogs(context, paths, flags);
   if (paths.length > 0) {
     throw new CliError(
-      `--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep history import --from ${from}`,
+      `--from doesn't take a path. ${FROM_OWN_FOLDERS} Run: aep history import --from ${from}`,
       EXIT.usage,
     );
   }

@@ -8,9 +8,9 @@ import { DELETING, printDeleted } from './deletion.js';
 export function pruneCommand(context: MonitorContext) {
   return clientCommand('prune')
     .description(
-      'Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.',
+      'Delete old sessions now, according to the keep-days and keep-mb settings. The collector also does this every hour.',
     )
-    .option('--trust-clock', 'Confirm that the date is right after it has jumped')
+    .option('--trust-clock', 'Confirm that the system date is right after a jump')
     .action(async (flags) => {
       const api = connect(context, await findEndpoint(context, flags), DELETING);
       const deleted = await api.call('POST /api/prune', { trustClock: flags.trustClock });

@@ -70,7 +70,7 @@ function* toLines(
   { maxLineBytes: maxBytes, onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
   if (size > maxBytes) {
-    const message = `the line has more than ${maxBytes} bytes`;
+    const message = `the line is longer than ${maxBytes} bytes`;
     yield { ...place, type: 'bad', code: 'line-too-long', path: '$', message };
     return;
   }

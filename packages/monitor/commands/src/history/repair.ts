@@ -6,7 +6,7 @@ import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file
 /** `aep history repair`. */
 export function repairCommand(context: MonitorContext) {
   return dataCommand('repair')
-    .description('Save the readable part of a damaged history. Run aep collector stop first.')
+    .description("Recover what's readable from a damaged history. Run aep collector stop first.")
     .action(async ({ data = ownData(context), json }) => {
       const { rescueData } = await loadHistory();
       const { events, lost, damaged } = rescueData(data);
@@ -15,6 +15,6 @@ export function repairCommand(context: MonitorContext) {
       }
       context.say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost.`);
       if (damaged !== undefined) reportOldFile(context, 'damaged', damaged);
-      context.say('When you are ready, start the collector again.');
+      context.say("When you're ready, start the collector again.");
     });
 }

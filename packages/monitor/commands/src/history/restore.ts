@@ -5,7 +5,7 @@ import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file
 export function restoreCommand(context: MonitorContext) {
   return dataCommand('restore')
     .description('Replace the history with a backup. Run aep collector stop first.')
-    .argument('<file>', 'File that aep history backup wrote')
+    .argument('<file>', 'A file written by aep history backup')
     .action(async (file, { data = ownData(context), json }) => {
       const { restoreData } = await loadHistory();
       const replaced = restoreData(data, file);

@@ -24,7 +24,7 @@ const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 1000);
 
 /** Advice for a person who names the transcripts of an agent as logs. */
 export const FROM_OWN_FOLDERS =
-  'aepkit reads past sessions in the folder of their agent. Copy files of other machines there.';
+  "aepkit reads past sessions from each agent's own folder. Copy files from other machines there.";
 
 /**
  * Sends the Events of logs to a collector unchanged, and counts them. The collector ignores

@@ -1,5 +1,12 @@
 // A conversation as lines for a terminal.
-import { formatCallDuration, formatCost, isTrouble } from '@aepkit/activity';
+import {
+  formatCallDuration,
+  formatCost,
+  formatSeconds,
+  formatTime,
+  isTrouble,
+  nameTool,
+} from '@aepkit/activity';
 import type { Call, ChangedFiles, ConversationItem, Cost, Todo, Turn } from '@aepkit/api';
 import {
   describeFold,
@@ -8,7 +15,7 @@ import {
   type LineStyle,
   SHELL_EDITS_NOTE,
 } from '@aepkit/api/client';
-import { clip, column, escapeText, formatTime, oneLine, paint } from '@aepkit/commands';
+import { clip, column, escapeText, oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
 /** Errors of single calls are cut to this width. */
@@ -27,14 +34,11 @@ export function turnHeading(
   cost: Cost | undefined,
 ): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent.
-  // Print "about" only if that part is at least a cent.
-  const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
-  const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost)}` : '';
-  const count = calls === null ? 'reading calls…' : formatCount(calls, 'call') + failed;
+  const price = typeof cost?.usd === 'number' ? `, ${formatCost(cost)}` : '';
+  const count = calls === null ? 'reading tool calls…' : formatCount(calls, 'tool call') + failed;
   // The last line of a turn says how it has ended.
   const state = outcome === 'working' ? '  working' : '';
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}${state}  ${count}${price}`;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt, Date.now())}${state}  ${count}${price}`;
 }
 
 /** Returns the lines of an item. Without `showsThinking`, thinking has only its first words. */
@@ -73,7 +77,7 @@ export function foldLines(item: ConversationItem): string[] {
   return line === undefined ? [] : [paint.dim(`  · ${line} (see --calls)`)];
 }
 
-/** Returns the agent's to-do list. Nothing if it has none. */
+/** Returns the agent's tasks. Nothing if it has none. */
 export function taskLines(todos: readonly Todo[]): string[] {
   return todos.length === 0 ? [] : ['', paint.bold('Tasks'), ...todos.map(todoLine)];
 }
@@ -83,9 +87,14 @@ export function callLines(call: Call): string[] {
   const { startedAt, tool, text, outcome, ms, error, errorLine, exitCode } = call;
   const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
-  // The Swedish format is 08:00:00.
-  const time = new Date(startedAt).toLocaleTimeString('sv-SE');
-  const cells = [time, mark, column(length, 10), oneLine(tool), clip(oneLine(text ?? ''), 80)];
+  const time = formatSeconds(startedAt);
+  const cells = [
+    time,
+    mark,
+    column(length, 10),
+    oneLine(nameTool(tool)),
+    clip(oneLine(text ?? ''), 80),
+  ];
   const line = `    ${cells.join('  ')}`.trimEnd();
 
   const reason = errorLine ?? error ?? (exitCode === null ? null : `Exit code ${exitCode}`);

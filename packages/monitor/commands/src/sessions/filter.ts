@@ -30,7 +30,7 @@ export function listCommand(name: string) {
     .option('--person <name>', 'Only sessions of this person or token', text)
     .option(
       '--folder <path>',
-      'Only sessions that began in this folder, below it, or in its worktrees',
+      'Only sessions that started in this folder, below it, or in its worktrees',
       text,
     );
 }

@@ -1,5 +1,11 @@
 // Each section is a heading, a sentence with the finding, and the evidence.
-import { formatCallDuration, formatCost, formatDuration, GUESS_NOTE } from '@aepkit/activity';
+import {
+  formatCallDuration,
+  formatCost,
+  formatDate,
+  formatDuration,
+  GUESS_NOTE,
+} from '@aepkit/activity';
 import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
@@ -165,7 +171,7 @@ function compare(total: Cost, previous: Cost | null): string {
   if (previous === null) return '';
   const change = findChange(total, previous) ?? 0;
   const before = spellCost(previous);
-  if (change === 0) return `, against ${before} in the period before`;
+  if (change === 0) return `, compared with ${before} in the previous period`;
   return `, ${change > 0 ? 'up' : 'down'} ${count(Math.abs(change))}% from ${before}`;
 }
 
@@ -279,10 +285,10 @@ function more(rows: number): string[] {
   return rows > 0 ? [INDENT + paint.dim(`${count(rows)} more: use --limit`)] : [];
 }
 
-/** Sums stay in hours: "2 days" could be anything from 48 to 71. */
+/** Sums stay in hours, which are easier to compare than days. */
 function formatTotal(ms: number): string {
   const hours = ms / 3_600_000;
-  return hours < 24 ? formatCallDuration(ms) : `${count(Math.round(hours))} h`;
+  return hours < 24 ? formatCallDuration(ms) : `${count(Math.round(hours))}h`;
 }
 
 function count(value: number): string {
@@ -294,7 +300,5 @@ function formatPeriod({ since, until }: Insights): string {
 }
 
 function formatDay(time: number): string {
-  const date = new Date(time);
-  const year = date.getFullYear() === new Date().getFullYear() ? undefined : 'numeric';
-  return date.toLocaleDateString('en', { month: 'short', day: 'numeric', year });
+  return formatDate(time, Date.now());
 }

@@ -18,7 +18,7 @@ export function insightsCommand(context: MonitorContext) {
     .option(
       '--since <time>',
       'First day: a date, today, all, or 7d for today and the six days before (default: 30d)',
-      (text) => (text === 'all' ? 0 : firstDay(text)),
+      firstDay,
     )
     .option(...UNTIL_FLAG)
     .option('--limit <n>', 'Maximum number of rows in each section', positive, 5)

@@ -1,8 +1,8 @@
 // Usage limits, context and cache in `aep status` and `aep usage`.
 import {
+  formatAge,
+  formatClock,
   formatCost,
-  formatDuration,
-  formatMinutesLeft,
   formatReset,
   formatWindow,
   isCacheEnding,
@@ -22,7 +22,7 @@ export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): str
   const lines = agents.map(({ title, limits, updatedAt }) => {
     const cells = limits.map((limit) => describeLimit(limit, now));
     const ageMs = now - updatedAt;
-    if (ageMs >= FRESH_MS) cells.push(paint.dim(`${formatDuration(ageMs)} ago`));
+    if (ageMs >= FRESH_MS) cells.push(paint.dim(`${formatAge(ageMs)} ago`));
     return `${column(oneLine(title), width)}  ${cells.join('   ')}`;
   });
   return lines.length === 0 ? [] : ['', paint.dim('Limits used'), ...lines];
@@ -30,9 +30,9 @@ export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): str
 
 function describeLimit(limit: AgentLimits['limits'][number], now: number): string {
   const name = formatWindow(limit.windowMs);
-  if (limit.resetsAt <= now) return `${name}: no figure since the reset`;
+  if (limit.resetsAt <= now) return `${name}: not reported since the reset`;
   const percent = roundPercent(limit.usedPercent);
-  const text = `${name}: ${percent} %, resets ${formatReset(limit.resetsAt, now)}`;
+  const text = `${name}: ${percent}%, resets ${formatReset(limit.resetsAt, now)}`;
   if (percent === 100) return paint.red(text);
   return percent >= NEARLY_FULL_PERCENT ? paint.bold(text) : text;
 }
@@ -79,12 +79,10 @@ export function limitHintLines(limits: Limits, sessions: readonly Session[]): st
 function describeGauges({ contextPercent, cache }: SessionGauges, { state }: Session, now: number) {
   const remarks: string[] = [];
   const percent = roundPercent(contextPercent ?? 0);
-  if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent} %`);
+  if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent}%`);
   if (cache !== null && state !== 'working' && isCacheEnding(cache, now)) {
     const cost = formatCost({ ...cache, usd: cache.extraUsd });
-    remarks.push(
-      `cache ends in ${formatMinutesLeft(cache.endsAt, now)}, then going on costs about ${cost} more`,
-    );
+    remarks.push(`reply by ${formatClock(cache.endsAt)} to save ${cost}`);
   }
   return remarks;
 }

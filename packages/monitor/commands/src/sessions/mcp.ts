@@ -10,7 +10,7 @@ import type { MonitorContext } from '../context.js';
 export function mcpCommand(context: MonitorContext) {
   const command = new Command('mcp')
     .description(
-      'Let an agent search the history: an MCP server on standard input and output. It only reads, and only the project in this folder.',
+      'Run an MCP server on standard input and output, so that an agent can search your history. Read-only, and limited to the current project.',
     )
     .addHelpText(
       'after',

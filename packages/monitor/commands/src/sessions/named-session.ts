@@ -23,7 +23,9 @@ export async function findToRead(
   // An agent that has just been started has nothing to show yet.
   const latest = recent.find(({ turns }) => turns > 0) ?? recent[0];
   if (latest !== undefined) return latest;
-  throw new CliError('this project has no sessions. Name one from the list of: aep sessions');
+  throw new CliError(
+    'this project has no sessions yet. To pick one from another project, run: aep sessions',
+  );
 }
 
 /**

@@ -1,8 +1,9 @@
+import { formatWhen } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { CliError, clip, EXIT, oneLine } from '@aepkit/commands';
 
 import type { MonitorContext } from '../context.js';
-import { formatStatus, formatWhen } from './session-text.js';
+import { formatStatus } from './session-text.js';
 
 /** Help for an argument that names a session. */
 export const SESSION_HELP = "The session's number, the start of its id, or words from its title";

@@ -35,16 +35,18 @@ export function searchCommand(context: MonitorContext) {
     )
     .argument(
       '[words...]',
-      'Words, or parts of words. Put quotes around a phrase, and -- before a word that begins with -',
+      'Words or parts of words. Quote a phrase, and put -- before a word that starts with -',
     )
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
     .option('--session <session>', 'Only this session: its number, id or title')
-    .option('--changed <path>', 'Only calls that changed this file, or a file in this folder')
-    .option('--tool <name>', 'Only calls of this tool, such as Bash')
-    .addOption(new Option('--place <place>', 'Only words in this part').choices(PLACES))
+    .option('--changed <path>', 'Only tool calls that changed this file, or a file in this folder')
+    .option('--tool <name>', 'Only calls to this tool, such as Bash')
     .addOption(
-      new Option('--sort <order>', 'Order of the sessions')
+      new Option('--place <place>', 'Only search this part of a conversation').choices(PLACES),
+    )
+    .addOption(
+      new Option('--sort <order>', 'Sort order')
         .choices(['best', 'latest'] as const)
         .default('best' as const),
     )
@@ -152,7 +154,7 @@ function quotePhrase(word: string): string {
 async function adviseOnNoResults(history: HistoryClient): Promise<string> {
   const sessions = await history.sessions({ limit: MAX_PAGE });
   const turns = sessions.flatMap(({ turn }) => turn ?? []);
-  if (turns.length === 0) return 'To add your past sessions, run: aep history import --from all';
+  if (turns.length === 0) return 'To import your past sessions, run: aep history import --from all';
   if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words.';
   return "Conversations aren't being saved, so only titles can match. To save them, run: aep setup";
 }

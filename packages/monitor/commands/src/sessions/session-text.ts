@@ -1,11 +1,12 @@
 import { OWNER, UNKNOWN } from '@aepkit/access/principal';
 import {
-  describeState,
   describeTests,
   findListState,
   formatCost,
+  formatWhen,
   LIST_STATE_NAMES,
   type ListState,
+  type PhaseName,
 } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
@@ -23,6 +24,12 @@ const COLOURS: Readonly<Record<ListState, keyof typeof paint>> = {
   crashed: 'red',
   limited: 'red',
   interrupted: 'dim',
+};
+
+const PHASE_NAMES: Readonly<Record<PhaseName, string>> = {
+  cancelling: 'Stopping',
+  pausing: 'Pausing',
+  paused: 'Paused',
 };
 
 const MAX_NAME_COLUMNS = 22;
@@ -134,7 +141,8 @@ function formatTitle({ name, pinned }: Session): string {
 export function formatStatus(session: Session): string {
   const state = findListState(session);
   if (state === null) return session.state === 'ended' ? 'Ended' : 'Idle';
-  return state === 'working' ? describeState(session) : LIST_STATE_NAMES[state];
+  const phase = state === 'working' ? session.phase : undefined;
+  return phase === undefined ? LIST_STATE_NAMES[state] : PHASE_NAMES[phase.name];
 }
 
 /** Colours a text by the status of its session. */
@@ -152,13 +160,4 @@ export function formatChanges(session: Session): string {
 
 function markUncommitted({ uncommittedFiles }: Session): string {
   return (uncommittedFiles ?? 0) > 0 ? '*' : '';
-}
-
-/** Returns a local time as `14:28` for today, `Dec 16` for this year, and else `Dec 16, 2025`. */
-export function formatWhen(time: number, now: number): string {
-  const date = new Date(time);
-  const today = new Date(now);
-  if (date.toDateString() === today.toDateString()) return date.toTimeString().slice(0, 5);
-  const day = `${date.toDateString().slice(4, 7)} ${date.getDate()}`;
-  return date.getFullYear() === today.getFullYear() ? day : `${day}, ${date.getFullYear()}`;
 }

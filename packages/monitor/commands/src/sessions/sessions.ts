@@ -1,6 +1,6 @@
 import { formatCost, sumCosts } from '@aepkit/activity';
 import type { Session, SessionList } from '@aepkit/api';
-import { SESSION_SORTS } from '@aepkit/api/client';
+import { FINDING_PATTERN, SESSION_SORTS } from '@aepkit/api/client';
 import {
   exactJson,
   type FlagsOf,
@@ -21,12 +21,12 @@ import { sessionTable } from './session-text.js';
 /** `aep sessions`. */
 export function sessionsCommand(context: MonitorContext) {
   const command = listCommand('sessions')
-    .description('List sessions: pinned ones first, then by their last activity.')
+    .description('List sessions: pinned first, then by last activity.')
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)
     .option('--finding <id>', 'Only the sessions behind this row of aep insights', findingId)
     .addOption(
-      new Option('--sort <order>', 'Order of the list. Numbers come the largest first')
+      new Option('--sort <order>', 'Sort order. Numbers sort largest first')
         .choices(SESSION_SORTS)
         .default('latest' as const),
     )
@@ -54,7 +54,7 @@ async function listSessions(
   if (flags.json === true) {
     await context.print(sessions.map(exactJson));
     if (next !== undefined) {
-      context.say(`These are the first ${sessions.length}. For all, add --all`);
+      context.say(`Showing the first ${sessions.length}. To list them all, add --all`);
     }
   } else if (sessions.length > 0) {
     const isOneProject = total.projects === 1 && sessions.every(({ project }) => project !== null);
@@ -70,7 +70,7 @@ async function listSessions(
   } else if (hasFilter(flags)) {
     context.say(`No sessions match. ${await adviseOnFilter(history, filter)}`);
   } else if (rebuilding === undefined) {
-    context.say('No sessions yet. To add past ones, run: aep history import --from all');
+    context.say('No sessions yet. To import past ones, run: aep history import --from all');
   }
   if (rebuilding !== undefined) {
     context.say(`Still updating ${formatCount(rebuilding, 'session')}. They'll be listed shortly.`);
@@ -97,6 +97,6 @@ function sumSessions(sessions: readonly Session[]): SessionList['total'] {
 }
 
 function findingId(value: string): string {
-  if (/^[a-z][\da-f]{7}$/.test(value)) return value;
+  if (new RegExp(FINDING_PATTERN).test(value)) return value;
   throw new InvalidArgumentError('Use an id that aep insights prints, such as f3a9c1b2.');
 }

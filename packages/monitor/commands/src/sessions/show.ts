@@ -37,9 +37,9 @@ export function showCommand(context: MonitorContext) {
     .option('--turn <n>', 'Show only the turn with this number', positive)
     .option(
       '--calls',
-      'List every call. Without this, reads and edits share lines, and long stretches fold',
+      'List every tool call, instead of grouping reads and edits and folding long stretches',
     )
-    .option('--thinking', 'Show all thinking, not only its first words')
+    .option('--thinking', 'Show thinking in full')
     .addOption(
       new Option('--diff', 'Print the net diff of each changed file, as git diff does').conflicts([
         'format',
@@ -50,7 +50,7 @@ export function showCommand(context: MonitorContext) {
     .addOption(
       new Option(
         '--format <format>',
-        'Print a document. Markdown has no thinking and no output. HTML opens without a collector',
+        'Print a document. Markdown leaves out thinking and output. HTML opens without a collector',
       )
         .choices(['text', 'markdown', 'html'] as const)
         .default('text' as const)
@@ -211,7 +211,6 @@ async function printCalls(
 }
 
 function noTextLines(): string[] {
-  const note =
-    'The text of this session was not stored. To read it in new sessions, run: aep setup';
+  const note = "This conversation wasn't saved. To save future ones, run: aep setup";
   return ['', paint.dim(note)];
 }

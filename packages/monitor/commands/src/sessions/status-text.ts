@@ -1,9 +1,12 @@
 // The groups of `aep status`, which are those of the page's Now.
 import {
+  describeWant,
   findGroup,
   findToolAction,
+  formatAge,
   formatReset,
   type Group,
+  nameTool,
   shortenPaths,
   type ToolAction,
 } from '@aepkit/activity';
@@ -27,13 +30,12 @@ const HEADINGS: Readonly<Record<Group, string>> = {
   working: 'Working',
 };
 
-/** What an agent wants to do, and what it's doing. */
-const VERBS: Partial<Record<ToolAction, readonly [wants: string, doing: string]>> = {
-  read: ['read', 'Reading'],
-  search: ['search for', 'Searching for'],
-  command: ['run', 'Running'],
-  web: ['fetch', 'Fetching'],
-  edit: ['edit', 'Editing'],
+const DOING: Partial<Record<ToolAction, string>> = {
+  read: 'Reading',
+  search: 'Searching for',
+  command: 'Running',
+  web: 'Fetching',
+  edit: 'Editing',
 };
 
 const SQUEEZES: readonly Squeeze[] = [
@@ -121,13 +123,10 @@ function describe(session: Session, now: number, limits: Limits): string {
 }
 
 function describeRequest({ asks, folder }: Session): string {
+  const { verb, object } = describeWant(asks ?? { kind: 'other', tool: null });
   const text = shortenPaths(asks?.text ?? '', folder);
-  const tool = asks?.tool ?? null;
-  const action = tool === null ? 'question' : findToolAction(tool);
-  if (action === 'question') return text === '' ? 'Has a question' : `Asks: ${text}`;
-  if (action === 'plan') return 'Has a plan for you to review';
-  const verb = text === '' ? undefined : VERBS[action]?.[0];
-  return `Wants to ${verb ?? `use ${tool}`} ${text}`;
+  if (object !== '') return `${verb} ${text || object}`;
+  return text === '' ? verb : `${verb} · ${text}`;
 }
 
 function describeProgress(session: Session, now: number): string {
@@ -137,8 +136,8 @@ function describeProgress(session: Session, now: number): string {
     now - lastAt >= SILENT_MS ? `No activity for ${formatAge(now - lastAt)}` : undefined;
   if (doing === null) return silence ?? 'Working';
   const text = shortenPaths(doing.text ?? '', folder);
-  const verb = text === '' ? undefined : VERBS[findToolAction(doing.tool)]?.[1];
-  const work = `${verb ?? `Using ${doing.tool}`} ${text}`;
+  const verb = text === '' ? undefined : DOING[findToolAction(doing.tool)];
+  const work = `${verb ?? `Using ${nameTool(doing.tool)}`} ${text}`;
   return silence === undefined ? work : `${silence} · ${work}`;
 }
 
@@ -159,12 +158,4 @@ function describeResult(session: Session, now: number, { agents }: Limits): stri
   return [tests === null ? '' : results[tests], formatChanges(session)].filter(
     (part) => part !== '',
   );
-}
-
-/** Returns a length of time in one unit: `40s`, `4m`, `2h`, `3d`. */
-function formatAge(ms: number): string {
-  const seconds = Math.max(0, Math.floor(ms / 1000));
-  if (seconds < 60) return `${seconds}s`;
-  if (seconds < 3600) return `${Math.floor(seconds / 60)}m`;
-  return seconds < 86_400 ? `${Math.floor(seconds / 3600)}h` : `${Math.floor(seconds / 86_400)}d`;
 }

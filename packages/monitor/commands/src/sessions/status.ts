@@ -123,7 +123,9 @@ function lostLines(context: MonitorContext, url: string | undefined, { seenAt }:
   if ((url ?? context.variable('AEP_URL')) !== undefined) return [];
   const lost = lostCalls(hookFolder(context.settings().data));
   if (lost === undefined || lost.time <= seenAt) return [];
-  return [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
+  return [
+    `${formatCount(lost.count, 'hook call')} got lost recently. For details, run: aep doctor`,
+  ];
 }
 
 /** Only the owner of a running collector can ask for this. */

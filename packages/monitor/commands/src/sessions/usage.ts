@@ -1,4 +1,4 @@
-import { formatCost, GUESS_NOTE } from '@aepkit/activity';
+import { formatCost, formatDate, GUESS_NOTE } from '@aepkit/activity';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/api';
 import {
   column,
@@ -21,22 +21,20 @@ import { limitLines } from './limit-text.js';
 /** `aep usage`. */
 export function usageCommand(context: MonitorContext) {
   const command = listCommand('usage')
-    .description(
-      'Show how many tokens your agents used, what they cost, and how near the limits are.',
-    )
+    .description("Show your agents' token usage, cost and limits.")
     .addOption(
-      new Option('--by <group>', 'Print one line for each of these')
+      new Option('--by <group>', 'What to group by')
         .choices(['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn'])
         .default('day'),
     )
     .option(
       '--since <time>',
-      'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)',
+      'First day: a date, today, yesterday, all, or 7d for today and the six days before (default: 7d)',
       firstDay,
     )
     .option(...UNTIL_FLAG)
-    .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
-    .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
+    .option('--limit <n>', 'Maximum number of rows, unless grouped by day', positive, 20)
+    .option('--explain', "Explain what was counted, what's estimated and what's missing")
     .addHelpText(
       'after',
       '\nExamples: aep usage --by model --since 30d\n          aep usage --project . --by branch\n          aep usage --by turn --limit 5',
@@ -68,6 +66,7 @@ async function usage(context: MonitorContext, flags: FlagsOf<typeof usageCommand
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
 export function firstDay(text: string): number {
+  if (text === 'all') return 0;
   const [, count, unit] = /^(\d{1,4})([dw])$/.exec(text) ?? [];
   if (count === undefined) return pastTime(text);
   const day = new Date();
@@ -98,14 +97,14 @@ export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
   ];
   // `groups` is the number of rows without the limit.
   if (groups > usage.rows.length) {
-    lines.push(paint.dim(`${formatCount(groups - rows.length, 'more line')}: use --limit`));
+    lines.push(paint.dim(`${formatCount(groups - rows.length, 'more row')}: use --limit`));
   }
   lines.push(paint.bold(line('Total', formatCells(total))), '');
 
   const listedTurns = rows.reduce((sum, { turns }) => sum + turns, 0);
   if (listedTurns > total.turns) {
     lines.push(
-      `A turn with several ${plural} counts in each of their lines, and once in the total.`,
+      `A turn with several ${plural} counts in each of their rows, but only once in the total.`,
     );
   }
   return [...lines, ...writeNotes(usage)];
@@ -123,14 +122,9 @@ function isEmpty({ turns, inputTokens }: UsageSums): boolean {
   return turns === 0 && inputTokens === 0;
 }
 
-function nameRow({ key, since, name, turn }: UsageRow, { by, zone }: UsageReport): string {
+function nameRow({ key, since, name, turn }: UsageRow, { by }: UsageReport): string {
   if (by === 'day' && since !== undefined) {
-    return new Date(since).toLocaleDateString('en-GB', {
-      timeZone: zone,
-      weekday: 'short',
-      day: 'numeric',
-      month: 'short',
-    });
+    return `${new Date(since).toDateString().slice(0, 3)} ${formatDate(since, Date.now())}`;
   }
   // The numbers are those that `aep show` takes. A turn's own prompt is often just "yes".
   if (by === 'turn') return `${key ?? ''} turn ${turn ?? ''} · ${name ?? ''}`;
@@ -148,7 +142,7 @@ function formatCells({
   cost,
 }: UsageSums): string[] {
   const tokens = inputTokens + outputTokens;
-  const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)} %`;
+  const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)}%`;
   const price = formatCost(cost);
   return [
     tokens === 0 ? '–' : formatTokens(tokens),
@@ -168,18 +162,16 @@ function formatTokens(count: number): string {
 function summary({ total: { turnsWithoutTokens, cost } }: UsageReport): string[] {
   const lines: string[] = [];
   if (cost.estimatedUsd > 0) {
-    lines.push(
-      'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
-    );
+    lines.push('Estimated at API prices; subscriptions are billed differently.');
   }
   if (cost.guessedUsd > 0) lines.push(GUESS_NOTE);
   if (cost.unpricedTokens > 0) {
     lines.push(
-      `The price of ${formatTokens(cost.unpricedTokens)} tokens is unknown. To see their models, add --explain.`,
+      `${formatTokens(cost.unpricedTokens)} tokens have no known price. To see which models used them, add --explain.`,
     );
   }
   if (turnsWithoutTokens > 0) {
-    lines.push(`Nobody reported the tokens of ${formatCount(turnsWithoutTokens, 'turn')}.`);
+    lines.push(`No token counts were reported for ${formatCount(turnsWithoutTokens, 'turn')}.`);
   }
   return lines;
 }
@@ -188,13 +180,13 @@ function explanation({ total, guessed, unpriced }: UsageReport): string[] {
   const { inputTokens, outputTokens, cacheReadTokens, cost, turnsWithoutTokens } = total;
   const usd = cost.usd ?? 0;
   return [
-    `Tokens   ${formatTokens(inputTokens)} input and ${formatTokens(outputTokens)} output, as the agents report them. Each answer of a model counts once, even if`,
+    `Tokens   ${formatTokens(inputTokens)} input and ${formatTokens(outputTokens)} output, as reported by the agents. Each model response counts once, even if`,
     '         a session was resumed or copied.',
-    `Cached   ${formatTokens(cacheReadTokens)} of the input came from a cache, which costs about a tenth.`,
-    `Cost     ${formatCost(usd - cost.estimatedUsd)} stated by agents, ${formatCost(cost.estimatedUsd)} estimated from tokens at list prices, with the prices of caches,`,
-    '         long requests and fast modes. Subscriptions with a flat rate are not billed like this.',
-    `Missing  ${formatTokens(cost.unpricedTokens)} tokens of models without a known price (marked +), and the tokens of ${formatCount(turnsWithoutTokens, 'turn')} without a report.`,
-    '         Agents do not report all they use: summaries of long conversations and interrupted answers can be missing.',
+    `Cached   ${formatTokens(cacheReadTokens)} input tokens came from the cache, at about a tenth of the price.`,
+    `Cost     ${formatCost(usd - cost.estimatedUsd)} reported by agents, and ${formatCost(cost.estimatedUsd)} estimated at API prices, including the rates for caching,`,
+    '         long requests and fast modes. Subscriptions are billed differently.',
+    `Missing  ${formatTokens(cost.unpricedTokens)} tokens from models with no known price (marked +), and ${formatCount(turnsWithoutTokens, 'turn')} that reported no tokens.`,
+    "         Agents don't report everything they use: compactions and interrupted responses may be missing.",
     ...guessed.map(guessedLine),
     ...unpricedLines(unpriced),
   ];
@@ -215,6 +207,6 @@ function unpricedLines(unpriced: UsageReport['unpriced']): string[] {
   const entry = JSON.stringify(`${oneLine(example)} input=3 output=15`);
   return [
     ...lines,
-    `         Add your prices for a million tokens to the settings file, like this: prices = [${entry}]`,
+    `         Add your prices per million tokens to the settings file, like this: prices = [${entry}]`,
   ];
 }

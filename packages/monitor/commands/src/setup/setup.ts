@@ -49,7 +49,7 @@ async function setup(context: MonitorContext): Promise<void> {
   const autostart =
     (await choose(
       context,
-      'Should your agents start aepkit in the background if it does not run?',
+      "Should your agents start aepkit in the background when it isn't running?",
       YES_OR_NO,
       values.autostart ? 'y' : 'n',
     )) === 'y';
@@ -62,12 +62,12 @@ async function setup(context: MonitorContext): Promise<void> {
       await context.print(
         `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} collector autostart on`,
       );
-      return context.print(`Then bring in your past sessions: ${aep} history import --from all`);
+      return context.print(`Then import your past sessions: ${aep} history import --from all`);
     }
     await startInBackground(context, values.data);
   }
   await offerImport(context);
-  await context.print('aepkit runs. Open this address to see your agents:');
+  await context.print('aepkit is running. Open this address to see your agents:');
   await context.print(await createPageAddress(context, {}));
 }
 
@@ -76,11 +76,11 @@ async function chooseCapture(context: MonitorContext, current: string | undefine
   const preselected = { redacted: '1', full: '3' }[current ?? 'redacted'] ?? '2';
   const answer = await choose(
     context,
-    'What should aepkit store?',
+    'What should aepkit save?',
     {
-      1: 'Readable prompts, commands and answers, without the secrets that it recognises (recommended)',
-      2: 'Names and numbers only',
-      3: 'Everything, unchanged: also keys, tokens and passwords',
+      1: 'Save conversations, with known secrets hidden (recommended)',
+      2: "Don't save conversations",
+      3: 'Save everything, including secrets',
     },
     preselected,
   );
@@ -94,12 +94,12 @@ async function connectAgents(context: MonitorContext, data: string): Promise<voi
   const found = await findAgents();
   if (found.length === 0) {
     await context.print(
-      'No agent was found on this machine. Install one, and run this command again.',
+      'No agent was found on this machine. Install one and run this command again.',
     );
   }
   for (const { agent, title, file, hooks, outdated, problems } of found) {
     if (hooks.length > 0 && !outdated && problems.length === 0) {
-      await context.print(`${title} has its hooks`);
+      await context.print(`${title} is connected`);
     } else await offerHooks(context, agent, `Connect ${title}? This adds hooks to ${file}`, data);
     await offerHiding(context, agent, privateFolders(data));
     await offerAddOns(context, agent);
@@ -115,7 +115,7 @@ async function offerHiding(
   if (hooks.length === 0 || !(await canHideFolders(agent, folders))) return;
   const answer = await choose(
     context,
-    `Hide the history and the settings of aepkit from ${title} and its sandbox? This adds rules to ${file}`,
+    `Hide aepkit's history and settings from ${title} and its sandbox? This adds rules to ${file}`,
     { ...YES_OR_NO, s: 'Show the change first' },
     'y',
   );
@@ -123,7 +123,7 @@ async function offerHiding(
   const change = await hideFolders(agent, { folders, dryRun: answer === 's' });
   if (answer === 'y') {
     return context.print(
-      'Hidden. An agent that runs any code outside of a sandbox can still read them.',
+      'Hidden. An agent that can run code outside a sandbox can still read them.',
     );
   }
   await context.print(paintedDiff(change));
@@ -154,8 +154,8 @@ async function offerHooks(
   const { title, problems, notes } = await hookStatus(agent);
   await context.print(
     problems.length === 0
-      ? `${title} has its hooks. It reports from its next start on`
-      : `${title} has its hooks, but cannot report yet:`,
+      ? `Restart ${title} to finish connecting`
+      : `${title}'s hooks are installed, but it can't report yet:`,
   );
   await context.print(
     [...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`),
@@ -165,14 +165,14 @@ async function offerHooks(
 async function offerCommand(context: MonitorContext): Promise<void> {
   const { state, file, profile } = await context.installation.commandStatus();
   if (state === 'taken') {
-    await context.print(`aep is the name of another program: ${escapeText(file)}`);
+    await context.print(`Another program is already called aep: ${escapeText(file)}`);
   }
   if (state !== 'missing') return;
 
   const line = profile === undefined ? '' : `, and adds a line to ${profile.file}`;
   const answer = await choose(
     context,
-    `Put aep on your PATH? This writes ${file}${line}`,
+    `Install the aep command? This writes ${file}${line}`,
     YES_OR_NO,
     'y',
   );
@@ -181,7 +181,7 @@ async function offerCommand(context: MonitorContext): Promise<void> {
   await context.print(
     added.state === 'ready'
       ? 'aep is on your PATH.'
-      : 'Open a new terminal to use aep. If it does not find aep, add its folder to your PATH.',
+      : "Open a new terminal to use aep. If it isn't found, add its folder to your PATH.",
   );
 }
 
@@ -192,8 +192,8 @@ async function offerImport(context: MonitorContext): Promise<void> {
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
   const period = await choose(
     context,
-    'Which past sessions should aepkit bring in?',
-    { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' },
+    'Which past sessions should aepkit import?',
+    { 1: 'The last 30 days', 2: 'All', 3: 'None' },
     '1',
   );
   if (period !== '3') {

@@ -18,9 +18,9 @@ import { confirm } from '../prompts.js';
 export function uninstallCommand(context: MonitorContext) {
   const command = new Command('uninstall')
     .description(
-      'Remove the hooks of all agents, the service and this command, and stop aepkit. It asks before it deletes your history.',
+      'Stop aepkit, and remove its hooks, its service and this command. Asks before deleting your history.',
     )
-    .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
+    .option('--yes', "Don't ask. Keeps your history and settings, unless you add --delete-data")
     .option('--delete-data', 'Delete history and settings as well')
     .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
   command.action((flags) => uninstall(context, flags));
@@ -77,10 +77,11 @@ function describeRemains(
   return [
     ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
     ...chosen.map(
-      (path) => `${path}: named by a variable of your shell. Delete it if you no longer need it`,
+      (path) =>
+        `${path}: set by one of your environment variables. Delete it if you no longer need it`,
     ),
     ...describeProgram(context),
-    'lines about aep in the profile of your shell, if you have added any',
+    'any lines about aep that you added to your shell profile',
   ];
 }
 
@@ -92,7 +93,7 @@ async function disconnectAgents(context: MonitorContext): Promise<string[]> {
     if ('file' in removal) context.say(`Removed ${what} from ${removal.file}.`);
     else {
       failures.push(
-        `${what} of ${agent}: ${removal.error.message}. Correct that, and run this command again`,
+        `${what} of ${agent}: ${removal.error.message}. Fix that and run this command again`,
       );
     }
   }
@@ -118,7 +119,7 @@ async function wantsDeletion(
   if (deleteData === true) return true;
   if (yes === true) return false;
   sayList(context, 'Your history and settings are in:', places);
-  return await confirm(context, 'Delete them for good?');
+  return await confirm(context, 'Delete them permanently?');
 }
 
 /** Removes the installed copy and its command. Returns what went wrong, for people. */
@@ -142,7 +143,7 @@ function describeProgram(context: MonitorContext): readonly string[] {
       ];
     case 'cache':
     case 'copy':
-      return ['the clone or the download from which you first started aepkit, if it still exists'];
+      return ['the clone or download that you first ran aepkit from, if it still exists'];
   }
 }
 

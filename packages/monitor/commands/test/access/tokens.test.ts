@@ -57,7 +57,7 @@ it('root does not change a token file that the running collector of another user
   await chown(ownerTokenFile(data.path), 4242, 4242);
   expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('user of the collector') as string,
+    stderr: expect.stringContaining("collector's user") as string,
   });
 });
 

@@ -29,15 +29,12 @@ describe('aep agents', () => {
       stderr: expect.stringContaining(`Claude Code has 21 hooks in ${file}\n`) as string,
     });
     expect(
-      await readFile(
-        /^copy of the file before the change: (.*)$/m.exec(installed.stderr)?.[1] ?? '',
-        'utf8',
-      ),
+      await readFile(/^backup of the original: (.*)$/m.exec(installed.stderr)?.[1] ?? '', 'utf8'),
     ).toBe(MODEL);
     expect(await readFile(file, 'utf8')).toContain(
       ` && /bin/sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || /bin/sh -c 'command -p cat' >/dev/null; }"`,
     );
-    expect(installed.stderr).toContain('To add past ones, run: aep history import --from all\n');
+    expect(installed.stderr).toContain('To import past ones, run: aep history import --from all\n');
     const { stderr: again } = await aep.run(['agents', 'connect', 'claude-code', '--hold', '30']);
     expect(again).toContain('nothing to do');
     expect(again).not.toContain('aep history import');
@@ -82,7 +79,7 @@ describe('aep agents', () => {
     expect(exit).toMatchObject({
       code: 0,
       stderr: expect.stringContaining(
-        'every call is reported twice. Remove one: aep agents disconnect codex\n',
+        'everything is reported twice. Remove one: aep agents disconnect codex\n',
       ) as string,
     });
     expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(
@@ -97,7 +94,7 @@ describe('aep agents', () => {
     const aep = aepIn(home.path);
     expect(await aep.run(['agents', 'connect', '--all'])).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('found none of these agents') as string,
+      stderr: expect.stringContaining('find any of these agents') as string,
     });
     for (const [file, text] of [
       ['.claude/settings.json', '{'],
@@ -138,7 +135,7 @@ describe('aep agents', () => {
       env: { AEP_URL: 'http://127.0.0.1:9000' },
     });
     expect(stderr).toContain(
-      'set AEP_URL=http://127.0.0.1:9000 also where you start Codex: hooks get their environment from the agent\n',
+      "set AEP_URL=http://127.0.0.1:9000 wherever you start Codex, because hooks inherit the agent's environment\n",
     );
     expect(stderr).toContain('aep agents connect codex --hold 60');
     expect((await aep.run(['agents', 'connect', 'codex', '--hold', '60'])).stderr).not.toMatch(
@@ -154,7 +151,7 @@ describe('aep agents', () => {
     });
     expect(none).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/not installed[^]*does not answer/) as string,
+      stdout: expect.stringMatching(/not installed[^]*isn't responding/) as string,
     });
     expect((await aep.run(['agents', 'connect', 'claude-code'])).stderr).not.toContain('--hold');
     const server = createServer((_request, response) => response.end('{"role":"relay"}'));
@@ -167,7 +164,7 @@ describe('aep agents', () => {
     expect(await aep.run(['agents', 'list'])).toMatchObject({ code: 0 });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);
     expect(stdout).toMatch(/^ {2}PermissionRequest: \{ test -s .* claude-code --hold 3600 .*$/m);
-    expect(stdout).toContain('is a relay, which does not accept hook calls');
+    expect(stdout).toContain("is a relay, which doesn't accept hook calls");
     await writeFile(
       home.file('.claude/settings.json'),
       (await readFile(home.file('.claude/settings.json'), 'utf8')).replace(

@@ -232,7 +232,7 @@ describe('commands to an agent', () => {
     };
     expect(await aep.run(['resume', 'mute'])).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('does not accept') as string,
+      stderr: expect.stringContaining("doesn't accept") as string,
     });
     const silent = await aep.run([
       'pause',
@@ -277,7 +277,7 @@ describe('commands to an agent', () => {
 
   it.each([
     ['inbox answer r', 'add your answer'],
-    ['inbox answer a b c --option x', 'the id of its session'],
+    ['inbox answer a b c --option x', "its session's id"],
     ['inbox answer r --values [', 'must be a JSON object'],
     ['inbox -i --json', 'use --interactive without'],
     ['pause s --token-file /nowhere', '/nowhere'],
@@ -295,7 +295,7 @@ describe('commands to an agent', () => {
     });
     expect(await aep.run(['inbox', 'answer', 'no-such-request', '--option', 'x'])).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('found no question no-such-request') as string,
+      stderr: expect.stringContaining('find the request no-such-request') as string,
     });
   });
 });

@@ -65,7 +65,7 @@ describe('in a script', () => {
     const id = await agent.ask('rm …', { [SHOWN_IN]: 'terminal' });
     expect(await aep.run(['inbox', 'allow', id])).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('a part of this call is hidden'),
+      stderr: expect.stringContaining('part of this tool call is hidden'),
     });
     expect((await aep.run(['inbox', 'deny', id])).code).toBe(0);
     expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);

@@ -65,7 +65,7 @@ describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
     await forger.emit({ ...REQUEST, id });
     await forger.emit({ type: 'attention.timeout', subject: id });
 
-    expect((await endpoint.aep.run(['inbox', 'allow', id])).stderr).toContain('two questions');
+    expect((await endpoint.aep.run(['inbox', 'allow', id])).stderr).toContain('two requests');
     expect([...agent.commands, ...forger.commands]).toEqual([]);
   });
 });
@@ -83,7 +83,7 @@ it('inbox allow refuses an id that one source has used for two different request
 
   expect(await aepIn(home.path).run(['inbox', 'allow', 'twice', '--url', api.url])).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('two questions have the id twice'),
+    stderr: expect.stringContaining('two requests have the id twice'),
   });
 });
 

@@ -62,7 +62,7 @@ describe('sending', () => {
     expect(await reply(['Go', 'ahead'], { steps })).toEqual({
       code: 0,
       stdout: '',
-      stderr: 'Arrived, as your prompt.\n',
+      stderr: 'Delivered.\n',
       writes: [
         {
           route: `POST ${REPLIES}`,
@@ -92,7 +92,7 @@ describe('sending', () => {
     });
     expect(await reply(['Go', '--note'], NOTE)).toMatchObject({
       code: 0,
-      stderr: 'Arrived, as a note.\n',
+      stderr: 'Delivered as a note.\n',
       writes: [{ body: { kind: 'note' } }],
     });
   });
@@ -102,7 +102,7 @@ describe('sending', () => {
   });
 
   it.each([
-    ['replies-off', 'aep: not sent: No. Turn them on in the Settings of the page: aep open\n'],
+    ['replies-off', 'aep: not sent: No. Turn them on in Settings: aep open\n'],
     ['asks-you', 'aep: not sent: No.\n'],
   ] as const)('aep reply sends nothing past the obstacle %s', async (code, stderr) => {
     const blocked = { channel: null, obstacle: { code, message: 'No.' } };
@@ -130,14 +130,15 @@ describe('a queued reply', () => {
   it('aep reply returns once a reply is queued, and says how to take it back', async () => {
     expect(await reply(['Go'], AFTER_TURN)).toMatchObject({
       code: 0,
-      stderr: 'Queued until this turn ends. To take it back, run: aep reply 7 --take-back\n',
+      stderr:
+        'Queued, and sent when this turn ends. To remove it from the queue, run: aep reply 7 --take-back\n',
       unseenSteps: 1,
     });
   });
 
   it.each<[string, Partial<Reply>, number, string]>([
-    ['arrives', { state: 'arrived' }, 0, 'Arrived, as your prompt.'],
-    ['is taken back', { state: 'taken-back' }, 3, 'aep: it was taken back'],
+    ['arrives', { state: 'arrived' }, 0, 'Delivered.'],
+    ['is taken back', { state: 'taken-back' }, 3, 'aep: it was removed from the queue'],
     [
       'is not sent',
       { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.' } },
@@ -149,7 +150,7 @@ describe('a queued reply', () => {
       'is replaced by one that arrives',
       { id: 'of-another', state: 'arrived' },
       1,
-      'another reply has come since',
+      'a newer reply has replaced it',
     ],
   ])('aep reply --wait ends when the reply %s', async (_outcome, step, code, message) => {
     expect(
@@ -178,7 +179,7 @@ describe('a queued reply', () => {
       const latest = state === undefined ? null : { ...EARLIER, state };
       expect(await reply(['--take-back'], { latest })).toMatchObject({
         code: 3,
-        stderr: 'aep: no reply waits for this session\n',
+        stderr: 'aep: no reply is queued for this session\n',
         writes: [],
       });
     },

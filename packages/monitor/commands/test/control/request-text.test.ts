@@ -32,7 +32,7 @@ describe('requestLines', () => {
       { subject: 'Bash', agent: 'claude-code' },
     );
     expect(text(event)).toBe(
-      'r1  claude-code  session s1  5 min ago, expires in 50 s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny',
+      'r1  claude-code  session s1  5m ago, expires in 50s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny',
     );
   });
 

@@ -41,7 +41,7 @@ describe.each([
     expect(await aep.run([name, agent.session, '--wait', '60'])).toEqual({
       code: 3,
       stdout: '',
-      stderr: expect.stringContaining('it is busy'),
+      stderr: expect.stringContaining("it's busy"),
     });
     expect(agent.commands).toHaveLength(1);
   });
@@ -120,7 +120,7 @@ it('--wait exits with 4 if the agent accepts a command and nothing follows', asy
   const { code, stderr } = await aep.run(['pause', agent.session, '--wait', '1']);
   expect([code, stderr]).toEqual([
     4,
-    `aep: not confirmed within 1 s. To wait again, add --id ${agent.commands[0]?.id}\n`,
+    `aep: not confirmed within 1s. To keep waiting, add --id ${agent.commands[0]?.id}\n`,
   ]);
 });
 

@@ -81,7 +81,7 @@ it('import --from says what it will store, imports past sessions once, adds text
   expect([result.code, lines(result.stdout)]).toEqual([
     0,
     [
-      'Imported 4 sessions with 7 turns, 6 calls and 114,240 tokens.',
+      'Imported 4 sessions with 7 turns, 6 tool calls and 114,240 tokens.',
       expect.stringMatching(/^Left out 1 line: damaged\. See .*0a\.jsonl$/),
       expect.stringMatching(/^Left out 4 answers: copied from another session/),
       '1 line was not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.',
@@ -93,7 +93,7 @@ it('import --from says what it will store, imports past sessions once, adds text
   });
   expect((await runImport('--capture')).stdout).toMatch(/^Added text to \d+ steps/);
   expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(
-    /4 calls, 1 failed, about \$0\.11\n {2}> Fix the price of the red shoes\n/,
+    /4 tool calls, 1 failed, \$0\.11\n {2}> Fix the price of the red shoes\n/,
   );
   expect(
     (await aep.run(['history', 'import', '--from', 'claude-code', 'file'], { env })).code,
@@ -127,18 +127,18 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
   });
   expect(host.written.stderr.split('\r\u001b[K').slice(1)).toEqual([
     '░░░░░░░░░░ 0%  0 sessions',
-    '██████░░░░ 66%  Step 1 of 2: 1 session, about 8 s left (1 min 30 s in all)',
-    expect.stringContaining('ready to use'),
-    '███░░░░░░░ 33%  Step 2 of 2: calls, about 1 min 20 s left',
+    '██████░░░░ 66%  Step 1 of 2: 1 session, about 8s left (1m 30s in total)',
+    expect.stringContaining('are ready'),
+    '███░░░░░░░ 33%  Step 2 of 2: tool calls, about 1m 20s left',
     '',
   ]);
-  expect(host.written.stdout).toBe('Imported 1 session with 1 turn, 0 calls and 2 tokens.\n');
+  expect(host.written.stdout).toBe('Imported 1 session with 1 turn, 0 tool calls and 2 tokens.\n');
 });
 
 it('import --from says what was left out', () => {
   expect(resultLines(STOPPED)).toEqual([
-    'Imported 1 session with 1 turn, 0 calls and 2 tokens.',
-    'Stopped before the end. Run it again to continue.',
-    String.raw`Left out 1 file: not readable. The log of the collector says why. See /past/\x1b.jsonl`,
+    'Imported 1 session with 1 turn, 0 tool calls and 2 tokens.',
+    'Stopped early. Run the command again to continue.',
+    String.raw`Left out 1 file: not readable. See the collector's log. See /past/\x1b.jsonl`,
   ]);
 });

@@ -157,7 +157,7 @@ describe('an incomplete export', () => {
       ]);
       expect([code, stderr]).toEqual([
         1,
-        expect.stringMatching(/^aep: cannot write the export: .*ENOSPC/),
+        expect.stringMatching(/^aep: couldn't write the export: .*ENOSPC/),
       ]);
       expect(readdirSync(disk)).toEqual([]);
       // A mounted disk cannot be replaced by a rename.

@@ -59,7 +59,7 @@ it.each([[[]], [['--from', 'codex']]])(
   'import %j with a folder of transcripts names the command that reads them',
   async (flags) => {
     expect((await aep('history', 'import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(
-      /folder of their agent.* Run: aep history import --from (all|codex)\n$/,
+      /agent's own folder.* Run: aep history import --from (all|codex)\n$/,
     );
   },
 );
@@ -67,7 +67,7 @@ it.each([[[]], [['--from', 'codex']]])(
 it('a fresh copy of an old transcript is new only once, and search then needs no set-up', async () => {
   await aep('history', 'import', '--from', 'codex');
   expect((await aep('history', 'import', '--from', 'codex', '--dry-run')).stderr).toMatch(
-    /no changes\n.*The collector adds it later/,
+    /no changes\n.*The collector will add it later/,
   );
   expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 [^]*Interrupted/);
   expect((await aep('search', 'zebra')).stderr).toBe('No results. Try fewer words.\n');

@@ -122,13 +122,13 @@ it('delete removes the sessions of an id, a folder or a time span, and asks firs
   });
   expect(await aep('history', 'delete', 'old')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('cannot ask without a terminal. Use --yes'),
+    stderr: expect.stringContaining('without a terminal. Add --yes'),
   });
   expect(
     await aep('history', 'delete', '--folder', '/code/shop', '--before', '2020-02-01', '--yes'),
   ).toMatchObject({
     stdout: 'Deleted 1 session with 1 Event.\n',
-    stderr: expect.stringContaining("The agent's own transcript is not deleted."),
+    stderr: expect.stringContaining("The agent's own transcript isn't deleted."),
   });
   expect(await json('history', 'delete', '--agent', 'other', '--yes')).toEqual([
     { sessions: 0, events: 0 },
@@ -181,7 +181,7 @@ it('questions get the same answers from the data folder after the collector has 
   expect(await ask()).toEqual(answers);
   expect(await aep('usage', '--by', 'project')).toMatchObject({
     stdout: expect.stringContaining('~/shop') as string,
-    stderr: expect.stringContaining('No collector runs') as string,
+    stderr: expect.stringContaining("The collector isn't running") as string,
   });
 });
 

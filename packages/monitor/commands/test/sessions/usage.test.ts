@@ -42,7 +42,7 @@ it('usage keeps columns in line for Chinese names, emoji and combining accents',
   expect(
     new Set(table.map((line) => stringWidth(line.slice(0, line.indexOf('5.71M'))))),
   ).toHaveProperty('size', 1);
-  expect(table[0]).toMatch(/^~\/shop +5\.71M +93 % +12 +1,410 +\$8\.10$/);
+  expect(table[0]).toMatch(/^~\/shop +5\.71M +93% +12 +1,410 +\$8\.10$/);
   expect(table.join('')).not.toContain('\u001b');
 });
 
@@ -114,12 +114,12 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
     0,
     [
       expect.stringMatching(/^Model +tokens +cached +turns +calls +cost$/),
-      expect.stringMatching(/^gpt-5 +101K +0 % +1 +0 +\$0\.14$/),
-      expect.stringMatching(/^unheard-of +6 +0 % +1 +0 +–$/),
-      expect.stringMatching(/^Total +101K +0 % +1 +0 +\$0\.14\+$/),
-      'A turn with several models counts in each of their lines, and once in the total.',
-      'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
-      'The price of 6 tokens is unknown. To see their models, add --explain.',
+      expect.stringMatching(/^gpt-5 +101K +0% +1 +0 +\$0\.14$/),
+      expect.stringMatching(/^unheard-of +6 +0% +1 +0 +–$/),
+      expect.stringMatching(/^Total +101K +0% +1 +0 +\$0\.14\+$/),
+      'A turn with several models counts in each of their rows, but only once in the total.',
+      'Estimated at API prices; subscriptions are billed differently.',
+      '6 tokens have no known price. To see which models used them, add --explain.',
     ],
   ]);
   // The shell replaces ~.
@@ -130,7 +130,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
     'No turns in this period.\n',
   );
   expect((await aep.run(['usage', '--explain'], { env })).stdout).toMatch(
-    /\$0\.00 stated by agents, \$0\.14 estimated[^]*^No price unheard-of: 6 tokens$/m,
+    /\$0\.00 reported by agents, and \$0\.14 estimated[^]*^No price unheard-of: 6 tokens$/m,
   );
   expect(JSON.parse((await aep.run(['usage', '--json'], { env })).stdout)).toMatchObject({
     by: 'day',
@@ -162,9 +162,10 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   );
   const shown = await Promise.all(
     ['s1', 's2'].map(
-      async (id) => /0 calls, (.*\$.*)/.exec((await aep.run(['show', id], { env })).stdout)?.[1],
+      async (id) =>
+        /0 tool calls, (.*\$.*)/.exec((await aep.run(['show', id], { env })).stdout)?.[1],
     ),
   );
-  expect(shown).toEqual(['about $0.14+', '$2.50']);
+  expect(shown).toEqual(['$0.14+', '$2.50']);
   await collector.close();
 });

@@ -65,7 +65,7 @@ it('aep setup writes nothing for a no, or for a look at the change', async () =>
 });
 
 it.each([
-  ['hides folders', 'Hide the history', 'denyRead'],
+  ['hides folders', "Hide aepkit's history", 'denyRead'],
   ['adds the status line', 'Add the status line', 'statusLine'],
 ])('aep setup %s only after a yes, and then stops asking', async (_what, question, member) => {
   await using home = await tempDir();

@@ -105,7 +105,7 @@ export async function runProgram(
     child.on('error', () => undefined).kill('SIGKILL');
     for (const stream of child.stdio) stream?.destroy();
     if (timeout.aborted) {
-      throw new ProgramError('timeout', `${program} did not end within ${timeoutMs / 1000} s`);
+      throw new ProgramError('timeout', `${program} didn't finish within ${timeoutMs / 1000}s`);
     }
     if (end.aborted) throw new ProgramError('killed', `${program} was cancelled`);
     const reason = errorCode(cause) ?? '';

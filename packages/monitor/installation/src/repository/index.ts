@@ -1,4 +1,10 @@
 // Reads Git repositories from their files. Agents can write to those, so every file is hostile, and
 // `git` never runs: it would start the programs that the repository configures.
 export { readBranch } from './branch.js';
-export { findProject, type FoundProject, listWorktrees, readRemotes } from './project.js';
+export {
+  findProject,
+  findWorktreeSync,
+  type FoundProject,
+  listWorktrees,
+  readRemotes,
+} from './project.js';

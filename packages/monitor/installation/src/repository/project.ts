@@ -1,8 +1,10 @@
+import { lstatSync, statSync } from 'node:fs';
 import { lstat, opendir, stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { isInFolder, isSamePath } from '@aepkit/config/folders';
+import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
 import { followLinks, readText, resolveTarget } from './files.js';
@@ -71,17 +73,41 @@ async function followExisting(path: string): Promise<string> {
   return join(await followExisting(dirname(path)), basename(path));
 }
 
+/** Returns the `worktree` of {@link findProject} for a folder, but blocks. Never throws. */
+export function findWorktreeSync(folder: string): string {
+  const real = realPath(folder);
+  const hasMarker = (path: string) => ignoreErrors(() => lstatSync(join(path, '.git')));
+  const top = listAncestors(real).find(hasMarker);
+  if (top === undefined) return real;
+  return holdsProjects(
+    top,
+    ignoreErrors(() => statSync(top).mode),
+  )
+    ? real
+    : top;
+}
+
 async function findTop(folder: string): Promise<string | undefined> {
-  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+  for (const path of listAncestors(folder)) {
     const marker = await lstat(join(path, '.git')).catch(() => undefined);
     if (marker !== undefined) return (await isShared(path)) ? undefined : path;
   }
   return undefined;
 }
 
-/** Returns whether a folder holds unrelated projects. Sandboxes let agents create `/tmp/.git`. */
+/** Returns a folder and those above it, without the root. */
+function listAncestors(folder: string): string[] {
+  const paths: string[] = [];
+  for (let path = folder; path !== dirname(path); path = dirname(path)) paths.push(path);
+  return paths;
+}
+
 async function isShared(folder: string): Promise<boolean> {
-  const { mode = 0 } = (await stat(folder).catch(() => undefined)) ?? {};
+  return holdsProjects(folder, (await stat(folder).catch(() => undefined))?.mode);
+}
+
+/** Returns whether a folder holds unrelated projects. Sandboxes let agents create `/tmp/.git`. */
+function holdsProjects(folder: string, mode = 0): boolean {
   const isAbove = (inner: string): boolean => isInFolder(realPath(inner), folder);
   return (mode & STICKY_BIT) !== 0 || isAbove(homedir()) || isSamePath(realPath(tmpdir()), folder);
 }

@@ -35,7 +35,9 @@ export function sendDecision(
 
 /** Returns the message for a decision that could not be sent. */
 export function describeFailure(error: unknown): Message {
-  return createTooLate(error instanceof RouteError ? error.message : 'the collector has failed');
+  return createTooLate(
+    error instanceof RouteError ? error.message : 'the collector ran into an error',
+  );
 }
 
 /** Gives the agent time to confirm a sent decision. Returns a message if it does not. */
@@ -54,13 +56,17 @@ export async function checkConfirmation(
   if (request === undefined) return undefined;
 
   if (request.outcome !== 'answered') {
-    const text = 'The agent may not have got it. Check its terminal.';
-    return createMessage('not-confirmed', 'Your answer is not confirmed', text);
+    const text = 'The agent may not have received it. Check its terminal.';
+    return createMessage('not-confirmed', "Your answer wasn't confirmed", text);
   }
   if (request.answeredVia === 'control') return undefined;
-  return createTooLate('the question was answered in the terminal first');
+  return createTooLate('the request was answered in the terminal first');
 }
 
 function createTooLate(cause: string): Message {
-  return createMessage('too-late', 'Your answer did not count', `The reason: ${cause}.`);
+  return createMessage(
+    'too-late',
+    "Your answer didn't count",
+    `${cause.charAt(0).toUpperCase()}${cause.slice(1)}.`,
+  );
 }

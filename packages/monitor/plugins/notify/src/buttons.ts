@@ -81,7 +81,7 @@ export class Buttons {
       throw new RouteError(
         403,
         'invalid-button',
-        'this button was used before or has expired. Answer in the page or in the terminal',
+        'this button has expired or was already used. Answer on the page or in the terminal',
       );
     }
     sent.buttons.delete(button.hash);

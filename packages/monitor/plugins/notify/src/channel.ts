@@ -62,7 +62,7 @@ export async function post(
   } as const;
   const response = await fetch(url, init).catch((error: unknown) => {
     const cause = timeout.aborted
-      ? `no answer in ${TIMEOUT_MS / 1000} s`
+      ? `no response within ${TIMEOUT_MS / 1000}s`
       : (errorCode((error as Error).cause) ?? 'no connection');
     throw new SendError(
       'unavailable',

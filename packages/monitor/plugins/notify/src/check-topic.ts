@@ -22,7 +22,7 @@ export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<F
   if (response?.ok !== true) return;
   yield {
     level: 'warning',
-    text: 'an agent that reads your settings and reaches ntfy can press the buttons of its own questions',
+    text: 'an agent that can read your settings and reach ntfy could press the buttons for its own requests',
     remedy:
       'Let only your phone read the topic, or turn notify-buttons off. docs/answer-from-elsewhere.md shows the steps.',
   };

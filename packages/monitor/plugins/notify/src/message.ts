@@ -5,8 +5,10 @@ import {
   findTitle,
   formatDuration,
   GUARDRAIL_OPTIONS,
+  GUARDRAIL_SUBJECT,
   nameProjects,
   type Outcome,
+  phraseWant,
   pickWork,
   readGuardrailReason,
   readPermission,
@@ -37,7 +39,7 @@ export interface Message {
   readonly title: string;
   /** The title to show with `summary`. It never comes from a prompt. */
   readonly summaryTitle: string;
-  /** One sentence without content, such as `Claude Code wants to use Bash.` */
+  /** One sentence without content, such as `Claude Code wants to run a command.` */
   readonly summary: string;
   /** The summary. With `notify-text`, the command, answer or error follows it. */
   readonly text: string;
@@ -108,7 +110,7 @@ export async function composeMessage(
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
   const summary = `${agent}${place}${describeSender(trigger.sender)} ${action}.`;
-  const text = [summary, warning, shown, isCut ? '… The page shows the rest.' : '']
+  const text = [summary, warning, shown, isCut ? '… Open aepkit to see the rest.' : '']
     .filter((line) => line !== '')
     .join('\n')
     .toWellFormed();
@@ -217,7 +219,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   if (guardrail !== undefined) {
     return {
       titleEnd: ' is paused',
-      action: 'is paused by aepkit',
+      action: phraseWant({ kind, tool: GUARDRAIL_SUBJECT }),
       warning: `${describeGuardrailReason(guardrail)} Continue or stop?`,
       content: '',
       needsContent: false,
@@ -225,8 +227,8 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
     };
   }
   return {
-    titleEnd: ' asks you',
-    action: isPermission ? `wants to use ${shortenName(tool ?? 'a tool')}` : 'has a question',
+    titleEnd: ' needs you',
+    action: phraseWant({ kind, tool: tool === null ? null : shortenName(tool) }),
     content: stored === undefined ? '' : readContent(stored.event),
     options: ['allow', 'deny'].filter((option) => offered.includes(option)),
     ...(isPermission && describeCall(stored?.event)),

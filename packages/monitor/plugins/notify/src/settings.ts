@@ -74,7 +74,7 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'States of a session that cause a notification, and `limit` for 80 % and 100 % of a usage limit.',
+    help: 'Which session states send a notification, plus `limit` for reaching 80% and 100% of a usage limit.',
   }),
   'notify-delay-ms': integer({
     default: 10_000,
@@ -83,7 +83,7 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'Wait before a notification. If you answer within it, none is sent.',
+    help: 'Delay before a notification. If you answer within it, none is sent.',
   }),
   'notify-quiet': string({
     flag: false,
@@ -96,14 +96,14 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'Whether a notification has the command, answer or error, and a title from a prompt.',
+    help: 'Whether a notification includes the command, message or error, and a title taken from a prompt.',
   }),
   'notify-buttons': choice({
     values: ['off', 'ntfy', 'public-url'],
     default: 'off',
     flag: false,
     live: true,
-    help: 'Adds the buttons Allow and Deny. They answer through a second topic of your ntfy server, or at the first `public-url`.',
+    help: 'Adds Allow and Deny buttons. They answer through a second topic on your ntfy server, or at the first `public-url`.',
   }),
 };
 

@@ -39,17 +39,17 @@ it('tells why a decision was refused, but keeps the text of other errors private
   const refusal = new RouteError(409, 'settled', 'it has ended');
   await expect(sendDecision(() => Promise.reject(refusal), DECISION)).rejects.toBe(refusal);
 
-  expect(JSON.stringify(describeFailure(refusal))).toContain('The reason: it has ended.');
+  expect(JSON.stringify(describeFailure(refusal))).toContain('It has ended.');
   const failure = JSON.stringify(describeFailure(new Error('/home/ada/secret')));
-  expect(failure).toContain('the collector has failed');
+  expect(failure).toContain('The collector ran into an error');
   expect(failure).not.toContain('secret');
 });
 
 it.each([
   [{}, undefined],
-  [{ answeredVia: 'oob' }, 'Your answer did not count'],
-  [{ outcome: 'sent' }, 'Your answer is not confirmed'],
-  [{ outcome: 'expired' }, 'Your answer is not confirmed'],
+  [{ answeredVia: 'oob' }, "Your answer didn't count"],
+  [{ outcome: 'sent' }, "Your answer wasn't confirmed"],
+  [{ outcome: 'expired' }, "Your answer wasn't confirmed"],
   [{ event: 'deleted', outcome: 'open' }, undefined],
 ])('a question that ends with %j leads to the message %s', async (change, title) => {
   const history = fakeHistory([

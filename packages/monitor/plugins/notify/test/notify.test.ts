@@ -183,8 +183,8 @@ it('a webhook gets a signed question without its command, which it can only deny
     `v1,${createHmac('sha256', SECRET).update([headers['webhook-id'], headers['webhook-timestamp'], body].join('.')).digest('base64')}`,
   );
   expect(json).toMatchObject({
-    title: 'shop asks you',
-    text: 'Claude Code wants to use Bash.',
+    title: 'shop needs you',
+    text: 'Claude Code wants to run a command.',
     url: 'http://aep.localhost/s/1',
     buttons: [{ label: 'Deny' }],
   });
@@ -251,7 +251,7 @@ it('a finished and a failed turn notify once, but old and cancelled ones do not'
   await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
   expect((await server.next()).json).toMatchObject({
     title: 'done: your turn',
-    text: 'Codex finished after 0 s.\nAll \\u202egreen\\u0000',
+    text: 'Codex finished after 0s.\nAll \\u202egreen\\u0000',
     buttons: [],
   });
   await tell('done', ['progress.status']);
@@ -279,7 +279,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
   const quiet = await work('quiet', 'run.finished');
   expect(quiet.json).toMatchObject({
     title: 'shop: your turn',
-    text: 'Codex finished after 0 s: 42 tests passed.',
+    text: 'Codex finished after 0s: 42 tests passed.',
     outcome: 'done',
     work: { tests: 'passed' },
   });
@@ -290,7 +290,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
     reason: 'failed',
     title: 'Fix the secret plan: limit reached',
     summaryTitle: 'shop: limit reached',
-    summary: 'Codex in shop reached a usage limit after 0 s: 42 tests passed.',
+    summary: 'Codex in shop reached a usage limit after 0s: 42 tests passed.',
     outcome: 'limited',
   });
 });
@@ -446,7 +446,7 @@ it('a notification has the first question of a form, if its prompt only counts t
 it('a text is not cut through an emoji', async () => {
   await useWebhook({ 'notify-text': true });
   await tell('emoji', ['run.started', 'run.finished'], { summary: `${'a '.repeat(149)}👍🏽` });
-  expect((await server.next()).json.text).toMatch(/a \n… The page/);
+  expect((await server.next()).json.text).toMatch(/a \n… Open aepkit/);
 });
 
 it('a message is sent again with the same id if the server fails', async () => {

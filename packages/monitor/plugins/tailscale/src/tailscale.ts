@@ -129,7 +129,7 @@ async function run(args: readonly string[]): Promise<string> {
 }
 
 function describeFailure({ code, stderr }: ProgramError): string {
-  if (code === 'timeout') return `tailscale did not answer within ${TIMEOUT_MS / 1000} s`;
+  if (code === 'timeout') return `tailscale didn't respond within ${TIMEOUT_MS / 1000}s`;
   if (/access denied/i.test(stderr)) {
     return 'Tailscale does not let your user serve. Run: sudo tailscale set --operator=$USER';
   }

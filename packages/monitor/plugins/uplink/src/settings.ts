@@ -26,7 +26,7 @@ export const settings = {
   }),
   'uplink-answers': boolean({
     default: false,
-    help: 'Lets people at the collector of your team answer the questions of your agents, including permission prompts.',
+    help: "Lets people who use your team's collector answer your agents' requests, including permission prompts.",
   }),
 };
 

@@ -8,8 +8,8 @@ import type { ApiCall } from '../api/index.js';
 type Describe<Name extends keyof Routes> = (input: Input<Name>, result: Output<Name>) => string;
 
 const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
-  'POST /api/browser-keys/codes': () => 'Created an address that lets one browser in',
-  'POST /api/browser-keys/phone-codes': () => 'Created an address that lets one phone in',
+  'POST /api/browser-keys/codes': () => 'Created a link to pair a browser',
+  'POST /api/browser-keys/phone-codes': () => 'Created a link to pair a phone',
   'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key of ${body.name} (${id})`,
   'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
   'POST /api/delete': (_input, { sessions }) => `Deleted ${countSessions(sessions)}`,
@@ -25,23 +25,23 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'PUT /api/tailscale': (_input, { url }) => `Let Tailscale serve aepkit at ${url ?? ''}`,
   'DELETE /api/tailscale': () => 'Stopped serving aepkit with Tailscale',
   'PUT /api/setup/service': () => 'Let aepkit start at login',
-  'DELETE /api/setup/service': () => 'Removed the start at login',
-  'POST /api/setup/command': (_input, { file }) => `Put ${file} on the PATH`,
+  'DELETE /api/setup/service': () => 'Turned off starting at login',
+  'POST /api/setup/command': (_input, { file }) => `Installed the aep command at ${file}`,
   'POST /api/setup/agents/{agent}/connect': (_input, { agent }) => `Connected ${agent.title}`,
   'POST /api/setup/agents/{agent}/disconnect': (_input, { agent }) => `Disconnected ${agent.title}`,
   'POST /api/setup/agents/{agent}/hide': (_input, { agent }) =>
-    `Hid the files of aepkit from ${agent.title}`,
+    `Hid aepkit's files from ${agent.title}`,
   'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
-    `Added the add-on ${addOn} to ${agent.title}`,
+    `Added the ${addOn} add-on to ${agent.title}`,
   'DELETE /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
-    `Removed the add-on ${addOn} from ${agent.title}`,
+    `Removed the ${addOn} add-on from ${agent.title}`,
   'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
-    `Gave the session ${sessionId} a ${body.kind}`,
+    `Sent a ${body.kind} to session ${sessionId}`,
   'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,
-  'POST /api/import': () => 'Started an import of past sessions',
-  'DELETE /api/import': () => 'Stopped an import of past sessions',
+  'POST /api/import': () => 'Started importing history',
+  'DELETE /api/import': () => 'Stopped importing history',
   'POST /api/notifications/test': () => 'Sent a test notification',
 };
 
@@ -60,5 +60,5 @@ export function describeCall({ contract, input, result }: ApiCall): string | und
 export function describeCaller({ name, authenticated, tokenId }: Principal): string {
   if (!authenticated) return 'a new browser';
   if (name.startsWith('browser:')) return name.replace(':', ' ');
-  return tokenId === undefined ? 'a terminal or script of yours' : `the token ${name}`;
+  return tokenId === undefined ? 'your terminal or a script' : `the token ${name}`;
 }

@@ -24,7 +24,7 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
   if (isTemporary && !isInFolder(data, homedir())) {
     yield {
       level: 'warning',
-      text: `sandboxes can write in ${data}, so an agent can answer itself`,
+      text: `sandboxes can write to ${data}, so an agent could answer its own requests`,
       remedy: 'Set data to a folder outside of temporary folders and projects.',
     };
   }
@@ -38,8 +38,8 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
   for (const { name } of controlling.filter(({ token }) => !text.includes(token))) {
     yield {
       level: 'warning',
-      text: `${file} has the token ${name} in plain text. An agent that reads it can answer itself`,
-      remedy: `Run: aep access revoke token ${name}. Then create a new one, of which only the hash is stored.`,
+      text: `${file} stores the token ${name} in plain text. An agent that reads it could answer its own requests`,
+      remedy: `Run: aep access revoke token ${name}. Then create a new token, which is stored as a hash.`,
     };
   }
 
@@ -50,7 +50,7 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
   if (created === undefined || controlling.includes(created)) {
     yield {
       level: 'warning',
-      text: 'agents that you start here get AEP_TOKEN. If it has the scope control, they can answer themselves',
+      text: 'agents that you start here inherit AEP_TOKEN. If it has the control scope, they could answer their own requests',
       remedy: 'Unset AEP_TOKEN, or use a token without that scope.',
     };
   }

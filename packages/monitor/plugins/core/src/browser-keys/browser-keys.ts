@@ -59,7 +59,7 @@ const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
       }),
     ),
   ),
-  ifLost: 'Let your browsers and phones in again with: aep access pair',
+  ifLost: 'Pair your browsers and phones again with: aep access pair',
 };
 
 /** Rights and limits of a code. */

@@ -76,7 +76,7 @@ export const browserKeysPlugin = definePlugin({
       await host.notices.add({
         id: 'foreign-worker',
         text: "Another program seems to have used the page's address while aepkit was off, so the browsers on this machine were signed out.",
-        remedy: 'Let them in again with: aep access pair',
+        remedy: 'Pair them again with: aep access pair',
       });
     });
 
@@ -194,7 +194,7 @@ function findGrantingToken(caller: Principal): string | null {
 }
 
 function notAllowed(): RouteError {
-  const detail = 'only the owner, or a caller with a token, can let browsers in';
+  const detail = 'only the owner, or a caller with a token, can pair browsers';
   return new RouteError(403, 'key-needed', detail);
 }
 
@@ -208,7 +208,7 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
     throw new RouteError(
       403,
       'invalid-code',
-      'this address was used before or has expired. Get a new one with: aep access pair',
+      'this link has expired or was already used. Get a new one with: aep access pair',
     );
   });
 

@@ -24,7 +24,7 @@ export function afterCatchingUp(
         throw new RouteError(
           503,
           'catching-up',
-          'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
+          'the history is still catching up after an import or an upgrade. Try again in a moment',
           { 'retry-after': '1' },
         );
       },

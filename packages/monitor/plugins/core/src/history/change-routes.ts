@@ -49,7 +49,7 @@ export function changeRoutes(
         throw new RouteError(
           503,
           'unavailable',
-          'too many clients read changes. Close some tabs of the page',
+          'too many clients are following changes. Close some aepkit tabs',
           { 'retry-after': '10' },
         );
       }

@@ -67,7 +67,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
     throw new RouteError(
       409,
       'ambiguous',
-      'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent',
+      "two programs sent this request, so one copy may be forged. Answer in the agent's terminal",
     );
   }
 
@@ -86,12 +86,12 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
 
 function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
   if (outcome.type === 'timeout') {
-    return 'the agent has not responded, but may still get the answer. Check its terminal';
+    return "the agent hasn't responded, but may still get the answer. Check its terminal";
   }
   if (outcome.type === 'refused' && outcome.code === 'no-route') {
-    return 'the agent is not connected now. Try again in a moment, or answer in its terminal';
+    return "the agent isn't connected right now. Try again in a moment, or answer in its terminal";
   }
-  return 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere';
+  return "the agent didn't accept the answer. The request may have been answered in the terminal or elsewhere";
 }
 
 /** Returns the Event with the question. Rejects with RouteError `unknown-request` or `settled`. */
@@ -108,7 +108,7 @@ async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   throw new RouteError(
     409,
     'settled',
-    'this question was answered in the terminal or elsewhere, or it has ended',
+    'this request was already answered in the terminal or elsewhere, or is no longer open',
     {},
     { first: await findFirstDecision(request, given) },
   );

@@ -5,7 +5,7 @@ import type { HistoryReader, PeriodQuery, TurnUsage } from '@aepkit/history';
 import { defined } from '@aepkit/utils';
 
 import { Calendar } from './days.js';
-import type { CatalogReader } from './sessions/catalog.js';
+import type { CatalogReader, Entry } from './sessions/catalog.js';
 import { selectSessionIds } from './sessions/filter.js';
 import { findSummary } from './views.js';
 
@@ -43,6 +43,12 @@ async function findStart(
   // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
   const firstTime = Math.max(0, Math.min(summary.firstTime, until - 1));
   return calendar.startOfDay(firstTime);
+}
+
+/** Returns when the first session began, but never before 1970 or at `until`. */
+export function findFirstTime(entries: readonly Pick<Entry, 'firstTime'>[], until: number): number {
+  const first = entries.reduce((min, { firstTime }) => Math.min(min, firstTime), until - 1);
+  return Math.max(0, first);
 }
 
 /** A session can switch branches, so the filter of sessions isn't enough. */

@@ -1,11 +1,11 @@
 import type { Principal } from '@aepkit/access';
 import { ROUTES, type UsageReport, type UsageRow } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import type { HistoryReader, TurnUsage } from '@aepkit/history';
+import type { HistoryReader, PeriodQuery, TurnUsage } from '@aepkit/history';
 
-import { type Day, findDay } from './days.js';
+import { type Calendar, type Day, findDay, MAX_LISTED_MS } from './days.js';
 import { shorten } from './parameters.js';
-import { onBranches, resolvePeriod } from './period.js';
+import { findFirstTime, onBranches, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
 import type { CatalogReader } from './sessions/catalog.js';
 import { findProjectNames } from './sessions/rows.js';
@@ -23,12 +23,19 @@ export function trendRoutes(api: AddRoute, history: CatalogReader, prices: Price
   toolsRoute(api, history);
 }
 
+/** A `since` of 0 means all time, whose days begin with the first session. */
+async function listDays(history: CatalogReader, calendar: Calendar, { since, until }: PeriodQuery) {
+  if (since !== 0) return calendar.listDays(since, until);
+  const first = calendar.startOfDay(findFirstTime(await history.catalog.entries(), until));
+  return calendar.listDays(Math.max(first, until - MAX_LISTED_MS), until);
+}
+
 function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
     const isByProject = by === 'project' || by === 'branch';
     if (isByProject || by === 'folder') requireContentRight(caller);
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
-    const days = by === 'day' ? calendar.listDays(period.since, period.until) : [];
+    const days = by === 'day' ? await listDays(history, calendar, period) : [];
 
     const table = await usageTable(onBranches(history.usage(period), parameters.branch), {
       groupKey: (usage) => toGroupKey(usage, by, days),

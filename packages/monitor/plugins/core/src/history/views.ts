@@ -38,7 +38,7 @@ export function requireContentRight(caller: Principal): void {
   throw new RouteError(
     403,
     'key-needed',
-    'words and folders need a key. Send a token, or open the page with: aep open',
+    'searching text and folders needs a key. Send a token, or open the page with: aep open',
   );
 }
 

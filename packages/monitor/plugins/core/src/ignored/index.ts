@@ -32,7 +32,7 @@ async function* checkIgnored({ collector }: DoctorContext): AsyncGenerator<Findi
   const api = createClient({ ...collector, fetch: nodeFetch });
   const response = await api.call('GET /api/ignored').catch(ignoreNotFound);
   if (response === undefined) return;
-  if (response.ignored.length === 0) yield ok('no input was ignored or rejected lately');
+  if (response.ignored.length === 0) yield ok('no input was ignored or rejected recently');
 
   for (const { sender, origin, unit, count, reason, example, remedy, at } of response.ignored) {
     const from = origin === null ? sender : `${origin} (${sender})`;

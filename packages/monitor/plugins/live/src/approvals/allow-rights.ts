@@ -17,7 +17,7 @@ export function checkRule(request: AepEvent, sender: Principal): string | undefi
   if (findRule(request.data) !== undefined && mayPreview(sender)) {
     return checkAllow(request, sender);
   }
-  return "the rule is not shown here. Choose it in the agent's terminal, or in aepkit on the agent's machine";
+  return "the rule isn't shown here. Choose it in the agent's terminal, or in aepkit on the agent's machine";
 }
 
 /** A token for some agents or sessions cannot use the API, so it sees only stored Events. */

@@ -129,7 +129,7 @@ export class Holds implements SessionPart {
     // A hook can outlive its dialog, and even its agent.
     const checked = mayStillWait(hold.request, this.#session.observe())
       ? checkDecision(hold.request, command.data?.answer, sender)
-      : 'the agent no longer asks this. Look at its terminal';
+      : "this request is no longer open. Check the agent's terminal";
     if (typeof checked === 'string') return rejectCommand(received, 'invalid', checked);
 
     const { decision, answer } = checked;
@@ -214,7 +214,7 @@ export class Holds implements SessionPart {
         return isOrphan ? close(adapter, hold.request) : [];
       });
     } catch (error) {
-      const message = 'cannot store that a question no longer waits for an answer';
+      const message = 'cannot record that a request is no longer waiting for an answer';
       this.#deps.log.error({ agent, err: error }, message);
     }
     this.#remove(hold, { outcome: 'expired' });

@@ -44,7 +44,7 @@ export function takeProgramPreviews(
   function hold(request: AepEvent, preview: Preview, signal: AbortSignal): Response {
     const key = requestKey(request);
     if (!held.has(key) && held.size >= MAX_HELD_QUESTIONS) {
-      throw new RouteError(503, 'overloaded', 'too many questions are waiting. Answer some first');
+      throw new RouteError(503, 'overloaded', 'too many requests are waiting. Answer some first');
     }
     const { promise: result, resolve } = Promise.withResolvers<undefined>();
     const release = (): void => resolve(undefined);
@@ -68,7 +68,7 @@ export function takeProgramPreviews(
       emitsAs(caller) === LOCAL_PROGRAMS &&
       history.findSender?.(request?.session ?? '') === LOCAL_PROGRAMS;
     if (request?.type !== 'attention.requested' || !isOwn) {
-      throw new RouteError(404, 'unknown-request', 'no local program has asked this question');
+      throw new RouteError(404, 'unknown-request', 'no local program has made this request');
     }
     const real = await bodies.take(c, caller, (bytes) => {
       // Any agent can read the agent key, and would send a harmless text for another's question.
@@ -81,7 +81,7 @@ export function takeProgramPreviews(
         : undefined;
     });
     if (!isObject(real)) {
-      throw new RouteError(400, 'invalid-body', "this isn't the text that the question announced");
+      throw new RouteError(400, 'invalid-body', "this isn't the text that the request announced");
     }
     return hold(request, { blocks: [], request: real }, c.req.raw.signal);
   });

@@ -114,8 +114,7 @@ export class Guardrails implements SessionPart {
     if (violation === undefined) return;
 
     const { reason, onContinue } = violation;
-    // Stored Events keep their original wording. The page and notifications have their own.
-    const prompt = `${describeGuardrailReason(reason)} Go on, or stop?`;
+    const prompt = `${describeGuardrailReason(reason)} Continue or stop?`;
     const data = { [GUARDRAIL_SUBJECT]: reason };
     pauses.ask(name, turn.run, {
       subject: GUARDRAIL_SUBJECT,

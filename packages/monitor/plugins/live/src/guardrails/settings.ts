@@ -8,17 +8,17 @@ export const guardrailSettings = {
   'guardrail-failures': integer({
     ...RULE,
     unit: 'times',
-    help: 'Pauses an agent and asks you when the same call has failed this often in a turn, without passing in between. 0 turns this off.',
+    help: 'Pauses an agent for your decision when the same tool call has failed this many times in a turn, without succeeding in between. 0 turns this off.',
   }),
   'guardrail-turn-usd': integer({
     ...RULE,
     unit: 'US dollars',
-    help: 'Pauses an agent and asks you when its turn has cost this much, at list prices. 0 turns this off.',
+    help: 'Pauses an agent for your decision when its turn has cost this much, at API prices. 0 turns this off.',
   }),
   'guardrail-day-usd': integer({
     ...RULE,
     unit: 'US dollars',
-    help: 'Pauses each agent that works and asks you when all your agents have cost this much since midnight, at list prices. 0 turns this off.',
+    help: 'Pauses every working agent for your decision when all your agents together have cost this much since midnight, at API prices. 0 turns this off.',
   }),
 };
 

@@ -135,7 +135,8 @@ export class HookServer {
           origin: adapters.has(agent) ? agent : undefined,
           unit: 'hook call',
           reason: `rejected: ${code}`,
-          remedy: 'To fill gaps from the files of your agents, run: aep history import --from all',
+          remedy:
+            "To fill the gaps from your agents' transcripts, run: aep history import --from all",
         });
       },
       beforeCall: (record, { principal }) =>

@@ -31,18 +31,18 @@ export const hookSettings = {
     default: false,
     live: true,
     editable: true,
-    help: 'Whether hooks of your agents start the collector in the background if none runs. They never do so in CI.',
+    help: "Whether your agents' hooks start the collector in the background when it isn't running. They never do in CI.",
   }),
   'keep-importing': boolean({
     flag: false,
     default: true,
     live: true,
     editable: true,
-    help: 'Whether the collector repeats your imports in the background, so that sessions without hooks appear, too.',
+    help: 'Whether the collector imports new sessions in the background, so that sessions without hooks appear too.',
   }),
   hold: list({
     defaultText: '3600',
-    help: 'Longest time that a question of an agent waits for your answer in aepkit, in seconds, or for one agent: `AGENT=55`. 0 turns it off.',
+    help: "How many seconds an agent's request waits for your answer in aepkit, or for one agent: `AGENT=55`. 0 turns it off.",
   }),
 };
 

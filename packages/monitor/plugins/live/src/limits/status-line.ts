@@ -57,6 +57,6 @@ async function countOthersAsking(history: HistoryReader, own: SessionName): Prom
 /** @param isDated adds the time, for a line that can stay on the screen after it is out of date */
 function describeAsking(count: number, isDated: boolean): string {
   if (count === 0) return '';
-  const text = count === 1 ? '1 other agent asks you' : `${count} other agents ask you`;
+  const text = count === 1 ? '1 other agent needs you' : `${count} other agents need you`;
   return isDated ? `${text} (${new Date().toTimeString().slice(0, 5)})` : text;
 }

@@ -58,13 +58,13 @@ export async function createWarning(agent: string, limit: UsageLimit): Promise<A
   const title = await findTitle(agent);
   const percent = roundPercent(limit.usedPercent);
   const window = formatWindow(limit.windowMs);
-  const name = window === 'Week' ? 'weekly limit' : `limit for ${window}`;
+  const name = `${window === 'Week' ? 'weekly' : window} limit`;
   const reset = formatReset(limit.resetsAt, Date.now());
   return {
     reason: 'limit',
     agent,
-    title: percent === 100 ? `${title}: limit reached` : `${title}: ${percent} % of a limit`,
-    text: `${title} has used ${percent} % of its ${name}. It resets at ${reset}.`,
+    title: percent === 100 ? `${title}: limit reached` : `${title}: ${percent}% of the ${name}`,
+    text: `${title} has used ${percent}% of its ${name}. It resets at ${reset}.`,
   };
 }
 

@@ -153,9 +153,9 @@ export class ReplyQueue implements SessionPart {
   /** Returns the text of a reply that will not be sent now. Rejects with RouteError `changed`. */
   async takeBack(id: string): Promise<string | null> {
     const entry = this.#entry;
-    if (entry?.id !== id) throw changed('another reply has come since');
+    if (entry?.id !== id) throw changed('a newer reply has replaced it');
     if (!['queued', 'not-sent', 'taken-back'].includes(entry.state)) {
-      throw new RouteError(409, 'changed', 'too late: this reply is sent already');
+      throw new RouteError(409, 'changed', 'too late: this reply has already been sent');
     }
     this.#replace(entry, { state: 'taken-back', text: null });
     await this.#deps.save();
@@ -292,7 +292,7 @@ function notSent(obstacle: ObstacleCode): Partial<Entry> {
 }
 
 function changed(what: string): RouteError {
-  return new RouteError(409, 'changed', `nothing was done: ${what}. Look at the session again`);
+  return new RouteError(409, 'changed', `nothing was changed: ${what}. Check the session again`);
 }
 
 function view({ id, text, kind, state, obstacle }: Entry, { title }: SessionState): Reply {

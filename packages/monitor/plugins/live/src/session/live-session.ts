@@ -127,7 +127,7 @@ export class LiveSession {
       const verdict = definition.commands?.decide(this.part(definition), received);
       if (verdict !== undefined) return verdict;
     }
-    const detail = 'the agent does not wait for this answer. Answer in its terminal';
+    const detail = "the agent isn't waiting for this answer. Answer in its terminal";
     return rejectCommand(received, 'invalid', detail);
   }
 

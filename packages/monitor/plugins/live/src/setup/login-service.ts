@@ -47,7 +47,7 @@ async function* checkService(): AsyncGenerator<Finding> {
   const remedy = 'Run: aep collector autostart on';
   if (!current) yield warning('the service belongs to another copy of aepkit', remedy);
   else if (running) yield ok('the service starts aepkit when you log in');
-  else yield warning(`the service does not run. Its log says why: ${log}`, remedy);
+  else yield warning(`the service isn't running. See its log: ${log}`, remedy);
 }
 
 function throwForCaller(error: unknown): never {

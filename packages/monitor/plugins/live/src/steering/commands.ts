@@ -47,7 +47,7 @@ function decide(steerer: Steerer, received: ReceivedCommand) {
   }
 
   const run = adapter.openRun(command.session ?? '');
-  if (run === undefined) return rejectCommand(received, 'refused', 'the agent is not working');
+  if (run === undefined) return rejectCommand(received, 'refused', "the agent isn't working");
   if (!isForRun(received, run)) {
     return rejectCommand(received, 'invalid', 'the command does not name the open turn');
   }
@@ -79,13 +79,13 @@ async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandV
   // Look at the turn after the wait: its time may run out meanwhile.
   const channel = await steerer.channels.findStop();
   if (steerer.turn?.phase !== 'paused') {
-    return rejectCommand(received, 'invalid', 'the agent no longer asks this');
+    return rejectCommand(received, 'invalid', 'this request is no longer open');
   }
   const options = ['go-on', 'stop', 'deny-call'].map((id) => ({ id, label: id }));
   const checked = checkAnswer({ data: { kind: 'other', options } }, command.data?.answer);
   const option = checked.type === 'invalid' ? undefined : checked.answer.option;
   if (option === undefined) {
-    return rejectCommand(received, 'invalid', 'choose one of the options of the question');
+    return rejectCommand(received, 'invalid', "choose one of the request's options");
   }
   if (option === 'go-on') return accept(received, () => steerer.resume(run, cause));
   // If the stop channel has gone away since the question, denying the call is all that is left.

@@ -86,9 +86,9 @@ async function findAbilities(
 }
 
 function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
-  if (outcome.type === 'timeout') return 'the agent has not responded. Check its terminal';
+  if (outcome.type === 'timeout') return "the agent hasn't responded. Check its terminal";
   if (outcome.type === 'refused') {
-    return 'the agent does not take this command now. Use its terminal';
+    return "the agent can't take this command right now. Use its terminal";
   }
-  return 'the agent did not accept this. Its turn may have ended. Check its terminal';
+  return "the agent didn't accept this. Its turn may have ended. Check its terminal";
 }

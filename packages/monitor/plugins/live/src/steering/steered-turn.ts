@@ -1,13 +1,10 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
-import type { PhaseName } from '@aepkit/activity';
+import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
 import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
-
-/** Stored Events keep their original wording. The page and notifications label options by id. */
-const STORED_LABELS = { 'go-on': 'Go on', stop: 'Stop', 'deny-call': 'Deny this call' };
 
 /** Asks whether to continue while an agent is paused. */
 export interface PauseQuestion {
@@ -109,7 +106,7 @@ export function openRequest(
     ...question.data,
     kind: 'other',
     prompt,
-    options: ids.map((id) => ({ id, label: STORED_LABELS[id] })),
+    options: ids.map((id) => ({ id, label: GUARDRAIL_OPTIONS.get(id) ?? id })),
     expires_at: new Date(expiresAt).toISOString(),
     respond_via: ['control'],
   };

@@ -35,7 +35,7 @@ it.for(WITHOUT_PREVIEW)('a caller with %j can allow only what the Event shows', 
   expect(checkAllow(command.request, caller)).toBeUndefined();
   expect(checkAllow(write.request, caller)).toBeDefined();
   expect(checkAllow(redacted.request, caller)).toBeDefined();
-  expect(checkRule(command.request, caller)).toContain('the rule is not shown');
+  expect(checkRule(command.request, caller)).toContain("the rule isn't shown");
 
   expect(checkAllow(write.request, PERSON)).toBeUndefined();
   expect(checkAllow(redacted.request, PERSON)).toBeUndefined();

@@ -151,7 +151,7 @@ describe('failures', () => {
     await session.check();
     expect(pauses.ask).toHaveBeenCalledExactlyOnceWith(session.name, 'run-2', {
       subject: 'brake',
-      prompt: 'The same Bash call failed 2 times. Go on, or stop?',
+      prompt: 'The same Bash call failed 2 times. Continue or stop?',
       reason: 'The same Bash call failed 2 times.',
       data: { brake: { rule: 'failures', tool: 'Bash', times: 2, next: 4 } },
       waitMs: 600_000,

@@ -132,7 +132,7 @@ it('the status line counts the other agents that ask you, but not those of stran
   ask('ended', OWNER, 1);
   expect(await readLine()).toBe('');
   ask('a');
-  expect(await readLine()).toBe('1 other agent asks you');
+  expect(await readLine()).toBe('1 other agent needs you');
   ask('b');
-  expect(await readLine('?dated')).toMatch(/^2 other agents ask you \(\d\d:\d\d\)$/);
+  expect(await readLine('?dated')).toMatch(/^2 other agents need you \(\d\d:\d\d\)$/);
 });

@@ -37,7 +37,7 @@ it('the question is asked once, and only when the agent waits', async () => {
         n: 1,
         prompt: 'Go on?',
         options: [
-          { id: 'go-on', label: 'Go on' },
+          { id: 'go-on', label: 'Continue' },
           { id: 'stop', label: 'Stop' },
         ],
         expires_at: new Date(Date.now() + WAIT_MS).toISOString(),

@@ -73,8 +73,8 @@ it.for([1, 2, 4])('a command for turn %d, which is not open, is not sent', async
 });
 
 it.for([
-  [{ ack: 'rejected' }, 'did not accept this'],
-  [{ accepts: [] }, 'does not take this command'],
+  [{ ack: 'rejected' }, "didn't accept this"],
+  [{ accepts: [] }, "can't take this command"],
 ] satisfies [object, string][])('with %j, a command fails', async ([options, reason]) => {
   const { send } = await start(options);
   expect(await send('stop')).toMatchObject({

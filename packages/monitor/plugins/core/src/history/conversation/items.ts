@@ -31,7 +31,7 @@ const BATCH_ENTRIES = 25;
 const MAX_FILES = 20;
 /** Number of reads or searches that an item names. */
 const MAX_NAMES = 3;
-const COMPACTED = 'The agent has replaced the conversation so far by a summary';
+const COMPACTED = 'The agent compacted the conversation';
 
 type WithoutPlace<Item> = Item extends unknown ? Omit<Item, 'id' | 'time' | 'turn'> : never;
 type ItemBody = WithoutPlace<ConversationItem>;

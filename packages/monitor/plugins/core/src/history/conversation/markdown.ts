@@ -24,7 +24,7 @@ export async function toMarkdown(
 ): Promise<string> {
   let document = toHeading(session);
   const { textState } = changes;
-  if (textState === 'not-stored') document += '\n\nThe text of this session was not stored.';
+  if (textState === 'not-stored') document += "\n\nThis conversation wasn't saved.";
   if (session.callsPending === true) document += `\n\n${CALLS_PENDING_NOTE}`;
 
   let wasStep = false;

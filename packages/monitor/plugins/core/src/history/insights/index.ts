@@ -10,7 +10,7 @@ import type { NotableCall, PeriodQuery } from '@aepkit/history';
 
 import { DAY_MS, MAX_LISTED_MS } from '../days.js';
 import { countPending } from '../outlines.js';
-import { onBranches, resolvePeriod } from '../period.js';
+import { findFirstTime, onBranches, resolvePeriod } from '../period.js';
 import type { Prices } from '../prices.js';
 import type { CatalogReader, Entry } from '../sessions/catalog.js';
 import { selectSessions } from '../sessions/filter.js';
@@ -114,9 +114,9 @@ async function prepare(history: CatalogReader, parameters: PeriodParameters, cal
   const { calendar } = resolved;
   const { until } = resolved.period;
   const entries = await history.catalog.entries();
-  const firstAt = entries.reduce((first, { firstTime }) => Math.min(first, firstTime), until - 1);
+  const firstAt = findFirstTime(entries, until);
   const isAllTime = resolved.period.since === 0;
-  const since = isAllTime ? calendar.startOfDay(Math.max(0, firstAt)) : resolved.period.since;
+  const since = isAllTime ? calendar.startOfDay(firstAt) : resolved.period.since;
 
   const places = new Map<number, Entry>(entries.map((entry) => [entry.sessionId, entry]));
   const names = findProjectNames(entries);

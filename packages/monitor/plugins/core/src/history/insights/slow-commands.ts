@@ -1,12 +1,11 @@
+import { isInstant } from '@aepkit/activity';
 import type { Insights } from '@aepkit/api';
 import type { NotableCall } from '@aepkit/history';
 
 import { entryOf, median, sum } from './groups.js';
 import type { Report } from './report.js';
 
-/** These finish at once, so a longer time was a wait for permission that no Event has recorded. */
-const INSTANT =
-  /^(?:echo|printf|pwd|cd|export|touch|mkdir|ln|chmod|mv|ls|cat|head|which|date|git (?:add|status|diff|log|show|branch))$/;
+/** If an instant command took longer, that was a wait for permission that no Event recorded. */
 const MAX_INSTANT_MS = 5000;
 
 interface Runs {
@@ -20,7 +19,7 @@ export class SlowCommands {
 
   add({ command, ms, outcome, sessionId }: NotableCall): void {
     if (command === null || ms === null || outcome === 'denied') return;
-    if (ms > MAX_INSTANT_MS && INSTANT.test(command)) return;
+    if (ms > MAX_INSTANT_MS && isInstant(command)) return;
     const runs = entryOf(this.#runs, command, (): Runs => ({
       durations: [],
       sessionIds: new Set(),

@@ -35,7 +35,7 @@ export async function* checkAgents(
     }
     if (inProject && user.hooks.length > 0) {
       yield warning(
-        `${user.title} reports each call twice: you and this project both have hooks`,
+        `${user.title} reports everything twice, because both you and this project have hooks`,
         `Run: aep agents disconnect ${agent} --project`,
       );
     }
@@ -69,10 +69,7 @@ function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
     yield problem(text, found.remedy ?? suggestRemedy(found, file, install));
   }
   if (outdated) {
-    yield warning(
-      `${title} lacks some hooks, or has those of an earlier version`,
-      `Run: ${install}`,
-    );
+    yield warning(`${title} has missing or outdated hooks`, `Run: ${install}`);
   } else {
     for (const note of notes) {
       yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
@@ -84,19 +81,19 @@ function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
 function suggestRemedy({ code, file }: HookProblem, hooksFile: string, install: string): string {
   switch (code) {
     case 'managed-only':
-      return 'Ask your administrator to allow the hooks of aepkit.';
+      return "Ask your administrator to allow aepkit's hooks.";
     case 'untrusted':
-      return 'In that list, trust the hooks of aepkit and turn them on.';
+      return "In that list, trust aepkit's hooks and turn them on.";
     case 'old-version':
       return 'Update the agent.';
     case 'turned-off':
-      return 'Remove this setting, and start the agent again.';
+      return 'Remove this setting and restart the agent.';
     case 'missing-program':
     case 'wrong-timeout':
       return `Run: ${install}`;
     case 'unknown-hook':
-      return `Run: ${install}. If that hook is not one of aepkit, remove it from ${hooksFile}, or update the agent.`;
+      return `Run: ${install}. If that hook isn't aepkit's, remove it from ${hooksFile}, or update the agent.`;
     case 'invalid-settings':
-      return `Correct ${file ?? hooksFile}, and start the agent again.`;
+      return `Fix ${file ?? hooksFile} and restart the agent.`;
   }
 }

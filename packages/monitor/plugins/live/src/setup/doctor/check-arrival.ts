@@ -32,26 +32,26 @@ export async function* checkArrival(
 
   if (probe === undefined) {
     yield warning(
-      `the hooks of ${title} in ${file} run another copy of aepkit, so they were not tried`,
+      `${title}'s hooks in ${file} run another copy of aepkit, so they weren't tested`,
       `Run: aep agents connect ${agent}${isOfProject ? ' --project' : ''}`,
     );
   } else if (state.lastProbe !== probe) {
     yield problem(
-      `a test call through the hooks of ${title} did not reach the collector`,
-      `Run: aep agents connect ${agent}. If that does not help, check the variables AEP_URL and AEP_DATA.`,
+      `a test call through ${title}'s hooks didn't reach the collector`,
+      `Run: aep agents connect ${agent}. If that doesn't help, check the AEP_URL and AEP_DATA variables.`,
     );
     return;
   }
 
   if (state.lastCallAt === null) {
     yield warning(
-      `${title} has not made a hook call yet, although its hooks work`,
-      `Start ${title} anew, and send a prompt. If this stays, it does not run the hooks: see aep agents list ${agent}`,
+      `${title} hasn't made a hook call yet, although its hooks work`,
+      `Restart ${title} and send a prompt. If this persists, it isn't running the hooks: see aep agents list ${agent}`,
     );
     return;
   }
   const age = formatDuration(Date.now() - state.lastCallAt);
-  yield ok(`${title} is connected. Its last call came ${age} ago`);
+  yield ok(`${title} is connected. Its last hook call was ${age} ago`);
   yield* checkSignals(title, state);
 }
 
@@ -69,7 +69,7 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
   if (broken !== '') {
     yield warning(
       `these signals of ${title} did not work in its latest session: ${broken}. Its state can be wrong after Esc or a crash`,
-      'That is usual for a script or a container. Otherwise update aepkit.',
+      "That's normal for a script or a container. Otherwise, update aepkit.",
     );
   }
   if (working + broken === '') {

@@ -8,8 +8,9 @@ import { formatCount } from '@aepkit/utils';
 /** Checks whether hook calls wait on disk, or were lost. */
 export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
-  const fillGaps = 'To fill gaps from the files of your agents, run: aep history import --from all';
-  if (lost === undefined) yield ok('the collector has counted no lost calls in the last week');
+  const fillGaps =
+    "To fill the gaps from your agents' transcripts, run: aep history import --from all";
+  if (lost === undefined) yield ok('no hook calls were lost in the last week');
   else {
     yield warning(
       `${formatCount(lost.count, 'hook call')} got lost, the last one ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
@@ -20,7 +21,7 @@ export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> 
     const { lines, dropped } = await readSpoolStats(path);
     const remedy =
       target === 'collector'
-        ? 'They arrive when the collector runs.'
+        ? "They'll be delivered once the collector is running."
         : `Start the collector of ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
     if (dropped > 0) {

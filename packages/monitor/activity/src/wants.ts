@@ -1,0 +1,44 @@
+// The words for a request, on the page, in the terminal and in notifications.
+import { nameTool } from './format.js';
+import { GUARDRAIL_SUBJECT } from './guardrails.js';
+import type { Request } from './rows.js';
+import { findToolAction, type ToolAction } from './tools.js';
+
+/** `verb` is followed by the input of the call, or by `object` if that isn't stored. */
+interface Want {
+  readonly verb: string;
+  readonly object: string;
+}
+
+const QUESTION = { verb: 'Has a question', object: '' };
+const WANTS: Partial<Record<ToolAction, Want>> = {
+  command: { verb: 'Wants to run', object: 'a command' },
+  edit: { verb: 'Wants to edit', object: 'a file' },
+  read: { verb: 'Wants to read', object: 'a file' },
+  search: { verb: 'Wants to search', object: 'files' },
+  web: { verb: 'Wants to open', object: 'a web page' },
+  plan: { verb: 'Has a plan', object: '' },
+};
+
+/** Returns what a request is for, such as `Wants to run` and `a command`. */
+export function describeWant({ kind, tool }: Pick<Request, 'kind' | 'tool'>): Want {
+  if (kind === 'other' && tool === GUARDRAIL_SUBJECT) {
+    return { verb: 'Paused by a guardrail', object: '' };
+  }
+  if (kind !== 'permission') return QUESTION;
+  if (tool === null) return { verb: 'Asks for permission', object: '' };
+  if (/^(?:write|create)_?(?:file)?$/i.test(tool)) {
+    return { verb: 'Wants to write', object: 'a file' };
+  }
+  return WANTS[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' };
+}
+
+/**
+ * Returns what a request is for, to follow the agent's name: `wants to edit src/cart.ts`, or
+ * `wants to edit a file` without an `input`.
+ */
+export function phraseWant(request: Pick<Request, 'kind' | 'tool'>, input?: string): string {
+  const { verb, object } = describeWant(request);
+  const words = verb.replace(/^Paused/, 'was paused').replace(/^./, (first) => first.toLowerCase());
+  return object === '' ? words : `${words} ${input ?? object}`;
+}
