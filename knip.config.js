@@ -68,7 +68,7 @@ export default {
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({
       ignoreDependencies: [
-        // A test runs the programs of docs/own-agent.md, which import these three.
+        // A test runs the programs of docs/kit/own-agent.md, which import these three.
         '@aepkit/ai-sdk',
         '@aepkit/emitter',
         'ai',

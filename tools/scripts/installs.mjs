@@ -1,12 +1,12 @@
 // Finds what `npm install` of each published package brings, from the manifests in node_modules.
-// As a program, it renews the table in docs/packages.md.
+// As a program, it renews the table in docs/kit/packages.md.
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { getPackages } from '@manypkg/get-packages';
 import { format } from 'prettier';
 
-export const PAGE = join(import.meta.dirname, '../../docs/packages.md');
+export const PAGE = join(import.meta.dirname, '../../docs/kit/packages.md');
 const TABLE = /(?<=<!-- Generated[^\n]*-->\n\n)[^]*/;
 
 /** Returns the names that npm installs for a manifest. These include required peers. */

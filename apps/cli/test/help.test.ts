@@ -17,6 +17,22 @@ async function output(...args: string[]): Promise<string> {
 
 const listedCommands = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
 
+it('docs/reference/settings.md has every setting with its default, and no others', async () => {
+  const page = readFileSync(
+    new URL('../../../docs/reference/settings.md', import.meta.url),
+    'utf8',
+  );
+  /** A default that's described in words, such as a folder per user, isn't compared. */
+  const describeRows = (text: string, defaultColumn: number): string[] =>
+    (text.match(/^\| `[a-z-]+` +\|.*/gm) ?? [])
+      .map((row) => row.split(/(?<!\\)\|/))
+      .map((cells) => `${cells[1]?.trim()} ${/`.*`/.exec(cells[defaultColumn] ?? '')?.[0] ?? ''}`)
+      .sort();
+  const settings = describeRows(await output('config', 'list'), 4);
+  expect(settings).toContain('`port` `8787`');
+  expect(describeRows(page, 2)).toEqual(settings);
+});
+
 describe('help', () => {
   it('aep --help fits 80 columns, and lists all commands except those for agents and shells', async () => {
     const overview = await output('--help');

@@ -57,9 +57,12 @@ it('SIGHUP applies settings, names those that need a restart, survives a broken 
   expect(text).toContain(json);
 });
 
-it('docs/operate.md explains every metric of the collector', async () => {
+it('docs/reference/metrics.md explains every metric of the collector', async () => {
   const names = (await (await get('/metrics', admin)).text()).match(/(?<=^# TYPE )\w+/gm) ?? [];
-  const page = await readFile(new URL('../../../docs/operate.md', import.meta.url), 'utf8');
+  const page = await readFile(
+    new URL('../../../docs/reference/metrics.md', import.meta.url),
+    'utf8',
+  );
   expect(names).toContain('aep_store_bytes');
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });

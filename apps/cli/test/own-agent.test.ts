@@ -1,4 +1,4 @@
-// Runs the programs of docs/own-agent.md as they are.
+// Runs the programs of docs/kit/own-agent.md as they are.
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 
@@ -12,7 +12,7 @@ import { aepIn, startCollector } from './support.js';
 const PATIENT = { timeout: 60_000, interval: 200 };
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-const page = await readFile(new URL('../../../docs/own-agent.md', import.meta.url), 'utf8');
+const page = await readFile(new URL('../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
 const [asking = '', working = '', aiSdk = '', python = ''] =
   page.match(/(?<=^```(?:js|python)\n)[^]*?(?=^```$)/gm) ?? [];
 

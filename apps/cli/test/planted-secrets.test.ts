@@ -85,7 +85,7 @@ async function allOf(folder: string): Promise<string> {
   for await (const path of filesBelow(folder)) {
     // A running collector can replace a file meanwhile.
     const text = (await orMissing(readFile(path, 'latin1'))) ?? '';
-    // While a session lives, that file has its working folder at every level: see docs/privacy.md.
+    // While a session lives, that file has its working folder at every capture level.
     texts.push(path.includes('live-sessions.json') ? text.replaceAll(FOLDER, '') : text);
   }
   return texts.join('\n');

@@ -525,7 +525,7 @@ describe(
       expect(others).toEqual([first, first]);
     });
 
-    it('nginx with the example of docs/postgres.md answers while either of two collectors is down', async () => {
+    it('nginx with the example of docs/reference/postgres.md answers while either of two collectors is down', async () => {
       skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
       restartReplicasAfterwards();
       const file = (path: string): string =>
@@ -534,7 +534,7 @@ describe(
       writeFileSync(dir.file('fullchain.pem'), cert);
       writeFileSync(dir.file('privkey.pem'), key);
       const upstream = /```nginx([^`]+)/
-        .exec(file('docs/postgres.md'))?.[1]
+        .exec(file('docs/reference/postgres.md'))?.[1]
         ?.replace(/10\.0\.0\.(\d):8787/g, (_, index) => `127.0.0.1:${replica(Number(index)).port}`);
       const site = file('deploy/nginx.conf')
         .replace('listen 443', `listen 127.0.0.1:${port}`)

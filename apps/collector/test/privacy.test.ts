@@ -41,7 +41,7 @@ function textsIn(folder: string): string[] {
 }
 
 it(
-  'docs/privacy.md shows what each level stores, no file has more, and none has it after a deletion',
+  'docs/reference/storage.md shows what each level stores, no file has more, and none has it after a deletion',
   { timeout: 60_000 },
   async () => {
     const parts: string[] = [];
@@ -89,7 +89,7 @@ it(
     parts.push(
       `At all levels, a step can also have ${[...attributes].sort().join(', ')}.\n\`source\` names your machine, and \`subject\` the tool.`,
     );
-    const file = fileURLToPath(new URL('../../../docs/privacy.md', import.meta.url));
+    const file = fileURLToPath(new URL('../../../docs/reference/storage.md', import.meta.url));
     // After a change on purpose, write the example again with
     // `npx vitest run --project collector privacy -u`, and check the table above it.
     const page = readFileSync(file, 'utf8').replace(

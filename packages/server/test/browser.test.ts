@@ -11,7 +11,7 @@ import { createServer } from '../src/index.js';
 
 const token = 'a-token-of-the-tests';
 const inRepository = (path: string) => new URL(`../../../${path}`, import.meta.url);
-const recipes = await readFile(inRepository('docs/recipes.md'), 'utf8');
+const recipes = await readFile(inRepository('docs/kit/recipes.md'), 'utf8');
 const [, RECIPE = ''] = /^## A web page$[^]*?^```js\n([^]*?)^```$/m.exec(recipes) ?? [];
 
 /** Runs the recipe, and returns the page's text once it matches `until`. */

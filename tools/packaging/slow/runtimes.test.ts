@@ -1,4 +1,4 @@
-// Smoke tests on Bun and Deno. docs/packages.md names the packages that they cover.
+// Smoke tests on Bun and Deno. docs/reference/compatibility.md names the packages that they cover.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -22,7 +22,7 @@ const RUNTIMES = {
   Deno: [join(folder, 'node_modules', DENO, 'deno'), 'run', '--allow-all'],
 };
 
-const page = readFileSync(join(ROOT, 'docs/packages.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/reference/compatibility.md'), 'utf8');
 const section = /^## Bun and Deno\n([^]*?)(?=^## |$(?![^]))/m.exec(page)?.[1] ?? '';
 const named = inject('packages').filter(({ short }) => section.includes(`\`${short}\``));
 

@@ -1,11 +1,11 @@
-// The programs of docs/recipes.md, in a project with the packages that this page says to install.
+// The programs of docs/kit/recipes.md, in a project with the packages that it says to install.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { findInstalledNames } from './readme.js';
 import { readManifest, ROOT } from './workspace.js';
 
-const PAGE = readFileSync(join(ROOT, 'docs/recipes.md'), 'utf8');
+const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 
 /** The servers, by the heading of their section. `packages/server` tests the web page. */
 export const RECIPES: ReadonlyMap<string, string> = new Map(

@@ -1,5 +1,5 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 
 import { expect, it } from 'vitest';
 
@@ -7,7 +7,7 @@ const ROOT = join(import.meta.dirname, '../../..');
 const pages = globSync(
   [
     '*.md',
-    '{docs,spec,conformance}/*.md',
+    '{docs,docs/*,spec,conformance}/*.md',
     '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins,tools}/*/{.,docs}/*.md',
   ],
   { cwd: ROOT },
@@ -48,7 +48,17 @@ it('every link in the documentation leads to a file and a heading that exist', (
   ).toEqual([]);
 });
 
-it.each(['docs/architecture.md', 'CONTRIBUTING.md'])('%s names files that exist', (page) => {
-  expect(filesIn(prose(page))).not.toEqual([]);
-  expect(filesIn(prose(page)).filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+it.each(['docs/contributing/architecture.md', 'CONTRIBUTING.md'])(
+  '%s names files that exist',
+  (page) => {
+    expect(filesIn(prose(page))).not.toEqual([]);
+    expect(filesIn(prose(page)).filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  },
+);
+
+it('docs/README.md lists every page, so that each is in the sidebar of the site', () => {
+  const contents = prose('docs/README.md');
+  const guides = globSync('{kit,monitor,reference,contributing}/*.md', { cwd: join(ROOT, 'docs') });
+  expect(guides).not.toEqual([]);
+  expect(guides.filter((page) => !contents.includes(`](${page.replace(sep, '/')})`))).toEqual([]);
 });

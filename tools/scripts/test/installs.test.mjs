@@ -46,12 +46,12 @@ it('the command installs nothing with an install script', () => {
   expect(toNames([...installs.get('@aepkit/cli').values()].filter(hasScript))).toEqual([]);
 });
 
-it('docs/packages.md describes every published package', () => {
+it('docs/kit/packages.md describes every published package', () => {
   const page = readFileSync(PAGE, 'utf8');
   expect([...installs.keys()].filter((name) => !page.includes(`[\`${name}\`](`))).toEqual([]);
 });
 
-it('docs/packages.md says what each package installs', async () => {
+it('docs/kit/packages.md says what each package installs', async () => {
   const remedy = 'to renew the table, run: node tools/scripts/installs.mjs';
   expect(readFileSync(PAGE, 'utf8'), remedy).toBe(await renderPage(installs));
 });

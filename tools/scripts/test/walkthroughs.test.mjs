@@ -1,4 +1,4 @@
-// Runs the terminal sessions in the README and the tour as a reader would, against the build.
+// Runs the terminal sessions in the README and the guides as a reader would, against the build.
 import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
@@ -7,6 +7,7 @@ import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
+const PORT = /(?<=--port |PORT=)\d+/;
 
 needs('sh');
 
@@ -59,8 +60,8 @@ async function follow(steps, { folder, variables }) {
     if (command.startsWith('export ')) {
       variables.push(withPorts(command.slice('export '.length)));
     } else if (command.endsWith(' &')) {
-      const port = /(?<=--port )\d+/.exec(command)?.[0];
-      const server = run(command.slice(0, -2).replace(`--port ${port}`, '--port 0'));
+      const port = PORT.exec(command)?.[0];
+      const server = run(command.slice(0, -2).replace(PORT, '0'));
       onTestFinished(() => server.stop());
       // Log lines are JSON, and the page leaves them out.
       const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
@@ -76,16 +77,18 @@ async function follow(steps, { folder, variables }) {
   }
 }
 
-it('the program in the README prints what the README shows', async () => {
-  const page = await readPage('README.md');
-  const [program] = codeBlocks(page, 'js');
+it.each([
+  ['README.md', ['calls.mjs']],
+  ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
+])('the programs in %s print what the page shows', async (path, files) => {
+  const page = await readPage(path);
+  const programs = codeBlocks(page, 'js');
   const workspace = await createWorkspace();
-  const modules = join(workspace.folder, 'node_modules/@aepkit');
-  await mkdir(modules, { recursive: true });
-  for (const name of program.match(/(?<=from '@aepkit\/)[\w-]+/g)) {
-    await symlink(join(ROOT, 'packages', name), join(modules, name));
+  await mkdir(join(workspace.folder, 'node_modules'));
+  await symlink(join(ROOT, 'packages'), join(workspace.folder, 'node_modules/@aepkit'));
+  for (const [index, file] of files.entries()) {
+    await writeFile(join(workspace.folder, file), programs[index]);
   }
-  await writeFile(join(workspace.folder, 'calls.mjs'), program);
 
   const steps = findSteps(page);
   expect(steps).not.toEqual([]);
@@ -96,8 +99,15 @@ it.each([
   ['a person', []],
   ['an agent', ['CODEX_THREAD_ID=t']],
 ])('every command in the tour prints what the tour shows, if %s runs it', async (_who, marks) => {
-  const steps = findSteps(await readPage('docs/tour.md'));
+  const steps = findSteps(await readPage('docs/kit/tour.md'));
   expect(steps).not.toEqual([]);
   const { folder, variables } = await createWorkspace();
   await follow(steps, { folder, variables: [...variables, ...marks] });
+});
+
+it('the Event that introduces the concepts is valid', async () => {
+  const [event] = codeBlocks(await readPage('docs/kit/concepts.md'), 'json');
+  const workspace = await createWorkspace();
+  await writeFile(join(workspace.folder, 'one.jsonl'), `${JSON.stringify(JSON.parse(event))}\n`);
+  await follow([{ command: 'aep validate one.jsonl', output: '1 Event, 0 errors, …' }], workspace);
 });

@@ -163,7 +163,7 @@ it.each([['sessions'], ['show', FAILED], ['search', 'migration'], ['usage']])(
   '%s --json has the members that the docs name',
   async (...args) => {
     const docs = readFileSync(
-      new URL('../../../../../docs/search-and-usage.md', import.meta.url),
+      new URL('../../../../../docs/reference/commands.md', import.meta.url),
       'utf8',
     );
     const members = new RegExp(`\`${args[0]}\` +\\|.*\\|(.*)\\|`).exec(docs)?.[1]?.match(/\w+/g);

@@ -24,6 +24,6 @@ export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<F
     level: 'warning',
     text: 'an agent that can read your settings and reach ntfy could press the buttons for its own requests',
     remedy:
-      'Let only your phone read the topic, or turn notify-buttons off. docs/answer-from-elsewhere.md shows the steps.',
+      'Let only your phone read the topic, or turn notify-buttons off. docs/monitor/notifications.md shows the steps.',
   };
 }
